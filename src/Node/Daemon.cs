@@ -40,7 +40,12 @@ internal static class Daemon
         using var signal = new StopSignal(log);
         try
         {
-            var app = Build(options, CoreState.Open(options, log, signal.Received), signal, logs);
+            var app = Build(
+                options,
+                CoreState.Open(options, new ArchiveProgress(), log, signal.Received),
+                signal,
+                logs
+            );
             names.Resolve = app.Services.GetRequiredService<CurrentMap>().Name;
             await using (app.ConfigureAwait(false))
             {

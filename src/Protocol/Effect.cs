@@ -35,10 +35,10 @@ public abstract record Effect
     /// <summary>Send to the external store; answered by <see cref="Input.FromStore"/>.</summary>
     public sealed record ToStore(StoreRequest Request) : Effect;
 
-    /// <summary>These entries are committed; the ledger's tables and all watchers may show them.</summary>
+    /// <summary>These entries are committed; the ledger notes it, and all watchers may show them.</summary>
     public sealed record Committed(EquatableArray<Entry> Entries, LogIndex CommitIndex) : Effect;
 
-    /// <summary>The state was replaced by a snapshot; tables are to be built anew from it.</summary>
+    /// <summary>The state was replaced by a snapshot; what follows the log must start again from it.</summary>
     public sealed record Restored(Snapshot Snapshot) : Effect;
 
     /// <summary>Let the waiter go on (write the ack, or answer the caller).</summary>

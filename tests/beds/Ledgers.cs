@@ -1,5 +1,5 @@
 using System.Globalization;
-using ClusterRas.Storage;
+using ClusterRas.Protocol;
 
 namespace ClusterRas.Beds;
 
@@ -29,7 +29,7 @@ public static class Ledgers
             foreach (var life in panics)
             {
                 var rows = byLife[life].ToList();
-                var told = rows.Count(row => row.Kind == Protocol.EventKind.Panic);
+                var told = rows.Count(row => row.Kind == EventKind.Panic);
                 if (told == 0)
                 {
                     lost.Add(life);
@@ -57,7 +57,7 @@ public static class Ledgers
 
             foreach (var rows in byLife.Where(rows => !panics.Contains(rows.Key)))
             {
-                if (rows.Any(row => row.Kind != Protocol.EventKind.Silent))
+                if (rows.Any(row => row.Kind != EventKind.Silent))
                 {
                     findings.Add(new("S6", $"{ledger.Name} has an incident of {rows.Key} that nobody told"));
                 }
@@ -74,11 +74,11 @@ public static class Ledgers
         return new LedgerVerdict(lost.Count, doubled.Count, falselySilent, findings);
     }
 
-    private static LifeName NameOf(IncidentRow row) =>
+    private static LifeName NameOf(Incident row) =>
         new(row.Victim.Value + 1, row.Life.Boot.Value.ToString("x32", CultureInfo.InvariantCulture));
 
-    private static string Essence(IncidentRow row) =>
-        $"#{row.Id.Index.Value} {row.Kind} of {NameOf(row)}: {(row.IsOpen ? "open" : "closed " + row.CloseReason)}";
+    private static string Essence(Incident row) =>
+        $"#{row.Id.Index.Value} {row.Kind} of {NameOf(row)}: {(row.IsOpen ? "open" : "closed " + row.Closed)}";
 
     // What most of them have is held to be right.
     private static IEnumerable<Finding> Differences(List<(NodeLedger Ledger, HashSet<string> Rows)> essences)

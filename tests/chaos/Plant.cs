@@ -22,10 +22,11 @@ internal sealed record Plant(string Kind, Machine Machine, LifeName Life)
             machines[(int)prng.Below(machines.Count)],
             panics.OrderBy(life => life.Boot, StringComparer.Ordinal).ElementAt((int)prng.Below(panics.Count))
         );
-        var where = string.Create(
-            CultureInfo.InvariantCulture,
-            $"victim = {plant.Life.Number - 1} AND boot = '{plant.Life.Boot}'"
-        );
+        var id = new NodeLedger(plant.Machine.Name, plant.Machine.DataPath)
+            .Read()
+            .First(incident => incident.Life.Boot.Value == LedgerSchema.ReadId(plant.Life.Boot))
+            .Id.Index.Value;
+        var where = string.Create(CultureInfo.InvariantCulture, $"WHERE log_index = {id}");
         using var ledger = SqliteConnection.Open(
             new LedgerFiles(plant.Machine.DataPath).Database,
             create: false,
@@ -33,9 +34,9 @@ internal sealed record Plant(string Kind, Machine Machine, LifeName Life)
         );
         ledger.Execute(
             kind == LoseOne
-                ? $"DELETE FROM incidents WHERE {where}"
-                : $"CREATE TEMP TABLE again AS SELECT * FROM incidents WHERE {where}; UPDATE again SET id = id + 1000000; "
-                    + "INSERT INTO incidents SELECT * FROM again"
+                ? $"DELETE FROM entries {where}; DELETE FROM snapshot_entries {where}"
+                : $"INSERT INTO snapshot_entries SELECT log_index + 1000000, term, kind, payload FROM entries {where} "
+                    + $"UNION ALL SELECT log_index + 1000000, term, kind, payload FROM snapshot_entries {where}"
         );
         return plant;
     }

@@ -48,7 +48,7 @@ internal sealed class Lab(string home)
 
     public static Task UntilAsync(Action assert) => EventuallyAsync(() => Task.Run(assert));
 
-    public static IReadOnlyList<Storage.IncidentRow> Incidents(Machine node) =>
+    public static IReadOnlyList<Protocol.Incident> Incidents(Machine node) =>
         new NodeLedger(node.Name, node.DataPath).Read();
 
     /// <summary>Creates the network and the topology, and starts nothing.</summary>

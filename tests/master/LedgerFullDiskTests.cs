@@ -29,7 +29,7 @@ public sealed class LedgerFullDiskTests : IDisposable
 
         var stalled = victim.WaitFor("stalled");
         victim.Say("read");
-        victim.WaitFor("read").ShouldBe("0");
+        victim.WaitFor("read").ShouldBe("True");
         victim.Say("free");
         victim.WaitFor("freed");
         while (victim.WaitFor("persisted") != "40") { }

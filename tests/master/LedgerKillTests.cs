@@ -79,6 +79,7 @@ public sealed class LedgerKillTests(ITestOutputHelper output) : IDisposable
             storm.Next();
         }
 
+        Unarchived.Problem(folder.Path, state).ShouldBeNull();
         var notes = opening.Notes.Count == 0 ? "" : "; " + string.Join("; ", opening.Notes);
         output.WriteLine($"round {round}: {persisted} told as persisted, {storm.Number} on disk{notes}");
     }

@@ -341,9 +341,9 @@ public sealed class LedgerTests : IDisposable
         ledger.Enqueue(new(1), Append(opened));
         told.WaitForPersisted(1);
 
-        // No other write comes, so nothing but the ledger's own patience (20 ms) shows it.
+        // No other write comes, so nothing but the ledger's own timer stores it.
         ledger.Enqueue(Committed(opened));
-        Until.True(() => ledger.Reader.Incidents(1, null).Count == 1, "the incident is shown");
+        Until.True(() => ledger.Reader.HasCommitted(opened.Index), "the commit index is stored");
 
         told.Persisted.ShouldBe([1L]);
     }

@@ -30,7 +30,14 @@ internal static class LedgerVictim
         LedgerOpening opening;
         try
         {
-            opening = Ledger.Open(new LedgerOptions { Folder = folder, RetryEvery = TimeSpan.FromMilliseconds(20) });
+            opening = Ledger.Open(
+                new LedgerOptions
+                {
+                    Folder = folder,
+                    RetryEvery = TimeSpan.FromMilliseconds(20),
+                    Archive = new(),
+                }
+            );
         }
         catch (LedgerException refusal)
         {
@@ -101,7 +108,7 @@ internal static class LedgerVictim
                     Tell("freed");
                     break;
                 case ["read"]:
-                    Tell($"read {ledger.Reader.Incidents(10, null).Count}");
+                    Tell($"read {ledger.Reader.HasCommitted(default)}");
                     break;
             }
         }

@@ -53,7 +53,7 @@ internal sealed class Storm(ulong seed)
         }
 
         write = write with { Append = [.. append] };
-        if (prng.Chance(1, 40) && committed > (snapshot?.LastIndex.Value ?? 0))
+        if (prng.Chance(1, 8) && committed > (snapshot?.LastIndex.Value ?? 0))
         {
             write = write with { Snapshot = Compact() };
         }

@@ -16,16 +16,16 @@ public sealed class WriteQueueTests
     private readonly WriteQueue queue = new(new LedgerOptions { Folder = "", ShowWithin = TimeSpan.FromHours(1) });
 
     [Fact]
-    public void TheLogWriteOfAnAck_OvertakesTableUpdates_WhichAreNotLost()
+    public void TheCommitIndex_WaitsForTheNextLogWrite_AndSharesItsTransaction()
     {
-        var (update, write) = (new LedgerWork.Committed([Opened]), Append(Opened));
-        queue.Add(update);
+        var (commit, write) = (new LedgerWork.Committed(Opened.Index), Append(Other));
+        queue.Add(commit);
         queue.DueIn.ShouldBeGreaterThan(TimeSpan.Zero);
         queue.Add(write).ShouldBeTrue();
+        queue.DueIn.ShouldBeLessThanOrEqualTo(TimeSpan.Zero);
 
-        Take().ShouldBe([write]);
-        Take(all: true).ShouldBe([update]);
-        Take(all: true).ShouldBeEmpty();
+        Take().ShouldBe([commit, write]);
+        Take().ShouldBeEmpty();
     }
 
     [Fact]
@@ -44,27 +44,6 @@ public sealed class WriteQueueTests
         copy.DueIn.ShouldBeGreaterThan(TimeSpan.Zero);
         copy.Add(Append(Other));
         copy.DueIn.ShouldBeLessThanOrEqualTo(TimeSpan.Zero);
-    }
-
-    [Fact]
-    public void AllOtherWork_KeepsItsOrder()
-    {
-        var snapshot = new Snapshot(new(2), new(1), []);
-        LedgerWork[] barriers =
-        [
-            Append(Other),
-            new LedgerWork.Committed([Other]),
-            new LedgerWork.Restored(snapshot),
-            new LedgerWork.Write(default, new(null, new LogIndex(2), [], null, [], [])),
-            new LedgerWork.Write(default, new(null, null, [], snapshot, [], [])),
-        ];
-        foreach (var barrier in barriers)
-        {
-            List<LedgerWork> work = [Append(Opened), new LedgerWork.Committed([Opened]), barrier, Append(Opened)];
-            work.ForEach(one => queue.Add(one));
-
-            Take().ShouldBe(work);
-        }
     }
 
     [Fact]
@@ -98,10 +77,10 @@ public sealed class WriteQueueTests
 
     private static LedgerWork.Write Append(Entry entry) => new(default, new(null, null, [entry], null, [], []));
 
-    private List<LedgerWork> Take(bool all = false)
+    private List<LedgerWork> Take()
     {
         List<LedgerWork> group = [];
-        queue.Fill(group, 100, all);
+        queue.Fill(group, 100);
         return group;
     }
 }

@@ -15,6 +15,7 @@ internal static class CoreRegistration
         var callers = new CallerDesk();
         return services
             .AddSingleton(options)
+            .AddSingleton(state.Archive)
             .AddSingleton(gateway)
             .AddSingleton<Action<Input>>(gateway.Post)
             .AddSingleton(callers)

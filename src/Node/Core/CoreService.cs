@@ -9,6 +9,7 @@ namespace ClusterRas.Node;
 internal sealed class CoreService(
     IServiceProvider services,
     NodeOptions options,
+    ArchiveProgress archive,
     IEnumerable<RegisteredSource> registered,
     CoreGateway gateway,
     WishDesk requests,
@@ -148,7 +149,8 @@ internal sealed class CoreService(
 
             // Each core has its own recording, which is replayed from its start.
             var record = options.RecordPath is { } first ? RunRecording.NameAfter(first) : null;
-            Prepare(CoreState.Open(Core.NextOptions with { RecordPath = record }, log, signal.Received, renewDiskId));
+            var next = Core.NextOptions with { RecordPath = record };
+            Prepare(CoreState.Open(next, archive, log, signal.Received, renewDiskId));
             Core.Start();
         }
 

@@ -20,12 +20,21 @@ internal sealed record CoreState(
     ImmutableArray<HostPort> Listening
 )
 {
+    /// <summary>The process has one, which every ledger that it opens gets.</summary>
+    public required ArchiveProgress Archive { get; init; }
+
     /// <summary>The data directory had no ledger.</summary>
     public bool IsLedgerNew { get; private init; }
 
     /// <summary>Opens the ledger. May wait some seconds for an address of this machine, unless <paramref name="stopped"/> completes.</summary>
     /// <exception cref="LedgerException">The ledger cannot be used; the message says why and what to do.</exception>
-    public static CoreState Open(NodeOptions options, ILogger log, Task stopped, bool renewDiskId = false)
+    public static CoreState Open(
+        NodeOptions options,
+        ArchiveProgress archive,
+        ILogger log,
+        Task stopped,
+        bool renewDiskId = false
+    )
     {
         EtcdMarker.Check(options);
         var opening = Ledger.Open(
@@ -34,6 +43,7 @@ internal sealed record CoreState(
                 IsCopy = options.Etcd is not null,
                 Folder = options.DataFolder,
                 RenewDiskId = renewDiskId,
+                Archive = archive,
             }
         );
         log.LedgerOpened(opening);
@@ -76,6 +86,7 @@ internal sealed record CoreState(
             listening
         )
         {
+            Archive = archive,
             IsLedgerNew = opening.Condition == LedgerCondition.Fresh,
         };
     }

@@ -103,7 +103,6 @@ internal sealed class EffectRunner(
                 History?.Follow(committed);
                 break;
             case Effect.Restored restored:
-                MustTake(ledger.Enqueue(restored));
                 History?.Follow(restored);
                 break;
             case Effect.Release release when IsFresh(release, release.Decision):

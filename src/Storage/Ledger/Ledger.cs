@@ -4,8 +4,7 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Storage;
 
-/// <summary>One node's ledger: everything that the protocol must find again after a crash, and the incident
-/// tables.</summary>
+/// <summary>One node's ledger: everything that the protocol must find again after a crash.</summary>
 /// <remarks>One thread puts all that waits into one transaction and one fsync (group commit), as <see cref="WriteQueue"/>
 /// orders it. Nothing that enqueues ever waits; reading goes over a connection of its own and is served while the disk takes
 /// no writes. What happens when it does not: docs/internals/adr/0005-full-disk-and-failed-fsync.md.</remarks>
@@ -37,7 +36,7 @@ public sealed class Ledger : IDisposable
         Reader = reader;
     }
 
-    /// <summary>The incident tables, as an operator's own query finds them.</summary>
+    /// <summary>What the file holds, as another connection finds it.</summary>
     public LedgerReader Reader { get; }
 
     /// <summary>Opens the ledger in the folder, or makes one. One that fails a check (B5) is set aside, never
@@ -129,7 +128,7 @@ public sealed class Ledger : IDisposable
         lock (gate)
         {
             EndGroup();
-            waiting.Fill(group, options.GroupMax, takesAll: true);
+            waiting.Fill(group, options.GroupMax);
         }
 
         return group.Count > 0 && WriteGroup(listener);
@@ -154,15 +153,10 @@ public sealed class Ledger : IDisposable
         return Enqueue(new LedgerWork.Write(ticket, write));
     }
 
-    /// <summary>Into the incident tables, seen by readers after <see cref="LedgerOptions.ShowWithin"/>; has no fsync of its own. Entries that
-    /// were shown before are skipped.</summary>
+    /// <summary>Stores the commit index with the next write, or after <see cref="LedgerOptions.ShowWithin"/>; has no fsync of its own.</summary>
     /// <returns>As <see cref="Enqueue(Ticket, DiskWrite)"/>.</returns>
-    public bool Enqueue(Effect.Committed committed) => Enqueue(new LedgerWork.Committed(committed.Entries));
-
-    /// <summary>The incident tables catch up with the snapshot; rows that it no longer tells about stay as
-    /// history.</summary>
-    /// <returns>As <see cref="Enqueue(Ticket, DiskWrite)"/>.</returns>
-    public bool Enqueue(Effect.Restored restored) => Enqueue(new LedgerWork.Restored(restored.Snapshot));
+    public bool Enqueue(Effect.Committed committed) =>
+        committed.Entries.Count == 0 || Enqueue(new LedgerWork.Committed(committed.Entries[^1].Index));
 
     /// <summary>Completes when other connections can read everything that was enqueued before. Waits as long as the disk refuses writes.</summary>
     /// <returns>False: the ledger had failed or was closing.</returns>
@@ -185,31 +179,12 @@ public sealed class Ledger : IDisposable
     /// lost.</summary>
     public void Dispose() => Close(tidies: true);
 
-    /// <summary>Gives the tables what was committed before this opening: the core does not say it again, and what the next entry means
-    /// depends on it. It waits as any work does, so that a locked database does not fail the opening.</summary>
-    internal void Recall(StoredState stored)
-    {
-        if (stored.Snapshot is { } snapshot)
-        {
-            _ = Enqueue(new LedgerWork.Restored(snapshot));
-        }
-
-        EquatableArray<Entry> shown =
-        [
-            .. stored.Entries.TakeWhile(entry => entry.Index.CompareTo(stored.CommitIndex) <= 0),
-        ];
-        if (shown.Count > 0)
-        {
-            _ = Enqueue(new LedgerWork.Committed(shown, IsRecalled: true));
-        }
-    }
-
     /// <summary>Closes as a crash does: what waits is not written by this call, and the write-ahead log stays as it is.</summary>
     internal void Abandon()
     {
         lock (gate)
         {
-            waiting.Fill([], int.MaxValue, takesAll: true);
+            waiting.Fill([], int.MaxValue);
         }
 
         Close(tidies: false);
@@ -282,7 +257,7 @@ public sealed class Ledger : IDisposable
                 dueIn = waiting.DueIn;
                 if (closing || dueIn <= TimeSpan.Zero)
                 {
-                    waiting.Fill(group, options.GroupMax, takesAll: closing);
+                    waiting.Fill(group, options.GroupMax);
                     return group.Count > 0;
                 }
             }
@@ -364,7 +339,7 @@ public sealed class Ledger : IDisposable
                 // Where only its mark was refused the group is not written again, and what joined it would be told and lost.
                 if (!isCommitted)
                 {
-                    waiting.Fill(group, int.MaxValue, takesAll: true);
+                    waiting.Fill(group, int.MaxValue);
                 }
             }
         }

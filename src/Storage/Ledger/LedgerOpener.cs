@@ -185,7 +185,6 @@ internal sealed class LedgerOpener(LedgerOptions options)
         }
 
         var ledger = new Ledger(options, writer, new LedgerReader(files), marks);
-        ledger.Recall(sound.State);
         if (isFull)
         {
             ledger.Defer(writer.At);

@@ -19,10 +19,10 @@ public sealed record LedgerOptions
     /// <summary>A write that the disk refused is tried again this often. Default 500 ms.</summary>
     public TimeSpan RetryEvery { get; init; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Committed entries are collected for this long before the incident tables are updated. Default 200 ms.</summary>
+    /// <summary>The commit index, and other writes that no ack waits for, are collected for at most this long. Default 200 ms.</summary>
     public TimeSpan ShowWithin { get; init; } = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>An entry counts twice, written and shown, and on etcd a node takes sixteen times its limit of unwritten entries.
+    /// <summary>An entry counts up to three times, with its write and its commit, and on etcd a node takes sixteen times its limit of unwritten entries.
     /// Reaching this multiple therefore means that the protocol no longer limits itself.</summary>
     internal const int QueuedPerUnpersisted = 64;
 
@@ -34,8 +34,11 @@ public sealed record LedgerOptions
     /// second of it. One that the disk has refused takes all that waits. Default 1,024.</summary>
     public int GroupMax { get; init; } = 1024;
 
-    /// <summary>Incidents kept for operators; the node with most closed ones loses its oldest, and panics last. Default 100,000.</summary>
-    public int IncidentsMax { get; init; } = 100_000;
+    /// <summary>A snapshot keeps the committed entries that this archive lacks. Null: none are kept.</summary>
+    public ArchiveProgress? Archive { get; init; }
+
+    /// <summary>Most entries that are kept for the archive. Default 250,000.</summary>
+    internal int UnarchivedMax { get; init; } = 250_000;
 
     /// <summary>Pages of 4 KiB in the write-ahead log before they are copied into the database. Default
     /// 1,000.</summary>
@@ -48,6 +51,6 @@ public sealed record LedgerOptions
     /// <summary>Schema migrations; tests append their own.</summary>
     internal IReadOnlyList<string> Migrations { get; init; } = LedgerSchema.Migrations;
 
-    /// <summary>Wall clock for the names of set-aside folders and for <c>written_utc</c>; decides nothing.</summary>
+    /// <summary>Wall clock for the names of set-aside folders and for <c>created_utc</c>; decides nothing.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 }

@@ -6,11 +6,11 @@ namespace ClusterRas.Storage;
 
 /// <summary>The tables. Ids are 32 hex digits, enumerations are their names, so that the sqlite3 shell shows them
 /// readably.</summary>
-/// <remarks>Above the line is what the protocol stands on; below it are views of committed entries, for
-/// operators.</remarks>
+/// <remarks>A ledger may also have <see cref="UnarchivedEntries"/>, and the tables of <see cref="IncidentTablesReader"/>. Neither
+/// counts for the schema version.</remarks>
 internal static class LedgerSchema
 {
-    /// <summary>The schema of release 0.1.0, which <see cref="Tables"/> creates. Later changes are migrations.</summary>
+    /// <summary>The version of release 0.1.0, and of <see cref="Tables"/>. Later changes are migrations.</summary>
     internal const int BaseVersion = 2;
 
     /// <summary>SQL scripts that each raise the schema version by one. Append only; new ledgers run them too.</summary>
@@ -24,7 +24,7 @@ internal static class LedgerSchema
             disk_id TEXT NOT NULL,
             created_utc TEXT NOT NULL,
             writes INTEGER NOT NULL,        -- durable transactions; must match the mark beside this file
-            shown_index INTEGER NOT NULL,   -- committed entries up to here are in the tables below
+            shown_index INTEGER NOT NULL,   -- the log is committed up to here; written lazily
             boot_id TEXT NOT NULL,
             tag INTEGER NOT NULL
         ) STRICT;
@@ -60,90 +60,6 @@ internal static class LedgerSchema
             place INTEGER PRIMARY KEY,
             report TEXT NOT NULL UNIQUE,
             body BLOB NOT NULL
-        ) STRICT;
-
-        CREATE TABLE incidents(
-            id INTEGER PRIMARY KEY,         -- log index of the entry that opened it
-            term INTEGER NOT NULL,
-            victim INTEGER NOT NULL,
-            boot TEXT NOT NULL,
-            tag INTEGER NOT NULL,
-            claim INTEGER NOT NULL,
-            kind TEXT NOT NULL,             -- grows: Silent, KernelReboot, Panic
-            opened_kind TEXT NOT NULL,
-            drill INTEGER NOT NULL,
-            state TEXT NOT NULL,            -- open, closed
-            verdict TEXT NOT NULL,
-            result INTEGER NOT NULL,
-            left_ms INTEGER,                -- least that was left of the window; NULL: no window
-            handlers TEXT NOT NULL,
-            reports INTEGER NOT NULL,       -- seen, of which at most 64 are in table reports
-            fell_silent_index INTEGER,
-            closed_index INTEGER,
-            close_reason TEXT,
-            closed_by TEXT,
-            written_utc TEXT NOT NULL       -- the entry's time; without one, when this row was made
-        ) STRICT;
-        CREATE INDEX incidents_closed ON incidents(id) WHERE state = 'closed';
-        CREATE TABLE reports(
-            log_index INTEGER PRIMARY KEY,
-            incident INTEGER NOT NULL,
-            witness INTEGER NOT NULL,
-            witness_boot TEXT NOT NULL,
-            door TEXT NOT NULL,
-            kind TEXT NOT NULL,
-            id_high TEXT NOT NULL,
-            id_low TEXT NOT NULL,
-            victim_eid TEXT,
-            victim_cna INTEGER,
-            victim_node INTEGER,
-            tag INTEGER NOT NULL,
-            waiter TEXT NOT NULL,
-            window_ms INTEGER,
-            age_ms INTEGER NOT NULL,
-            left_ms INTEGER,
-            detail TEXT
-        ) STRICT;
-        CREATE INDEX reports_incident ON reports(incident);
-        CREATE TABLE answers(
-            log_index INTEGER PRIMARY KEY,
-            incident INTEGER NOT NULL,
-            verdict TEXT NOT NULL,
-            result INTEGER NOT NULL
-        ) STRICT;
-        CREATE INDEX answers_incident ON answers(incident);
-        CREATE TABLE handler_results(
-            log_index INTEGER NOT NULL,
-            incident INTEGER NOT NULL,
-            handler TEXT NOT NULL,
-            outcome TEXT NOT NULL,
-            result INTEGER NOT NULL,
-            message TEXT NOT NULL,
-            PRIMARY KEY(log_index, handler)
-        ) STRICT;
-        CREATE INDEX handler_results_incident ON handler_results(incident);
-        CREATE TABLE releases(
-            log_index INTEGER PRIMARY KEY,
-            incident INTEGER NOT NULL,
-            witness INTEGER NOT NULL,
-            witness_boot TEXT NOT NULL,
-            door TEXT NOT NULL,
-            kind TEXT NOT NULL,
-            id_high TEXT NOT NULL,
-            id_low TEXT NOT NULL,
-            verdict TEXT NOT NULL,
-            outcome TEXT NOT NULL,
-            left_ms INTEGER
-        ) STRICT;
-        CREATE INDEX releases_incident ON releases(incident);
-        CREATE TABLE handlers(
-            name TEXT PRIMARY KEY,
-            kinds TEXT NOT NULL,
-            deadline_ms INTEGER NOT NULL,
-            required INTEGER NOT NULL,
-            idempotent INTEGER NOT NULL,
-            needs_silence INTEGER NOT NULL,
-            declared_index INTEGER NOT NULL
         ) STRICT;
         """;
 

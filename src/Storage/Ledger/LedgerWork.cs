@@ -30,22 +30,15 @@ internal abstract record LedgerWork
             || Change.OutboxPut.Count > 0;
     }
 
-    /// <summary>To be shown in the incident tables.</summary>
-    /// <param name="IsRecalled">They were shown before the last opening, and are no backlog.</param>
-    internal sealed record Committed(EquatableArray<Entry> Entries, bool IsRecalled = false) : LedgerWork
+    /// <summary>The log is committed up to this entry.</summary>
+    internal sealed record Committed(LogIndex Index) : LedgerWork
     {
-        internal override int Weight => IsRecalled ? 1 : 1 + Math.Min(Entries.Count, EntriesCountedMax);
+        internal override int Weight => 1;
     }
 
     /// <summary>Makes all earlier work due, and completes when that is in the database.</summary>
     internal sealed record Flush(TaskCompletionSource<bool> Done) : LedgerWork
     {
         internal override int Weight => 0;
-    }
-
-    /// <summary>The incident tables are to catch up with a snapshot.</summary>
-    internal sealed record Restored(Snapshot Snapshot) : LedgerWork
-    {
-        internal override int Weight => 1;
     }
 }

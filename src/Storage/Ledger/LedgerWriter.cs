@@ -19,8 +19,6 @@ internal sealed class LedgerWriter : IDisposable
     private readonly MarkFile marks;
     private SqliteConnection? connection;
     private LogTables? log;
-    private IncidentTables? incidents;
-    private OpenIncidents book = OpenIncidents.None;
     private HighWaterMark at;
     private HighWaterMark? deferred;
     private bool unmarked;
@@ -67,9 +65,9 @@ internal sealed class LedgerWriter : IDisposable
         }
 
         var durable = group.Any(work => work.IsDurable);
-        var (open, logTables, incidentTables) = Connected();
+        var (open, logTables) = Connected();
 
-        var (next, nextBook) = (at, book);
+        var next = at;
         try
         {
             Sync(open, durable);
@@ -82,10 +80,7 @@ internal sealed class LedgerWriter : IDisposable
                         next = logTables.Apply(write.Change, next);
                         break;
                     case LedgerWork.Committed committed:
-                        nextBook = incidentTables.Show(committed.Entries, nextBook);
-                        break;
-                    case LedgerWork.Restored restored:
-                        nextBook = incidentTables.Catch(restored.Snapshot);
+                        logTables.Commit(committed.Index);
                         break;
                 }
             }
@@ -110,7 +105,7 @@ internal sealed class LedgerWriter : IDisposable
             throw;
         }
 
-        (at, book) = (next, nextBook);
+        at = next;
         unmarked = durable;
         return true;
     }
@@ -129,7 +124,7 @@ internal sealed class LedgerWriter : IDisposable
     /// <summary>Takes the tag of a new boot or a new disk id, fsynced; see <see cref="Ledger.NextTag"/>.</summary>
     internal void Take(HighWaterMark next)
     {
-        var (open, _, _) = Connected();
+        var (open, _) = Connected();
         try
         {
             Sync(open, durable: true);
@@ -233,15 +228,15 @@ internal sealed class LedgerWriter : IDisposable
         }
     }
 
-    private (SqliteConnection Open, LogTables Log, IncidentTables Incidents) Connected()
+    private (SqliteConnection Open, LogTables Log) Connected()
     {
-        if (connection is null || log is null || incidents is null)
+        if (connection is null || log is null)
         {
             Reconnect();
         }
 
-        return connection is { } open && log is { } logTables && incidents is { } incidentTables
-            ? (open, logTables, incidentTables)
+        return connection is { } open && log is { } logTables
+            ? (open, logTables)
             : throw new LedgerException("The ledger's connection is closed.");
     }
 
@@ -294,8 +289,7 @@ internal sealed class LedgerWriter : IDisposable
         );
         syncs = true;
         connection = open;
-        log = new LogTables(open);
-        incidents = new IncidentTables(open, options.IncidentsMax, options.Clock);
+        log = new LogTables(open, options);
     }
 
     private void Drop()
@@ -303,6 +297,5 @@ internal sealed class LedgerWriter : IDisposable
         connection?.Dispose();
         connection = null;
         log = null;
-        incidents = null;
     }
 }

@@ -7,7 +7,7 @@ namespace ClusterRas.Storage;
 /// transaction.</summary>
 /// <remarks>A <see cref="DiskWrite"/> that breaks a rule of the log throws <see cref="LedgerException"/>: we erred, and
 /// nothing of it may reach the disk.</remarks>
-internal sealed class LogTables(SqliteConnection connection)
+internal sealed class LogTables(SqliteConnection connection, LedgerOptions options)
 {
     /// <summary>Does the whole write.</summary>
     /// <returns>Where the log and the hard state are then.</returns>
@@ -61,6 +61,10 @@ internal sealed class LogTables(SqliteConnection connection)
 
         return at;
     }
+
+    /// <summary>Raises the stored commit index.</summary>
+    internal void Commit(LogIndex index) =>
+        connection.Statement("UPDATE meta SET shown_index = ?1 WHERE shown_index < ?1").Bind(1, index.Value).Run();
 
     private HighWaterMark Put(HardState state, HighWaterMark at)
     {
@@ -161,6 +165,17 @@ internal sealed class LogTables(SqliteConnection connection)
         var same = TermAt(snapshot.LastIndex) == snapshot.LastTerm.Value;
         var chain = same ? ChainAt(snapshot.LastIndex) : null;
         var kept = chain ?? content.Then(snapshot.LastIndex, snapshot.LastTerm, []);
+        if (options.Archive is { } archive)
+        {
+            var committed = same ? snapshot.LastIndex.Value : Math.Min(KnownCommitted(), snapshot.LastIndex.Value);
+            UnarchivedEntries.Keep(connection, archive.Index, committed, options.UnarchivedMax);
+            if (archive.IsMigrated)
+            {
+                IncidentTablesReader.Drop(connection);
+            }
+        }
+
+        Commit(snapshot.LastIndex);
         connection
             .Statement("DELETE FROM entries WHERE log_index <= ?1")
             .Bind(1, chain is null ? long.MaxValue : snapshot.LastIndex.Value)
@@ -174,6 +189,13 @@ internal sealed class LogTables(SqliteConnection connection)
             .Run();
         return chain is null ? at with { LastIndex = snapshot.LastIndex, Chain = kept } : at;
     }
+
+    /// <summary>The stored commit index; 0 if the new snapshot contradicts an entry up to there, as after a quorum recovery.</summary>
+    private long KnownCommitted() =>
+        connection.Number(
+            "SELECT shown_index FROM meta WHERE NOT EXISTS(SELECT 1 FROM entries JOIN snapshot_entries USING(log_index) "
+                + "WHERE log_index <= shown_index AND entries.term <> snapshot_entries.term)"
+        ) ?? 0;
 
     /// <summary>The chain's hash at an index that is in the log, the snapshot's last, or 0; null elsewhere.</summary>
     private ChainHash? ChainAt(LogIndex index)

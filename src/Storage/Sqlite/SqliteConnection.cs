@@ -80,6 +80,15 @@ public sealed class SqliteConnection : IDisposable
         return number;
     }
 
+    /// <summary>The database has a table of this name.</summary>
+    internal bool HasTable(string name)
+    {
+        var statement = Statement("SELECT 1 FROM sqlite_schema WHERE type = 'table' AND name = ?1").Bind(1, name);
+        var isThere = statement.Step();
+        statement.Clear();
+        return isThere;
+    }
+
     /// <summary>Pages written to the WAL since the last call.</summary>
     internal int TakePagesWritten()
     {

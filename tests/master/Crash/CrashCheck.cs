@@ -146,7 +146,7 @@ internal sealed class CrashCheck(ulong seed, DiskId disk)
 
         using (opening.Ledger)
         {
-            var wrong = Judge(opening);
+            var wrong = Judge(opening) ?? Unarchived.Problem(folder, opening.State);
             // What a process has been given it builds upon.
             watched?.Note(new DiskOperation.Told(found));
             return wrong;

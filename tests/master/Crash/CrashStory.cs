@@ -16,7 +16,7 @@ internal sealed class CrashStory : IDisposable
     private readonly Storm storm;
     private readonly bool batches;
 
-    /// <param name="batches">Table updates wait for the default delay, so log writes overtake them. Otherwise they are written at once.</param>
+    /// <param name="batches">The commit index waits for the next log write. Otherwise it is written at once.</param>
     public CrashStory(ulong seed, bool batches = false)
     {
         this.batches = batches;
@@ -42,6 +42,7 @@ internal sealed class CrashStory : IDisposable
             Folder = folder,
             RetryEvery = TimeSpan.FromMilliseconds(1),
             CheckpointPages = 24,
+            Archive = new(),
         };
         return batches ? options : options with { ShowWithin = TimeSpan.Zero };
     }

@@ -78,7 +78,7 @@ public sealed class LedgerRefusedCallTests(ITestOutputHelper output)
             hangs.Wait(Told.Patience, TestContext.Current.CancellationToken).ShouldBeTrue();
 
             ledger.Enqueue(new(2), Samples.Append(Samples.Text(61, 1, "meanwhile"))).ShouldBeTrue();
-            ledger.Reader.Incidents(10, null).ShouldBeEmpty();
+            ledger.Reader.HasCommitted(default).ShouldBeTrue();
             told.Persisted.ShouldBe([1]);
         }
         finally

@@ -236,7 +236,7 @@ internal sealed class Cluster : IDisposable
             if (host.Process?.Status is { } status)
             {
                 See(new Sighting.Told(Now, host.Node, status));
-                host.Disk.CompareTables(status);
+                host.Disk.CompareIncidents(status);
             }
         }
     }

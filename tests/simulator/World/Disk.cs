@@ -57,10 +57,7 @@ internal sealed class Disk(Cluster cluster, Host host, DiskId id, Prng chance)
         Follow(committed);
     }
 
-    /// <summary>As for entries; the model keeps no tables.</summary>
-    public void Show(Effect.Restored restored) => MustTake(ledger?.Open.Enqueue(restored));
-
-    /// <summary>As <see cref="Show(Effect.Committed)"/>; the real ledger was given it by the product's own runner.</summary>
+    /// <summary>As <see cref="Show"/>; the real ledger was given it by the product's own runner.</summary>
     public void Follow(Effect.Committed committed)
     {
         waiting.Add(new Work(null, null, committed.CommitIndex));
@@ -197,11 +194,11 @@ internal sealed class Disk(Cluster cluster, Host host, DiskId id, Prng chance)
         return opening.State;
     }
 
-    /// <summary>At the end of a life: the tables of a real ledger say what its node knows.</summary>
-    public void CompareTables(NodeStatus status)
+    /// <summary>At the end of a life: a real ledger says what its node knows.</summary>
+    public void CompareIncidents(NodeStatus status)
     {
         _ = WriteLedger();
-        if (ledger is not null && TableStory.Difference(ledger.Open.Reader, status.Book) is { } difference)
+        if (ledger is not null && StoredStory.Difference(ledger.Replay(), status.Book) is { } difference)
         {
             cluster.See(new Sighting.Broke(cluster.Now, host.Node, difference));
         }

@@ -79,8 +79,7 @@ internal sealed class EffectHands(Cluster cluster, Host host, AgentProcess proce
             case Effect.ToStore { Request: var request } when store is not null:
                 store.Send(request);
                 break;
-            case Effect.Restored restored:
-                host.Disk.Show(restored);
+            case Effect.Restored:
                 break;
             case Effect.Release release:
                 Release(release);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using ClusterRas.Protocol;
 using ClusterRas.Storage;
+using ClusterRas.Storage.Sqlite;
 
 namespace ClusterRas.Simulator.World;
 
@@ -52,6 +53,16 @@ internal sealed class RealLedger(string parent, string name) : IDisposable
 
         failed = failure;
         return told;
+    }
+
+    /// <summary>The book of the snapshot and the entries that the files call committed.</summary>
+    public IncidentBook Replay()
+    {
+        using var database = SqliteConnection.OpenForReading(new LedgerFiles(Folder).Database, TimeSpan.Zero);
+        var stored = ((LedgerFinding.Sound)new LedgerExam(database).Run(null)).State;
+        return (stored.Snapshot?.Entries ?? [])
+            .Concat(stored.Entries.TakeWhile(entry => entry.Index.Value <= stored.CommitIndex.Value))
+            .Aggregate(IncidentBook.Empty, static (book, entry) => book.Apply(entry, Instant.Zero));
     }
 
     /// <summary>The process is gone: the files stay as they are, with whatever is in the write-ahead log.</summary>
