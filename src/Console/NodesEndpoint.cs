@@ -24,7 +24,7 @@ internal sealed class NodesEndpoint(ConsoleSource source)
     /// <summary><c>GET /api/site?by=&amp;search=</c>.</summary>
     public Task GetSiteAsync(HttpContext context)
     {
-        var (query, now) = (context.Request.Query, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        var (query, now) = (context.Request.Query, ClusterTime.UnixMs);
         return ServeAsync(
             context,
             status => SitePicture.Of(status, query["by"].ToString(), query["search"].ToString(), now),

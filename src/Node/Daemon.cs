@@ -70,7 +70,7 @@ internal static class Daemon
             .Services.AddProcessLifetime(signal, logs)
             .AddCore(options, state)
             .AddSecurity(options)
-            .AddLinks()
+            .AddLinks(options)
             .AddGrpcApi()
             .AddAttachments()
             .AddWebConsole()

@@ -1,3 +1,4 @@
+using ClusterRas.Fabric;
 using ClusterRas.Processes;
 using V1 = ClusterRas.Wire.V1;
 
@@ -107,7 +108,7 @@ internal static class Preconditions
             return "it has sent no signed panic report";
         }
 
-        var age = DateTimeOffset.UtcNow - DateTimeOffset.FromUnixTimeMilliseconds((long)incident.OpenedUnixMs);
+        var age = ClusterTime.Now - DateTimeOffset.FromUnixTimeMilliseconds((long)incident.OpenedUnixMs);
         var wait = Math.Clamp((ProofComesWithin - age).Ticks, ProofWaitMin.Ticks, ProofComesWithin.Ticks);
         var watch = System.Diagnostics.Stopwatch.StartNew();
         while (true)

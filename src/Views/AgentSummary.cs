@@ -48,7 +48,7 @@ public sealed record AgentSummary(
             status.PanicReporting.Agents,
             status.Map.Topology,
             book.NoticeRules,
-            book.NoticeRules.Active(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()).LastOrDefault().Mute,
+            book.NoticeRules.Active(ClusterTime.UnixMs).LastOrDefault().Mute,
         ];
         if (
             !Last.TryGetValue(book.Agents, out var cached)

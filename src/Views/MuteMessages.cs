@@ -10,7 +10,7 @@ public sealed class MuteMessages(NodeStatus status, long? nowUnixMs = null)
     /// <summary>Most mutes in a status.</summary>
     public const int ListedMax = 64;
 
-    private readonly long now = nowUnixMs ?? DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+    private readonly long now = nowUnixMs ?? ClusterTime.UnixMs;
 
     // Many nodes share a mute, and its host list is costly.
     private readonly Dictionary<LogIndex, V1.Mute> made = [];

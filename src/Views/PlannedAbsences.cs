@@ -9,7 +9,7 @@ public sealed class PlannedAbsences(NodeStatus status, long? nowUnixMs = null)
     /// <summary>A shutdown that takes longer hangs.</summary>
     public static readonly TimeSpan ShutdownMax = TimeSpan.FromMinutes(10);
 
-    private readonly long now = nowUnixMs ?? DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+    private readonly long now = nowUnixMs ?? ClusterTime.UnixMs;
 
     private bool NodesMaySleep => status.Map.Topology.Tuning[ClusterOption.NodesMaySleep] == 1;
 

@@ -46,6 +46,52 @@ public sealed class WrongClockTests : IDisposable
         await cluster.UntilAsync("all agree", async () => await DifferencesAsync(client, master) == "");
     }
 
+    [Theory]
+    [InlineData(2, "120 min ahead of")]
+    [InlineData(-2, "120 min behind")]
+    public async Task OutvotedMaster_DatesIncidentsAndActions_AndJudgesMaintenance_ByTheMajority(
+        int hours,
+        string words
+    )
+    {
+        Assert.SkipWhen(WrongClock.Absence is not null, WrongClock.Absence ?? "");
+        var wrong = cluster[1];
+        wrong.Around = WrongClock.Around(TimeSpan.FromHours(hours));
+        if (await cluster.StartAsync() != wrong)
+        {
+            await RunAsync("transfer", "--to", wrong.Name);
+        }
+
+        await cluster.UntilAsync(
+            "the master knows that its clock is wrong",
+            async () =>
+                (await Rasctl.RunAsync(cluster.TopologyPath, "--node", wrong.Name, "health")).Out is var health
+                && health.Contains($"the clock of {wrong.Name} is {words}", StringComparison.Ordinal)
+                && !health.Contains("no majority", StringComparison.Ordinal)
+        );
+        await RunAsync("maintenance", "n2", "--for", "1h", "--why", "firmware");
+        await cluster.AckedAsync(cluster[2].Kernel.Tell(RealCluster.Panic(3)));
+
+        var list = await wrong.Operator.ListIncidentsAsync(new ListIncidentsRequest(), RealNode.Soon);
+        ShouldBeRecent(list.Incidents.Single(incident => incident.Kind == EventKind.Panic).OpenedUnixMs);
+        var acts = await wrong.Operator.ListActsAsync(new ListActsRequest(), RealNode.Soon);
+        ShouldBeRecent(acts.Acts.Single(act => act.Why == "firmware").SaidUnixMs);
+        (await wrong.StatusAsync())!.MuteCount.ShouldBe(1u);
+        using var client = new HttpClient();
+        (await AheadOfMasterAsync(client, cluster[2])).ShouldBe(0);
+
+        async Task RunAsync(params string[] arguments)
+        {
+            var run = await Rasctl.RunAsync(cluster.TopologyPath, ["--node", wrong.Name, .. arguments]);
+            run.Status.ShouldBe(0, run.Error);
+        }
+
+        static void ShouldBeRecent(ulong unixMs) =>
+            DateTimeOffset
+                .FromUnixTimeMilliseconds((long)unixMs)
+                .ShouldBe(DateTimeOffset.UtcNow, TimeSpan.FromMinutes(10));
+    }
+
     private static async Task<string?> DifferencesAsync(HttpClient client, RealNode node)
     {
         using var overview = JsonDocument.Parse(

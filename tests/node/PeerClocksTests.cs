@@ -8,8 +8,8 @@ public sealed class PeerClocksTests
     private static readonly NodeId Here = new(0);
     private static readonly NodeId There = new(1);
 
-    private readonly Hand here = new() { UnixMs = 1_000_000 };
-    private readonly Hand there = new() { UnixMs = 1_000_000 };
+    private readonly Hand here = new() { UnixMs = 100_000_000 };
+    private readonly Hand there = new() { UnixMs = 100_000_000 };
 
     [Fact]
     public void Clock_ThatWasNotTold_IsNotKnown()
@@ -26,31 +26,82 @@ public sealed class PeerClocksTests
     public void Way_IsTakenForNoDifference_IfOneHeartbeatWasFast()
     {
         var clocks = new PeerClocks(Here, here);
-        there.UnixMs = 994_000;
+        there.UnixMs -= 6000;
         foreach (var wayMs in (int[])[900, 2, 400])
         {
             var frame = new PeerClocks(There, there).Stamp(Beat());
-            here.UnixMs += wayMs;
+            Pass(wayMs);
             clocks.Note(There, frame);
-            there.UnixMs += wayMs;
         }
 
         clocks.AheadOfMs(There).ShouldBe(6_002);
     }
 
-    [Fact]
-    public void Clock_ThatIsSet_IsKnownAfterSomeHeartbeats()
+    [Theory]
+    [InlineData(7_200_000)]
+    [InlineData(-7_200_000)]
+    public void OwnClock_ThatIsSet_IsOutvotedAtOnce_UntilItIsRepaired(long stepMs)
     {
-        var clocks = new PeerClocks(Here, here);
-        clocks.Note(There, new PeerClocks(There, there).Stamp(Beat()));
-        clocks.AheadOfMs(There).ShouldBe(0);
-        here.UnixMs += 50_000;
-        for (var beat = 0; beat < 32; beat++)
+        var (clocks, time) = Hearing(0, 0);
+        ErrorMs(time).ShouldBe(0);
+
+        here.UnixMs += stepMs;
+        ErrorMs(time).ShouldBe(0);
+        clocks.AheadOfMs(There).ShouldBe(stepMs);
+        clocks.AheadOfEntriesMs(Here).ShouldBe(stepMs);
+        ((Message.Heartbeat)clocks.Stamp(Beat()).Message).WallUnixMs.ShouldBe(here.UnixMs);
+
+        here.UnixMs += 500 - stepMs;
+        ErrorMs(time).ShouldBe(500);
+    }
+
+    [Theory]
+    [InlineData(0, new long[] { 59_000, 59_000 })]
+    [InlineData(0, new long[] { 7_200_000 })]
+    [InlineData(0, new long[] { -7_200_000 })]
+    [InlineData(0, new long[] { 7_200_000, 3_600_000 })]
+    [InlineData(0, new long[] { 0, -7_200_000, -7_200_000 })]
+    [InlineData(-7_200_000, new long[] { 0, -7_200_000, -7_200_000, -7_200_000 })]
+    [InlineData(61_000, new long[] { 61_000, 62_000 })]
+    public void OwnClock_YieldsOnlyToAMajority_ThatIsOverAMinuteAway(long correctionMs, long[] peersAheadMs) =>
+        ErrorMs(Hearing(peersAheadMs).Time).ShouldBe(correctionMs);
+
+    [Fact]
+    public void Peers_ThatFellSilent_VoteForAnHour()
+    {
+        var (_, time) = Hearing(0, 0);
+        here.UnixMs += 7_200_000;
+
+        Pass(3_599_000);
+        ErrorMs(time).ShouldBe(0);
+        Pass(1000);
+        ErrorMs(time).ShouldBe(7_200_000);
+    }
+
+    [Fact]
+    public void Heartbeats_ThatWaitedThroughAPause_SetNoClockBack()
+    {
+        var (clocks, time) = Hearing(0, 0);
+        Pass(300_000);
+
+        for (var beat = 0; beat < 100; beat++)
         {
-            clocks.Note(There, new PeerClocks(There, there).Stamp(Beat()));
+            Hear(clocks, -300_000, -300_000);
         }
 
-        clocks.AheadOfMs(There).ShouldBe(50_000);
+        ErrorMs(time).ShouldBe(0);
+    }
+
+    [Fact]
+    public void PeersClocks_ThatAreSetBack_AreBelievedAfterThreeSeconds()
+    {
+        var (clocks, time) = Hearing(0, 0);
+
+        Hear(clocks, -300_000, -300_000);
+        Pass(3000);
+        Hear(clocks, -300_000, -300_000);
+
+        ErrorMs(time).ShouldBe(-300_000);
     }
 
     [Fact]
@@ -63,10 +114,43 @@ public sealed class PeerClocksTests
 
     private static Frame Beat() => new(1, 0, 0, new Message.Heartbeat(new Life(new BootId(1), 0), []));
 
+    private (PeerClocks Clocks, MajorityClock Time) Hearing(params long[] peersAheadMs)
+    {
+        var clocks = new PeerClocks(Here, here);
+        var time = new MajorityClock(clocks, here);
+        ErrorMs(time).ShouldBe(0);
+        Hear(clocks, peersAheadMs);
+        return (clocks, time);
+    }
+
+    private void Hear(PeerClocks clocks, params long[] peersAheadMs)
+    {
+        foreach (var (at, aheadMs) in peersAheadMs.Index())
+        {
+            var peer = new NodeId(at + 1);
+            clocks.Note(peer, new PeerClocks(peer, new Hand { UnixMs = there.UnixMs + aheadMs }).Stamp(Beat()));
+        }
+    }
+
+    private long ErrorMs(TimeProvider time) => time.GetUtcNow().ToUnixTimeMilliseconds() - there.UnixMs;
+
+    private void Pass(long ms)
+    {
+        here.UptimeMs += ms;
+        here.UnixMs += ms;
+        there.UnixMs += ms;
+    }
+
     private sealed class Hand : TimeProvider
     {
+        public long UptimeMs { get; set; }
+
+        public override long TimestampFrequency => 1000;
+
         public long UnixMs { get; set; }
 
         public override DateTimeOffset GetUtcNow() => DateTimeOffset.FromUnixTimeMilliseconds(UnixMs);
+
+        public override long GetTimestamp() => UptimeMs;
     }
 }

@@ -166,7 +166,7 @@ public sealed class ConsoleFeed(ConsoleSource source, Moments moments, TimeProvi
         }
 
         PutIncidents(status, now);
-        age = ClusterPicture.Age(status, now, source.AheadOfMs);
+        age = ClusterPicture.Age(status, now, source.AheadOfEntriesMs);
     }
 
     /// <summary>Round trips change with every frame; nobody reads faster than this.</summary>

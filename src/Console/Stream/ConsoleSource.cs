@@ -17,6 +17,9 @@ public sealed record ConsoleSource(
     Func<NodeId, long?>? AheadOfMs = null
 )
 {
+    /// <summary>Like <see cref="AheadOfMs"/>, for the time by which the peer dates entries.</summary>
+    public Func<NodeId, long?>? AheadOfEntriesMs { get; init; } = AheadOfMs;
+
     /// <summary>The routes of other features.</summary>
     public IReadOnlyList<ConsoleRoutes> Routes { get; init; } = [];
 }

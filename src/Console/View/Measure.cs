@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Globalization;
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using ClusterRas.Views;
 
@@ -269,7 +270,7 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
 
     private static int Maintenance(NodeStatus status, Fabric.NodeId node)
     {
-        var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        var now = ClusterTime.UnixMs;
         return status.Book.NoticeRules.IsInMaintenance(node, now) ? 1 : 0;
     }
 
@@ -286,7 +287,7 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
             return [];
         }
 
-        var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        var now = ClusterTime.UnixMs;
         var counts = status
             .Book.Agents.Active.Keys.Concat(status.Book.Agents.Expected.Keys)
             .CountBy(node => (stateOf(node), status.Book.NoticeRules.IsInMaintenance(node, now)))

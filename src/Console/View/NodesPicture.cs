@@ -59,7 +59,7 @@ public static class NodesPicture
     public static NodesView Of(NodeStatus status, NodeQuery query)
     {
         var page = query.Run(status);
-        var maintenance = new MaintenanceWindows(status, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        var maintenance = new MaintenanceWindows(status, ClusterTime.UnixMs);
         return new(
             [.. page.Nodes.Select(node => Row(status, node, maintenance))],
             page.More,

@@ -1,3 +1,4 @@
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Evidence.Bmc;
@@ -42,9 +43,5 @@ internal static class BmcAttachments
             };
 
     public static Attachment Create(string type, string name, string summary, BmcTarget? bmc) =>
-        new(type, AttachmentSources.Ipmi, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), summary)
-        {
-            Name = name,
-            Location = $"{bmc}",
-        };
+        new(type, AttachmentSources.Ipmi, ClusterTime.UnixMs, summary) { Name = name, Location = $"{bmc}" };
 }

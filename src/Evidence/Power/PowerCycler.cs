@@ -23,7 +23,7 @@ public sealed class PowerCycler(
 
     private static readonly TimeSpan InspectionLife = TimeSpan.FromSeconds(10);
 
-    private static long Now => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+    private static long Now => ClusterTime.UnixMs;
 
     /// <exception cref="IOException">The BMC or the console failed, and nothing was done.</exception>
     internal async Task<Outcome> TryAsync(TopologyNode node, Incident incident, CancellationToken stop)

@@ -33,7 +33,7 @@ public sealed class PowerRecovery(
     /// <summary>Why a node that is due is not recovered; null: there is none.</summary>
     public string? Problem => problem;
 
-    private static long Now => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+    private static long Now => ClusterTime.UnixMs;
 
     /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(CancellationToken stop)

@@ -1,6 +1,7 @@
 using ClusterRas.Evidence.Consoles;
 using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Evidence.Verification;
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Evidence.SysRq;
@@ -19,7 +20,7 @@ internal sealed class HangRun(
     /// <summary>The kernel echoes no typing, and either answers no SysRq or lists a rasd that should be running.</summary>
     public bool IsHung { get; private set; }
 
-    private static long Now => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+    private static long Now => ClusterTime.UnixMs;
 
     public static Attachment Step(string name, string summary) =>
         new(AttachmentTypes.Action, AttachmentSources.Policy, Now, $"Hang policy: {summary}") { Name = name };

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using ClusterRas.Evidence.Consoles;
 using ClusterRas.Evidence.KernelLogs;
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Evidence.SysRq;
@@ -62,7 +63,7 @@ public sealed partial class SysRqSender
     private async Task<SysRqResult> RunAsync(IConsoleSession session, CancellationToken stop)
     {
         var (reader, lines) = (new ConsoleReader(session), new LineSplitter(line => Add(line.ToString())));
-        var sentAt = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        var sentAt = ClusterTime.UnixMs;
         await session.WriteAsync(new[] { (byte)key.Key }, afterBreak: true, stop).ConfigureAwait(false);
         var clock = Stopwatch.StartNew();
         try

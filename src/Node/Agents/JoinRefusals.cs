@@ -1,4 +1,5 @@
 using System.Threading.RateLimiting;
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using Grpc.Core;
 
@@ -21,7 +22,7 @@ internal sealed class JoinRefusals(CurrentMap map, ClusterClient cluster) : IDis
             return;
         }
 
-        var entry = new EntryPayload.JoinRefused(request, refusal, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        var entry = new EntryPayload.JoinRefused(request, refusal, ClusterTime.UnixMs);
         try
         {
             await turns

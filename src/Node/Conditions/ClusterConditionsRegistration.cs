@@ -17,7 +17,7 @@ internal static partial class ClusterConditionsRegistration
             .AddSingleton<AgentConditionCalls>()
             .AddSingleton<IConditionSink, MemberConditionSink>()
             .AddProblemSource(_ => status => ConditionSummary.Of(status).Problems)
-            .AddProblemSource(_ => status => QuarantineCapProblems(status, DateTimeOffset.UtcNow))
+            .AddProblemSource(_ => status => QuarantineCapProblems(status, ClusterTime.Now))
             .AddSingleton(provider =>
             {
                 var (map, log) = (provider.GetRequiredService<CurrentMap>(), provider.Logger("rasd"));

@@ -1,4 +1,5 @@
 using ClusterRas.Etcd;
+using ClusterRas.Fabric;
 using ClusterRas.Local;
 using ClusterRas.Master.Handlers;
 using ClusterRas.Node.Sources;
@@ -91,7 +92,7 @@ internal sealed class CoreInstance : IAsyncDisposable
             recording
         )
         {
-            WallClock = new WallClockWatch(TimeProvider.System, () => MonotonicClock.Now),
+            WallClock = new WallClockWatch(ClusterTime.Clock, () => MonotonicClock.Now),
         };
         logStarted = () =>
         {
@@ -188,7 +189,7 @@ internal sealed class CoreInstance : IAsyncDisposable
             return;
         }
 
-        var warrant = new Warrant($"rasd on {options.Node.Name}", why, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        var warrant = new Warrant($"rasd on {options.Node.Name}", why, ClusterTime.UnixMs);
         var (refusal, after) = await Service<Handover>()
             .LeaveAsync(before.Term, warrant, LeaveWithin, stopping.Token)
             .ConfigureAwait(false);

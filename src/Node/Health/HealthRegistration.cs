@@ -21,7 +21,7 @@ internal static class HealthRegistration
             .AddProblemSource(_ => overload.Problems)
             .AddProblemSource(_ => ClusterProblems.SpareVoter)
             .AddProblemSource(_ => status => ClusterProblems.Channels(status, board.ChannelsOf))
-            .AddProblemSource(_ => status => ClusterProblems.FailedNotifications(status, DateTimeOffset.UtcNow))
+            .AddProblemSource(_ => status => ClusterProblems.FailedNotifications(status, ClusterTime.Now))
             .AddProblemSource(provider =>
                 status => ClusterProblems.Keys(status, provider.GetRequiredService<PanicReportingTracker>().KeyIdsOf)
             )

@@ -94,7 +94,7 @@ internal sealed class ApiActions(ClusterService cluster, NodesService nodes, Api
 
     private async Task<string> AddAsync(Mute mute, ApiRequest request)
     {
-        mute.UntilUnixMs = (ulong)(DateTimeOffset.UtcNow + request.Duration("for")).ToUnixTimeMilliseconds();
+        mute.UntilUnixMs = (ulong)(ClusterTime.Now + request.Duration("for")).ToUnixTimeMilliseconds();
         mute.Why = request.Text("why");
         return MuteJson.Of((await cluster.Mute(new() { Mute = mute }, request.Call).ConfigureAwait(false)).Mute);
     }

@@ -70,7 +70,7 @@ internal sealed class ApiRequest(HttpContext http, Dictionary<string, string[]> 
             return null;
         }
 
-        return TimeText.Parse(text.Trim(), DateTimeOffset.UtcNow) is { } time
+        return TimeText.Parse(text.Trim(), ClusterTime.Now) is { } time
             ? Math.Max(0, time.ToUnixTimeMilliseconds())
             : throw Invalid(
                 $"{name} takes an age such as 2h, or a time such as 2026-11-20T12:00:00Z, not {Spelling.Shown(text)}"

@@ -56,11 +56,7 @@ internal sealed class InventoryImport(string path, StatusFeed feed, InventoryWri
             var status = await feed.WatchAsync(stop)
                 .FirstAsync(static one => one.IsBootRegistered, stop)
                 .ConfigureAwait(false);
-            var warrant = new Warrant(
-                status.OwnName(),
-                "inventory file",
-                DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()
-            );
+            var warrant = new Warrant(status.OwnName(), "inventory file", ClusterTime.UnixMs);
             await writer.WriteAsync(nodes, isImport: true, warrant, stop).ConfigureAwait(false);
             return true;
         }

@@ -9,8 +9,6 @@ namespace ClusterRas.Node;
 /// <summary>Certificates, clocks and settings that keep a running node out of the cluster.</summary>
 internal static class LinkProblems
 {
-    private const long SkewMsMax = 60_000;
-
     /// <param name="own">This node's certificate; null: no TLS.</param>
     public static IEnumerable<HealthProblem> Of(NodeStatus status, NodeCertificate? own, DateTimeOffset now)
     {
@@ -31,21 +29,18 @@ internal static class LinkProblems
     }
 
     /// <summary>Nodes whose clock is far from the median. They stay linked only until a new connection checks a certificate's dates.</summary>
-    public static IEnumerable<HealthProblem> Clocks(NodeStatus status, Func<NodeId, long?> behindMs)
+    public static IEnumerable<HealthProblem> Clocks(NodeStatus status, IReadOnlyList<(NodeId Node, long Ms)> clocks)
     {
-        var clocks = (
-            from node in status.Reachable()
-            let behind = behindMs(node.Id)
-            where behind is not null
-            orderby behind
-            select (node.Name, BehindMs: behind.Value)
-        ).ToList();
-        return from clock in clocks
-            let offMs = clock.BehindMs - clocks[clocks.Count / 2].BehindMs
-            where Math.Abs(offMs) > SkewMsMax
+        var vote = ClockVote.Of(clocks);
+        var median = FormerNode.NameOf(vote.Median, status.Map.Topology, status.Map.Former);
+        return from node in status.Reachable()
+            join clock in clocks on node.Id equals clock.Node
+            where vote.IsFar(clock.Ms)
+            let minutes = Math.Round(Math.Abs(clock.Ms - vote.MedianMs) / 60_000.0)
             select Clock(
-                clock.Name,
-                $"the clock of {clock.Name} is {Math.Round(Math.Abs(offMs) / 60_000.0)} min {(offMs > 0 ? "behind" : "ahead of")} that of {clocks[clocks.Count / 2].Name}"
+                node.Name,
+                $"the clock of {node.Name} is {minutes} min {(clock.Ms < vote.MedianMs ? "behind" : "ahead of")} that of {median}"
+                    + (vote.HasMajority ? "" : "; no majority of the clocks agrees, so either may be wrong")
             );
     }
 

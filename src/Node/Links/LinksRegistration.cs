@@ -1,19 +1,20 @@
+using ClusterRas.Fabric;
 using ClusterRas.Local;
 
 namespace ClusterRas.Node;
 
 internal static class LinksRegistration
 {
-    /// <summary>The links to peers.</summary>
-    public static IServiceCollection AddLinks(this IServiceCollection services) =>
-        services
+    /// <summary>The links to peers, and the time that their clocks agree on.</summary>
+    public static IServiceCollection AddLinks(this IServiceCollection services, NodeOptions options)
+    {
+        var clocks = new PeerClocks(options.Node.Id, TimeProvider.System);
+        ClusterTime.Clock = new MajorityClock(clocks, TimeProvider.System);
+        return services
             .AddSingleton<NodeLinks>()
             .AddSingleton<LinkRejections>()
             .AddSingleton<PeerChannels>()
-            .AddSingleton(provider => new PeerClocks(
-                provider.GetRequiredService<NodeOptions>().Node.Id,
-                TimeProvider.System
-            ))
+            .AddSingleton(clocks)
             .AddProblemSource(provider =>
                 status =>
                     LinkProblems.Of(
@@ -22,8 +23,7 @@ internal static class LinksRegistration
                         DateTimeOffset.UtcNow
                     )
             )
-            .AddProblemSource(provider =>
-                status => LinkProblems.Clocks(status, provider.GetRequiredService<PeerClocks>().AheadOfMs)
-            )
+            .AddProblemSource(_ => status => LinkProblems.Clocks(status, clocks.Offsets()))
             .AddTransient(provider => provider.GetRequiredService<NodeLinks>().Current.Grpc.LinkService);
+    }
 }

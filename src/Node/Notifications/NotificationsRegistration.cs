@@ -1,5 +1,6 @@
 using System.Text;
 using ClusterRas.Evidence.KernelLogs;
+using ClusterRas.Fabric;
 using ClusterRas.Local;
 using ClusterRas.Node.Attachments;
 using ClusterRas.Node.Sources.KernelModule;
@@ -33,7 +34,7 @@ internal static class NotificationsRegistration
                     () => evidence.IsPaused,
                     task => supervisor.Observe(Feature, task),
                     provider.Logger("notify"),
-                    TimeProvider.System,
+                    ClusterTime.Clock,
                     awaitsCasualties: options.Scheduler is { IsDryRun: false }
                 );
             })

@@ -19,7 +19,7 @@ internal sealed class MasterClusterAccess(
     SerialConsolesService consoles
 ) : IClusterState
 {
-    private static long Now => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+    private static long Now => ClusterTime.UnixMs;
 
     public async Task<ClusterSnapshot?> ObserveAsync(string? node, CancellationToken stop)
     {

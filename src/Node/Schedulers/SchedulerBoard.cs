@@ -30,7 +30,7 @@ internal sealed class SchedulerBoard(string self, SchedulerOptions options, ILog
         {
             case Outcome.Done:
                 var step = Describe(result.Step, result.Message);
-                step.UnixMs = (ulong)DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+                step.UnixMs = (ulong)ClusterTime.UnixMs;
                 ImmutableInterlocked.Update(ref done, list => [step, .. list.Take(DoneMax - 1)]);
                 SchedulerLog.Done(log, result.Message);
                 break;
@@ -58,7 +58,7 @@ internal sealed class SchedulerBoard(string self, SchedulerOptions options, ILog
 
     public void NotePlan(Plan? plan)
     {
-        Volatile.Write(ref plannedUnixMs, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        Volatile.Write(ref plannedUnixMs, ClusterTime.UnixMs);
         if (plan is not null && options.IsDryRun)
         {
             foreach (var step in plan.Steps.Where(step => !rehearsed.Contains((step.Kind, step.Name, step.Incident))))

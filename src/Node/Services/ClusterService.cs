@@ -352,8 +352,7 @@ internal sealed class ClusterService(
     }
 
     /// <summary>As the log will have it, for by that a wish is known as granted.</summary>
-    internal static Warrant Signed(string by, string why) =>
-        new(By(by), FreeText.Clip(why), DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+    internal static Warrant Signed(string by, string why) => new(By(by), FreeText.Clip(why), ClusterTime.UnixMs);
 
     private static bool HasSignature(Incident incident, string start) =>
         Diagnosis.Of(incident).Signature.StartsWith(start, StringComparison.OrdinalIgnoreCase);

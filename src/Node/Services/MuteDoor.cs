@@ -16,13 +16,13 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, ClusterClient c
     {
         var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
         var nodes = wish.NodeName.Length == 0 ? [] : status.Nodes.All(wish.NodeName);
-        var now = DateTimeOffset.UtcNow;
+        var now = ClusterTime.Now;
         var until = (long)Math.Min(wish.UntilUnixMs, long.MaxValue);
         if (until <= now.ToUnixTimeMilliseconds() || until > (now + LongestMute).ToUnixTimeMilliseconds())
         {
             throw Refused(
                 StatusCode.InvalidArgument,
-                $"a mute must end within the next {LongestMute.TotalDays:F0} days; this node's clock reads {now:u}"
+                $"a mute must end within the next {LongestMute.TotalDays:F0} days; the cluster's time is {now:u}"
             );
         }
 
@@ -77,7 +77,7 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, ClusterClient c
     public async Task<V1.ListMutesReply> ListAsync(CancellationToken stop)
     {
         var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-        var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        var now = ClusterTime.UnixMs;
         var reply = new V1.ListMutesReply { Caller = Security.Caller.AuditName ?? "" };
         reply.Mutes.AddRange(status.Book.NoticeRules.Active(now).Reverse().Select(one => Of(one.Index, one.Mute)));
         reply.Channels.AddRange(status.Book.NoticeRules.Channels.Keys);

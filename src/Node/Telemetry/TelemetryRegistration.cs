@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using ClusterRas.Fabric;
 using ClusterRas.Local;
 
 namespace ClusterRas.Node.Telemetry;
@@ -25,7 +26,7 @@ internal static class TelemetryRegistration
                     provider.GetRequiredService<CurrentMap>(),
                     source,
                     ChosenSpanId.IsPossible,
-                    TimeProvider.System
+                    ClusterTime.Clock
                 ).Note
             ));
     }

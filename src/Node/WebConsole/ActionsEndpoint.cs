@@ -1,4 +1,5 @@
 using System.Globalization;
+using ClusterRas.Fabric;
 using ClusterRas.Node.Security;
 using ClusterRas.Node.Services;
 using Grpc.Core;
@@ -98,8 +99,7 @@ internal sealed class ActionsEndpoint(ClusterService cluster, NodesService nodes
                 Maintenance = true,
                 NodeName = Text("node"),
                 Why = Text("why"),
-                UntilUnixMs = (ulong)
-                    DateTimeOffset.UtcNow.AddMinutes(Number("minutes", MinutesMax)).ToUnixTimeMilliseconds(),
+                UntilUnixMs = (ulong)ClusterTime.Now.AddMinutes(Number("minutes", MinutesMax)).ToUnixTimeMilliseconds(),
             };
 
         // Never empty: a mute without a node would cover the whole cluster.

@@ -39,6 +39,7 @@ internal static class WebConsoleRegistration
                     provider.GetRequiredService<PeerClocks>().AheadOfMs
                 )
                 {
+                    AheadOfEntriesMs = provider.GetRequiredService<PeerClocks>().AheadOfEntriesMs,
                     Routes = [.. provider.GetServices<ConsoleRoutes>()],
                 };
                 return new ConsoleHost(

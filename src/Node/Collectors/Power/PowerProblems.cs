@@ -78,7 +78,7 @@ internal static class PowerProblems
     /// <summary>From the ledger, so that it shows even when no server with the BMC is left.</summary>
     public static IEnumerable<HealthProblem> LeftOff(NodeStatus status)
     {
-        var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        var now = ClusterTime.UnixMs;
         return from incident in HangRules.OpenIncidents(status.Book)
             where RecoveryRules.MayBeLeftOff(incident, now)
             let node = status.Nodes.NameOf(incident.Victim)

@@ -169,7 +169,7 @@ internal sealed class LocalConsoles(
     public override async Task<V1.VouchReply> RelayVouch(V1.VouchRequest request, ServerCallContext context)
     {
         var kind = request.Console ? AccessKind.Console : AccessKind.Bmc;
-        var warrant = new Warrant(request.By, request.Why, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        var warrant = new Warrant(request.By, request.Why, ClusterTime.UnixMs);
         var order = new VouchOrder(kind, warrant, request.Withdraw, request.Force);
         try
         {
@@ -268,7 +268,7 @@ internal sealed class LocalConsoles(
         string? refusal;
         try
         {
-            var warrant = new Warrant(by, why, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+            var warrant = new Warrant(by, why, ClusterTime.UnixMs);
             refusal = await sink.AuditAsync(action, node.Id, detail, warrant, timeout.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)

@@ -135,7 +135,7 @@ internal sealed class PanicLogSpool(EvidenceCounters counters, long bytesMax = P
     {
         public KernelEventId Event => id;
 
-        public long UnixMs { get; } = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        public long UnixMs { get; } = ClusterTime.UnixMs;
 
         public Instant ChangedAt { get; set; }
 
