@@ -43,6 +43,8 @@ internal sealed class FakeNode : IAsyncDisposable
 
     public List<string> EarlierDigests { get; } = [];
 
+    public List<FormerNode> RemovedMembers { get; } = [];
+
     public Func<ApplyTopologyRequest, ApplyTopologyReply> OnApply { get; set; } = _ => new ApplyTopologyReply();
 
     /// <summary>Newest first.</summary>

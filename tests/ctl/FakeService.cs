@@ -64,6 +64,7 @@ internal sealed class FakeService(FakeNode node) : Cluster.ClusterBase
                     Text = text,
                     MapVersion = node.Status.MapVersion,
                     EarlierDigests = { node.EarlierDigests },
+                    RemovedMembers = { node.RemovedMembers },
                 }
             )
             : throw new RpcException(new Grpc.Core.Status(StatusCode.Unimplemented, ""));

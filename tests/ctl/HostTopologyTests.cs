@@ -35,7 +35,7 @@ public sealed class HostTopologyTests
     [InlineData("n3=fe80::3%eth0", "link-local")]
     public void Add_OfABadHost_ReportsOneProblem(string host, string cause) =>
         Should
-            .Throw<RefusedException>(() => HostTopology.Add(Two, [host]))
+            .Throw<RefusedException>(() => HostTopology.Add(Two, [], [host]))
             .Message.Split('\n')[1..]
             .ShouldHaveSingleItem()
             .ShouldContain(cause);
@@ -44,7 +44,7 @@ public sealed class HostTopologyTests
     public void Add_KeepsIdsAndSettings()
     {
         var before = Accept(Plan("panic_ms=9000\na 10.0.0.1 id=3 rack=r1\nb 10.0.0.2 id=30"));
-        var after = HostTopology.Add(before, ["c.lab", "d=10.0.0.4"]).Topology;
+        var after = HostTopology.Add(before, [], ["c.lab", "d=10.0.0.4"]).Topology;
 
         after.Nodes.Select(node => (node.Id.Value, node.Name)).ShouldBe([(0, "d"), (3, "a"), (30, "b"), (31, "c")]);
         var diff = TopologyDiff.Between(before, after);

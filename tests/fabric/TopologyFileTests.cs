@@ -103,7 +103,7 @@ public class TopologyFileTests
                     { "eid": "fd00::3", "grpc": "127.1.0.1" },
                     { "eid": "fd00:0000:0000:0000:0000:0000:0000:0002" } ] },
                 { "id": 0, "naem": "n02", "dies": [ { "eid": "0000:0000:0000:0000:0000:0000:0000:0000" } ] },
-                { "id": 16, "name": "n01", "cna": "7", "cna": 7, "dies": [
+                { "id": 32, "name": "n01", "cna": "7", "cna": 7, "dies": [
                     { "grpc": "ä:1", "eid": "fd00:0000:0000:0000:0000:0000:0000:0002" }, 5 ] },
               ]
             }
@@ -135,7 +135,7 @@ public class TopologyFileTests
                 "t.json:9:50: the node with id 0 die0: eid is all zero, which means \"not set\"; "
                     + "expected 8 groups of 4 hex digits, e.g. fd00:0000:0000:0000:0000:0000:0000:0001; "
                     + "write the eid of this DIE",
-                "t.json:10:13: node \"n01\": id is 16; expected a whole number, 0 to 15; " + "write an unused id",
+                "t.json:10:13: node \"n01\": id is 32; expected a whole number, 0 to 31; " + "write an unused id",
                 "t.json:10:25: node \"n01\": name \"n01\" is already taken by node \"n01\" on line 6; "
                     + "expected a unique value; change one of the two",
                 "t.json:10:39: node \"n01\": cna is \"7\"; "

@@ -18,12 +18,13 @@ internal static class TopologyGetCommand
             async (parsed, stop) =>
             {
                 using var asked = await asking.ConnectToReadAsync(parsed, surroundings, stop);
-                var (map, version, _) = await LiveMap.OfAsync(asked, stop).ConfigureAwait(false);
+                var live = await LiveMap.OfAsync(asked, stop).ConfigureAwait(false);
+                var (map, version, _) = live;
                 var text = TopologyFile.WriteShort(map);
                 if (parsed.GetValue(output) is { } path and not "-")
                 {
                     OutputFile.Write(path, text, parsed.GetValue(force));
-                    TopologyBase.Record(path, [map.Digest.ToString()]);
+                    TopologyBase.Record(path, [map.Digest.ToString()], live.Removed);
                     surroundings.Note($"wrote {path}: version {version}, {map}");
                 }
                 else

@@ -37,16 +37,22 @@ internal static class HostTopology
             )
             : throw RefusedException.Usage($"cluster name {Spelling.Shown(cluster)} is not {DnsLabel.Form}.");
 
-    /// <summary>The topology with more hosts. Existing nodes keep their ids.</summary>
+    /// <summary>The topology with more hosts. Existing and returning nodes keep their ids.</summary>
     /// <exception cref="RefusedException">The input is invalid; the message lists every problem.</exception>
-    public static TopologyReading.Accepted Add(Topology existing, IReadOnlyList<string> hosts, string? hostsFile = null)
+    public static TopologyReading.Accepted Add(
+        Topology existing,
+        FormerNode[] removed,
+        IReadOnlyList<string> hosts,
+        string? hostsFile = null
+    )
     {
         var (grown, _) = Build(
             TopologyFile.ToDraft(existing, "existing topology"),
             existing.Cluster,
             hosts,
             hostsFile,
-            servers: null
+            servers: null,
+            removed
         );
         return grown.Topology.Nodes.Length > existing.Nodes.Length
             ? grown
@@ -99,10 +105,12 @@ internal static class HostTopology
         string? cluster,
         IReadOnlyList<string> hosts,
         string? hostsFile,
-        ServerChoice? servers
+        ServerChoice? servers,
+        params FormerNode[] removed
     )
     {
         var inventory = Read(draft, cluster, hosts, hostsFile, servers);
+        inventory.Removed = removed;
         var reading = inventory.Build(Limits.NodeCountMax);
         return
             reading is TopologyReading.Accepted accepted

@@ -1,5 +1,6 @@
 using ClusterRas.Fabric;
 using ClusterRas.Fabric.Drafts;
+using ClusterRas.Protocol;
 
 namespace ClusterRas.Ctl.Maps;
 
@@ -47,6 +48,9 @@ internal sealed class Inventory(MapDraft draft, InventoryOptions options, Server
 
     /// <summary>After <see cref="Build"/> or <see cref="ReadAgents"/>: the hosts' addresses and labels.</summary>
     public HostDeclarations Declarations { get; } = new(keepsLabels: servers is not null);
+
+    /// <summary>The members that the existing topology once had. Their ids go to no other name.</summary>
+    public IReadOnlyList<FormerNode> Removed { get; set; } = [];
 
     private SettingValues Values => new(problems);
 
@@ -184,7 +188,9 @@ internal sealed class Inventory(MapDraft draft, InventoryOptions options, Server
                 continue;
             }
 
-            node.Id = entry.Settings.Exists(one => one.Key.Value == "id") ? node.Id : new(NextId(), node.At);
+            node.Id = entry.Settings.Exists(one => one.Key.Value == "id")
+                ? node.Id
+                : new(IdFor(node.Name!.Value), node.At);
             draft.Nodes.Add(node);
         }
 
@@ -205,7 +211,7 @@ internal sealed class Inventory(MapDraft draft, InventoryOptions options, Server
         var name = isHost ? written with { Value = HostName.FirstLabel(host.Host) } : written;
         var node = new DraftNode($"node {Spelling.Shown(name.Value)}", name.At)
         {
-            Id = new Said<int>(NextId(), name.At),
+            Id = new Said<int>(IdFor(name.Value), name.At),
             Name = name,
             DiesAt = name.At,
         };
@@ -239,13 +245,19 @@ internal sealed class Inventory(MapDraft draft, InventoryOptions options, Server
         return node;
     }
 
-    // Gaps are filled last: a removed node's incidents still refer to its id.
-    private int NextId()
+    private int IdFor(string name)
     {
-        var used = draft.Nodes.Select(node => node.Id?.Value ?? -1).Append(-1).ToHashSet();
-        return used.Max() < Limits.NodeCountMax - 1
-            ? used.Max() + 1
-            : Enumerable.Range(0, used.Count).First(id => !used.Contains(id));
+        var used = draft.Nodes.Select(node => node.Id?.Value ?? -1).ToList();
+        if (Removed.Where(one => one.Name == name && !used.Contains(one.Node.Value)).ToList() is [var returning, ..])
+        {
+            return returning.Node.Value;
+        }
+
+        // The topology's rules refuse too many nodes, whatever their ids.
+        return MemberIds.Unused(used.Concat(Removed.Select(one => one.Node.Value)))
+            ?? (
+                used.Count >= Limits.NodeCountMax ? used.Count : throw RefusedException.Usage($"{MemberIds.NoneLeft}.")
+            );
     }
 
     private void AddDies(DraftNode node, InventoryEntry entry, Dictionary<string, Said<string>> settings)

@@ -9,6 +9,8 @@ namespace ClusterRas.Ctl.Maps;
 /// <param name="EarlierDigests">Of the versions just before this one, oldest first.</param>
 internal sealed record LiveMap(Topology Map, ulong Version, string[] EarlierDigests)
 {
+    public Protocol.FormerNode[] Removed { get; private init; } = [];
+
     /// <summary>The newest version that had one of <see cref="EarlierDigests"/>.</summary>
     public ulong VersionOf(string digest) =>
         Version - (ulong)(EarlierDigests.Length - Array.LastIndexOf(EarlierDigests, digest));
@@ -23,7 +25,13 @@ internal sealed record LiveMap(Topology Map, ulong Version, string[] EarlierDige
         var options = new TopologyReadOptions { NodeCountMax = Limits.NodeCountMax };
         return TopologyFile.Read(Encoding.UTF8.GetBytes(reply.Text), asked.Name, options) switch
         {
-            TopologyReading.Accepted accepted => new(accepted.Topology, reply.MapVersion, [.. reply.EarlierDigests]),
+            TopologyReading.Accepted accepted => new(accepted.Topology, reply.MapVersion, [.. reply.EarlierDigests])
+            {
+                Removed =
+                [
+                    .. reply.RemovedMembers.Select(one => new Protocol.FormerNode(new((int)one.Node), one.Name)),
+                ],
+            },
             TopologyReading.Refused refused => throw RefusedException.No(
                 $"{asked.Title} has a topology that this rasctl cannot read: {refused.Problems[0]}\n  use a rasctl of the same version"
             ),

@@ -17,7 +17,7 @@ internal sealed record StaleTopology(string Reason, ulong Since, Topology? Earli
     /// <returns>Null if nothing shows that the file is outdated.</returns>
     public static StaleTopology? Check(string path, Topology file, LiveMap live)
     {
-        var bases = TopologyBase.Read(path);
+        var bases = TopologyBase.Read(path).Digests;
         if (file.Digest == live.Map.Digest || bases.Contains(live.Map.Digest.ToString()))
         {
             return null;

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using ClusterRas.Ctl.Maps;
 using ClusterRas.Fabric;
+using ClusterRas.Protocol;
 using ClusterRas.Security;
 
 namespace ClusterRas.Ctl.Setup;
@@ -31,6 +32,7 @@ internal sealed class CaDirectory : IDisposable
     public const int DaysDefault = 825;
 
     private const string IssuedName = "issued.json";
+    private const string RemovedName = "removed-members.txt";
 
     private readonly FileStream held;
 
@@ -45,6 +47,7 @@ internal sealed class CaDirectory : IDisposable
         }
 
         SavedTopology = Topology = MapFiles.LoadToAsk(In(TopologyName), "restore it with rasctl topology get");
+        Removed = File.Exists(In(RemovedName)) ? [.. RemovedMembers.Parse(File.ReadAllLines(In(RemovedName)))] : [];
         held = new FileStream(In(".lock"), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
     }
 
@@ -54,6 +57,9 @@ internal sealed class CaDirectory : IDisposable
 
     /// <summary>What the directory held when it was opened.</summary>
     public Topology SavedTopology { get; }
+
+    /// <summary>The members that earlier topologies had, as far as this directory has learned of them.</summary>
+    public FormerNode[] Removed { get; private set; }
 
     public HashSet<string> Revoked => RevocationList.Read(In(PemFiles.Revocations));
 
@@ -104,15 +110,35 @@ internal sealed class CaDirectory : IDisposable
     }
 
     /// <summary>Issues by this topology from now on. Nothing is written before <see cref="SaveTopology"/>.</summary>
-    public void UseTopology(Topology topology) =>
-        Topology =
-            topology.Cluster == Topology.Cluster
-                ? topology
-                : throw new CredentialException(
-                    $"the cluster is named {Topology.Cluster}, not {topology.Cluster}; it cannot be renamed."
-                );
+    /// <param name="removed">As the cluster has reported them.</param>
+    public void UseTopology(Topology topology, params FormerNode[] removed)
+    {
+        if (topology.Cluster != Topology.Cluster)
+        {
+            throw new CredentialException(
+                $"the cluster is named {Topology.Cluster}, not {topology.Cluster}; it cannot be renamed."
+            );
+        }
 
-    public void SaveTopology() => SetupFiles.Write(Path, TopologyName, TopologyFile.WriteShort(Topology));
+        FormerNode[] known =
+        [
+            .. removed,
+            .. Removed,
+            .. Topology.Nodes.Select(node => new FormerNode(node.Id, node.Name)),
+        ];
+        Removed = [.. known.Where(one => topology.FindNode(one.Node) is null).DistinctBy(one => one.Node)];
+        Topology = topology;
+    }
+
+    public void SaveTopology()
+    {
+        if (Removed.Length > 0 || File.Exists(In(RemovedName)))
+        {
+            SetupFiles.Write(Path, RemovedName, string.Join('\n', [.. Removed.Select(RemovedMembers.Format), ""]));
+        }
+
+        SetupFiles.Write(Path, TopologyName, TopologyFile.WriteShort(Topology));
+    }
 
     /// <summary>The node certificates that are neither revoked nor expired, by node and oldest first.</summary>
     public ILookup<string, Credential> ValidNodeCertificates()

@@ -107,7 +107,7 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
         }
 
         var store = etcd.ReadFlags(parsed);
-        var (topology, inventory) = ReadTopology(parsed, existing: null);
+        var (topology, inventory) = ReadTopology(parsed, ca: null);
         if (AddressConflicts.Find(topology, [], inventory) is { } conflict)
         {
             throw RefusedException.Usage($"{conflict}; correct one of them.");
@@ -230,10 +230,10 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
     private string AddServers(ParseResult parsed, CaDirectory ca, string directory)
     {
         var before = ca.Topology;
-        var (topology, _) = ReadTopology(parsed, before);
+        var (topology, _) = ReadTopology(parsed, ca);
         var admin = Path.Combine(directory, Bundles.AdminName);
         var adminFile = Path.Combine(admin, CaDirectory.TopologyName);
-        var bases = TopologyBase.Read(asking.NamedMapPath(parsed) ?? adminFile);
+        var bases = TopologyBase.Read(asking.NamedMapPath(parsed) ?? adminFile).Digests;
         var bundles = new Bundles(ca);
         var certified = ca.ValidNodeCertificates();
         var added = topology
@@ -256,7 +256,11 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
         }
         else if (Directory.Exists(admin))
         {
-            TopologyBase.Record(adminFile, bases.Union([before.Digest.ToString(), topology.Digest.ToString()]));
+            TopologyBase.Record(
+                adminFile,
+                bases.Union([before.Digest.ToString(), topology.Digest.ToString()]),
+                ca.Removed
+            );
         }
 
         bundles.UpdateTopology(surroundings.Note);
@@ -305,8 +309,9 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
     }
 
     /// <returns>The topology; and all hosts of a new cluster, unless it starts from a topology file.</returns>
-    private (Topology Topology, List<DeclaredNode> Hosts) ReadTopology(ParseResult parsed, Topology? existing)
+    private (Topology Topology, List<DeclaredNode> Hosts) ReadTopology(ParseResult parsed, CaDirectory? ca)
     {
+        var existing = ca?.Topology;
         var (given, file, name) = (parsed.GetValue(nodes) ?? [], parsed.GetValue(hosts), parsed.GetValue(cluster));
         var named = asking.NamedMapPath(parsed) is { } path ? MapFiles.Load(path, surroundings) : null;
         RequireSameCluster(parsed, existing, named);
@@ -322,7 +327,7 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
 
         var (read, all) = start is null
             ? HostTopology.CreateSite(name, given, file, new ServerChoice(parsed.GetValue(servers)))
-            : (HostTopology.Add(start, given, file), []);
+            : (HostTopology.Add(start, ca?.Removed ?? [], given, file), []);
         foreach (var warning in read.Warnings)
         {
             surroundings.Note(warning.ToString());

@@ -65,7 +65,7 @@ internal sealed class SetupOptions
             surroundings.Note($"using {path}, which is newer than the topology in {ca.Path}");
         }
 
-        ca.UseTopology(topology);
+        ca.UseTopology(topology, TopologyBase.Read(path).Removed);
     }
 
     public int DaysOf(ParseResult parsed) =>

@@ -3,7 +3,7 @@ using static ClusterRas.Fabric.Rules.RuleBook;
 
 namespace ClusterRas.Fabric.Rules;
 
-/// <summary>At least one node, and no more than allowed; ids stay below that, too.</summary>
+/// <summary>At least one node, and no more than allowed; ids are not reused, so a small cluster may need all of them.</summary>
 internal static class NodeCountRule
 {
     /// <summary>Advice for a topology that is otherwise usable.</summary>
@@ -49,7 +49,7 @@ internal static class NodeCountRule
         }
 
         // Where the nodes are too many, ids beyond the limit are the same mistake once more.
-        var idMax = Math.Max(count > nodeCountMax ? Math.Max(count, Limits.NodeCountMax) : 0, nodeCountMax) - 1;
+        var idMax = Math.Max(count, Limits.NodeCountMax) - 1;
         foreach (var node in draft.Nodes.Where(n => n.Id is { } id && (id.Value < 0 || id.Value > idMax)))
         {
             problems.Add(

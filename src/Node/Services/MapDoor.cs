@@ -26,6 +26,10 @@ internal sealed class MapDoor(NodeOptions options, StatusFeed feed, ClusterClien
             Text = TopologyFile.Write(status.Map.Topology),
             MapVersion = (ulong)status.Map.Version,
             EarlierDigests = { change?.Version == status.Map.Version ? change.Ancestors : [] },
+            RemovedMembers =
+            {
+                status.Map.Former.Select(one => new V1.FormerNode { Node = (uint)one.Node.Value, Name = one.Name }),
+            },
         };
     }
 

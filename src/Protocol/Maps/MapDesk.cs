@@ -91,31 +91,12 @@ internal sealed class MapDesk(MapInForce map, IReplicatedLog raft, ClusterState 
             return $"the number of rails per node cannot change from {now.DieCount} to {next.DieCount} in a running cluster: stop all nodes, then start them with the new file and empty data directories";
         }
 
-        return WhyNotTheSame(next) ?? backendRules?.WhyNot(next);
-    }
-
-    /// <summary>A node is its id: who takes another's id or name is another node, and needs a change of its own.</summary>
-    private string? WhyNotTheSame(Topology next)
-    {
-        foreach (var node in next.Nodes)
+        if (next.Nodes.FirstOrDefault(node => state.Appended.Agents.IdOf(node.Name) is not null) is { } agent)
         {
-            if (map.Topology.FindNode(node.Id) is { } held && held.Name != node.Name)
-            {
-                return $"id {node.Id.Value} belongs to {held.Name}; give {node.Name} an unused id, or remove {held.Name} first";
-            }
-
-            if (state.Appended.Agents.IdOf(node.Name) is not null)
-            {
-                return $"{node.Name} is an agent; stop it and run rasctl nodes remove {node.Name} first";
-            }
-
-            if (map.Topology.FindNode(node.Name) is { } known && known.Id != node.Id)
-            {
-                return $"{node.Name} cannot change its id from {known.Id.Value} to {node.Id.Value}; keep the id, or remove the node and add it again";
-            }
+            return $"{agent.Name} is an agent; stop it and run rasctl nodes remove {agent.Name} first";
         }
 
-        return null;
+        return MemberIds.WhyNot(now, map.Former, next) ?? backendRules?.WhyNot(next);
     }
 
     private EquatableArray<FormerNode> FormerOf(Topology next) =>
