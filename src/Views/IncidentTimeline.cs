@@ -48,12 +48,35 @@ public static class IncidentTimeline
             steps.Insert(later < 0 ? steps.Count : later, Of(one, index));
         }
 
+        steps.AddRange(LimitsReached(incident).Select(static text => new TimelineStep("limit", "limit", text)));
         return steps;
     }
 
     /// <summary>Where evidence came from.</summary>
     public static string Origin(string source, bool isUnauthenticated) =>
         isUnauthenticated ? $"{source}, unauthenticated" : source;
+
+    private static IEnumerable<string> LimitsReached(Incident incident)
+    {
+        const string Refused = "further ones are refused and logged as attachment.refused";
+        if (incident.Reports.Count >= Protocol.Incident.EvidenceMax)
+        {
+            yield return $"an incident stores {Protocol.Incident.EvidenceMax} reports; further ones are acked, but not listed";
+        }
+
+        if (incident.Attachments.Count >= Protocol.AttachmentRules.MaxPerIncident)
+        {
+            yield return $"an incident holds {Protocol.AttachmentRules.MaxPerIncident} attachments; {Refused}";
+        }
+
+        foreach (var (type, count) in incident.Attachments.CountBy(static one => one.Type))
+        {
+            if (count >= Protocol.AttachmentRules.MaxPerType)
+            {
+                yield return $"an incident holds {Protocol.AttachmentRules.MaxPerType} attachments of type {type}; {Refused}";
+            }
+        }
+    }
 
     private static TimelineStep Of(Attachment one, ulong? logIndex)
     {

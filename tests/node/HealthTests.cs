@@ -106,6 +106,33 @@ public sealed class HealthTests
     }
 
     [Theory]
+    [InlineData(EventKind.Panic)]
+    [InlineData(EventKind.MemoryFault)]
+    public void DroppedReport_OfAnyKind_IsAProblem(EventKind kind)
+    {
+        var watch = new OverloadWatch();
+
+        watch.Note(new Fact.OutboxShed(default(ReportId) with { Kind = kind }));
+
+        watch.Problems(known.Status()).ShouldHaveSingleItem().Message.ShouldEndWith(" and 1 reports");
+    }
+
+    [Theory]
+    [InlineData(3, false)]
+    [InlineData(5, true)]
+    public void PeersProblems_ThatFillItsHeartbeat_SayThatThereMayBeMore(int count, bool isCut)
+    {
+        var (there, here) = (new ProblemBoard([]), new ProblemBoard([]));
+        var problems = Enumerable.Range(0, count).Select(at => HealthProblem.Warning($"code{at}", "n02", "", ""));
+        there.Update(known.Status() with { Node = Known.Node(2) }, problems);
+
+        here.Note(Known.Node(2), there.Stamp(Heartbeat()));
+        here.Update(known.Status(), []);
+
+        here.ProblemsOf(known.Status())[0].Message.Contains("may have more", StringComparison.Ordinal).ShouldBe(isCut);
+    }
+
+    [Theory]
     [InlineData(1, Level.Weak, "warning")]
     [InlineData(2, Level.Bad, "critical")]
     public void PeersProblem_ReachesConsoleAndMetrics_AndIsCriticalOnlyOnTheMaster(

@@ -105,6 +105,35 @@ public class AgentRegistryTests
     }
 
     [Fact]
+    public void RemovedAgents_BeyondTheLimit_AreForgotten_UnlessAnIncidentNeedsTheName()
+    {
+        var (book, log) = (IncidentBook.Empty, new List<Entry>());
+        var (failed, healthy) = (book.Agents.NextId, new NodeId(book.Agents.NextId.Value + 1));
+        for (var count = 0; count < AgentRegistry.FormerMax + 3; count++)
+        {
+            var node = book.Agents.NextId;
+            Log(new EntryPayload.AgentRegistered(node, $"vm{count}", [AgentSite.Address("10.9.0.1")], ""));
+            if (node == failed)
+            {
+                Log(new EntryPayload.Opened(node, default, 0, EventKind.Silent, null, 0, null, []));
+            }
+
+            Log(new EntryPayload.AgentsRemoved([node], Operator));
+        }
+
+        var (kept, retained) = book.Retain(10);
+
+        kept.Agents.Former.ContainsKey(healthy).ShouldBeFalse();
+        KeeperBed.Fold(log.FindAll(entry => retained.Contains(entry.Index))).Agents.Former[failed].Name.ShouldBe("vm0");
+
+        void Log(EntryPayload payload)
+        {
+            log.Add(new Entry(new LogIndex(log.Count + 1), new Term(1), payload));
+            book = book.Apply(log[^1], default);
+        }
+    }
+
+    [Fact]
     public void Topology_ThatTakesAnAgentsNameOrPort_IsRefused()
     {
         site.Join("cn1", "10.9.0.1");

@@ -75,7 +75,7 @@ public class MemberIdTests : MapChangeBed
         [
             book.OutagesOf(node).Any(),
             book.Conditions.LastQuarantineOf(node) is not null,
-            book.Agents.Labels.ContainsKey(node),
+            book.Agents.LabelsOf(node).Count > 0,
             book.NoticeRules.IsInMaintenance(node, 2000),
             book.Proofs.Find(node, AccessKind.Bmc, "bmc") is not null,
         ];

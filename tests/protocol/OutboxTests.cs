@@ -30,7 +30,7 @@ public class OutboxTests
     }
 
     [Fact]
-    public void Outbox_ThatIsFull_ShedsTheOldestLocalEventAndTakesItAgain()
+    public void Outbox_ThatIsFull_ShedsLocalEvents_AndNoPanicForOne()
     {
         var cluster = Joined(new ProtocolOptions { OutboxMax = 3 });
         StopVoters(cluster);
@@ -45,10 +45,9 @@ public class OutboxTests
         Kept().ShouldBe([panics[0].Id, panics[1].Id, panics[2].Id]);
         Shed().ShouldBe([fault.Id]);
 
-        // There is no local one left to go.
         Say(fault);
-        Kept().ShouldBe([panics[1].Id, panics[2].Id, fault.Id]);
-        Shed().ShouldBe([fault.Id, panics[0].Id]);
+        Kept().ShouldBe([panics[0].Id, panics[1].Id, panics[2].Id]);
+        Shed().ShouldBe([fault.Id, fault.Id]);
 
         void Say(params Report[] reports)
         {

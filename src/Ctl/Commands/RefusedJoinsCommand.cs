@@ -37,7 +37,7 @@ internal sealed class RefusedJoinsCommand(AskingOptions asking, Surroundings sur
         json.WordList("bound_addresses", join.BoundAddresses);
     }
 
-    private static void Write(Page page, List<RefusedJoin> joins)
+    internal static void Write(Page page, List<RefusedJoin> joins)
     {
         if (joins.Count == 0)
         {
@@ -59,6 +59,15 @@ internal sealed class RefusedJoinsCommand(AskingOptions asking, Surroundings sur
         }
 
         page.Table(sheet);
+        if (
+            joins.Count >= Protocol.RefusedJoins.CountMax
+            || joins.CountBy(join => join.Name).Any(name => name.Value >= Protocol.RefusedJoins.PerNameMax)
+        )
+        {
+            page.Line(
+                $"more may be refused: the master lists {Protocol.RefusedJoins.PerNameMax} addresses for a name, and {Protocol.RefusedJoins.CountMax} in all"
+            );
+        }
     }
 
     private async Task<int> RunAsync(ParseResult parsed, CancellationToken stop)

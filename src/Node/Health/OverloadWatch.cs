@@ -4,7 +4,7 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Node;
 
-/// <summary>Reports for a while that the core has dropped peer messages, or reports that wanted an ack.</summary>
+/// <summary>Reports for a while that the core has dropped peer messages or reports.</summary>
 internal sealed class OverloadWatch
 {
     private static readonly TimeSpan ShownFor = TimeSpan.FromMinutes(5);
@@ -15,7 +15,7 @@ internal sealed class OverloadWatch
     /// <summary>On the core's thread.</summary>
     public void Note(Fact fact)
     {
-        if (fact is Fact.OutboxShed shed && !shed.Report.Kind.IsOnlyNoted())
+        if (fact is Fact.OutboxShed)
         {
             Interlocked.Increment(ref reportsShed);
         }

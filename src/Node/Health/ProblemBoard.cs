@@ -68,7 +68,9 @@ internal sealed class ProblemBoard(IEnumerable<string> channels, bool isStarting
         var heard =
             from node in status.Reachable()
             where node.Id != status.Node
-            from problem in peers.GetValueOrDefault(node.Id).Problems
+            let problems = peers.GetValueOrDefault(node.Id).Problems
+            let more = problems.Count < ProblemCode.CountMax ? "" : ", and may have more than its heartbeat can list"
+            from problem in problems
             where problem != CatchingUp || MattersToCatchUp(status)
             select new HealthProblem(
                 // Every ack depends on the master.
@@ -78,7 +80,7 @@ internal sealed class ProblemBoard(IEnumerable<string> channels, bool isStarting
                     : HealthLevel.Warning,
                 problem.Code,
                 node.Name,
-                $"{node.Name} reports the problem {problem.Code}",
+                $"{node.Name} reports the problem {problem.Code}{more}",
                 $"run rasctl health on {node.Name}, or with --node {node.Name}, for the cause and its fix"
             );
         var before = current;

@@ -85,12 +85,14 @@ public sealed record AgentRegistry
 
     /// <summary>Without the agents that were removed longest ago. The newest id stays, so that a replay finds <see cref="NextId"/>.</summary>
     /// <param name="retained">The entries that the snapshot keeps for the audit.</param>
-    internal AgentRegistry Trimmed(IEnumerable<LogIndex> retained)
+    /// <param name="victims">The nodes whose names retained incidents need.</param>
+    internal AgentRegistry Trimmed(IEnumerable<LogIndex> retained, IEnumerable<NodeId> victims)
     {
         var oldest = Former
             .Values.Where(agent => agent.Node.Value + 1 != NextId.Value)
             .OrderByDescending(static agent => agent.RemovedAt!.Value)
             .Skip(FormerMax)
+            .ExceptBy(Former.Count > FormerMax ? victims : [], static agent => agent.Node)
             .ToList();
 
         // A declaration that is kept for other nodes would bring back one whose removal is dropped.

@@ -55,7 +55,10 @@ public sealed partial record IncidentBook
 
     private IncidentBook WithoutOldAgents()
     {
-        var agents = Agents.Trimmed(Audit.Acts.Select(static act => act.Index));
+        var agents = Agents.Trimmed(
+            Audit.Acts.Select(static act => act.Index),
+            Incidents.Values.Select(static incident => incident.Victim)
+        );
         var gone = Lives.Keys.Where(node =>
             node.IsAgent && !agents.Active.ContainsKey(node) && !agents.Former.ContainsKey(node)
         );

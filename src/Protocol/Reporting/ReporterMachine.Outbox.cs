@@ -35,21 +35,28 @@ internal sealed partial class ReporterMachine
     }
 
     /// <summary>The outbox has a limit: the oldest local event goes first, then what has ended and is to be told so, a word that waits last (S12).</summary>
-    private void MakeRoom()
+    /// <returns>False: the new report is a local event, and only failures that still wait could make room.</returns>
+    private bool TryMakeRoom(Report report)
     {
         // More than one, where something was let go anew that was off the disk already.
         while (open.Count >= options.OutboxMax + Route.AgentCount)
         {
-            Shed();
+            var spare =
+                open.Values.FirstOrDefault(known => known.Report.Words.Kind.IsOnlyNoted())
+                ?? open.Values.FirstOrDefault(known => known.Outcome is not null);
+            if (spare is null && report.Words.Kind.IsOnlyNoted())
+            {
+                return false;
+            }
+
+            Shed(spare ?? open.Values.First());
         }
+
+        return true;
     }
 
-    private void Shed()
+    private void Shed(ReportCase victim)
     {
-        var victim =
-            open.Values.FirstOrDefault(known => known.Report.Words.Kind.IsOnlyNoted())
-            ?? open.Values.FirstOrDefault(known => known.Outcome is not null)
-            ?? open.Values.First();
         open.Remove(victim.Order);
         if (victim.Answer is null)
         {

@@ -129,7 +129,12 @@ internal sealed partial class ReporterMachine
             return;
         }
 
-        MakeRoom();
+        if (!TryMakeRoom(report))
+        {
+            outlet.Note(new Fact.OutboxShed(report.Id));
+            return;
+        }
+
         var raised = new ReportCase(++order, report, isWithheld ? null : device) { LostDevice = isWithheld };
         lastRead.NoteSource(raised, device?.Source);
         cases[report.Id] = raised;

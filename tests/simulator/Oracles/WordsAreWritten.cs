@@ -12,7 +12,7 @@ internal sealed class WordsAreWritten : IOracle
 
     public string Name => "L5";
 
-    public Topic Sees => Topic.NewsTaken | Topic.Persist;
+    public Topic Sees => Topic.NewsTaken | Topic.Persist | Topic.Note;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
@@ -25,6 +25,11 @@ internal sealed class WordsAreWritten : IOracle
         {
             case Sighting.Decided { Effect: Effect.Persist persist }:
                 witness.Written.UnionWith(persist.Write.OutboxPut.Select(put => put.Report.Id));
+                return null;
+            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.OutboxShed shed } }
+                when shed.Report == witness.Taken && shed.Report.Kind.IsOnlyNoted():
+                // A full outbox has turned a local event away, and said so.
+                witness.Taken = null;
                 return null;
             case Sighting.Took took:
                 var reason =
