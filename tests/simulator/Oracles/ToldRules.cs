@@ -7,7 +7,8 @@ namespace ClusterRas.Simulator.Oracles;
 /// <remarks>Folded here by the rules alone: where all nodes fold wrongly, they agree.</remarks>
 internal sealed class ToldRules : IOracle
 {
-    private const int MutesKept = 64;
+    // From level 9 on, more are kept than a simulation makes.
+    private const int MutesKeptBeforeLevel9 = 64;
 
     public string Name => "S5";
 
@@ -22,8 +23,10 @@ internal sealed class ToldRules : IOracle
     {
         var mutes = new SortedDictionary<LogIndex, EntryPayload.Muted>();
         var channels = new SortedSet<string>(StringComparer.Ordinal);
+        var keepsAll = false;
         foreach (var entry in log.UpTo(status.CommitIndex))
         {
+            keepsAll |= entry.Payload is EntryPayload.FeatureLevelRaised { Level: >= 9 };
             _ = entry.Payload switch
             {
                 EntryPayload.Muted muted => mutes.TryAdd(entry.Index, muted),
@@ -31,7 +34,7 @@ internal sealed class ToldRules : IOracle
                 EntryPayload.ChannelDeclared declared => channels.Add(declared.Name),
                 _ => false,
             };
-            if (mutes.Count > MutesKept)
+            if (!keepsAll && mutes.Count > MutesKeptBeforeLevel9)
             {
                 mutes.Remove(mutes.MinBy(static mute => mute.Value.UntilUnixMs).Key);
             }
