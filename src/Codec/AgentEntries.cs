@@ -66,16 +66,18 @@ public static class AgentEntries
             Nodes = { entry.Nodes.Select(static node => (uint)node.Value) },
             Warrant = warrant,
             Expiry = entry.IsExpiry,
+            Order = (ulong)entry.Order.Value,
         };
 
     public static EntryPayload.AgentsRemoved Read(V1.AgentsRemoved wire, Warrant warrant, ref FieldCheck check) =>
-        new(Nodes(wire.Nodes, ref check), warrant) { IsExpiry = wire.Expiry };
+        new(Nodes(wire.Nodes, ref check), warrant) { IsExpiry = wire.Expiry, Order = check.Index(wire.Order, "order") };
 
     public static V1.NodesLabelled Write(EntryPayload.NodesLabelled entry, V1.Warrant warrant) =>
         new()
         {
             Nodes = { entry.Nodes.Select(static node => (uint)node.Value) },
             Labels = { Write(entry.Labels) },
+            Order = (ulong)entry.Order.Value,
             Warrant = warrant,
         };
 
@@ -83,7 +85,10 @@ public static class AgentEntries
         labels.Select(static label => new V1.NodeLabel { Key = label.Key, Value = label.Value });
 
     public static EntryPayload.NodesLabelled Read(V1.NodesLabelled wire, Warrant warrant, ref FieldCheck check) =>
-        new(Nodes(wire.Nodes, ref check), Labels(wire.Labels, ref check), warrant);
+        new(Nodes(wire.Nodes, ref check), Labels(wire.Labels, ref check), warrant)
+        {
+            Order = check.Index(wire.Order, "order"),
+        };
 
     public static EquatableArray<NodeLabel> Labels(RepeatedField<V1.NodeLabel> wire, ref FieldCheck check)
     {

@@ -35,6 +35,11 @@ public static class ConditionEntries
             Boot = new BootId(new UInt128(wire.BootHigh, wire.BootLow)),
         };
 
+    /// <summary>Up to release 0.4.0, only the reason shows that an operator set a quarantine.</summary>
+    internal static bool IsLegacyOrder(V1.Opened wire) =>
+        wire is { Order: 0, Condition.Type: Condition.Quarantine }
+        && wire.Condition.Reason.StartsWith("by ", StringComparison.Ordinal);
+
     internal static Condition? Optional(V1.Condition? wire, ref FieldCheck check) =>
         wire is null ? null : Required(wire, ref check);
 

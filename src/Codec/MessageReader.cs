@@ -88,9 +88,14 @@ internal static class MessageReader
                     Revocations = (int)Math.Min(wire.Asking.Revocations, int.MaxValue),
                 };
             case V1.Frame.MessageOneofCase.Granting:
-                return new Message.Granting(wire.Granting.Nonce, check.Text(wire.Granting.Refusal, "refusal"))
+                return new Message.Granting(
+                    wire.Granting.Nonce,
+                    check.Text(wire.Granting.Refusal, "refusal"),
+                    RefusalCodes.Read(wire.Granting)
+                )
                 {
                     Term = check.Term(wire.Granting.Term),
+                    Commit = check.Index(wire.Granting.Commit, "commit"),
                 };
             case V1.Frame.MessageOneofCase.HandlerStart:
                 return HandlerStart(wire.HandlerStart, now, ref check);

@@ -117,6 +117,8 @@ internal static class MessageWriter
                 {
                     Nonce = granting.Nonce,
                     Refusal = FreeText.Clip(granting.Refusal),
+                    Code = RefusalCodes.Write(granting),
+                    Commit = (ulong)granting.Commit.Value,
                     Term = (ulong)granting.Term.Value,
                 };
                 break;

@@ -19,6 +19,8 @@ internal static class OrderEntries
             Only = (ulong)order.Only.Value,
             SetLabels = { AgentEntries.Write(order.SetLabels) },
             RemoveKeys = { order.RemoveKeys },
+            Forced = order.IsForced,
+            Joins = { order.Joins.Select(Write) },
         };
 
     public static Order Read(V1.Order? message, Warrant warrant, ref FieldCheck check)
@@ -27,7 +29,7 @@ internal static class OrderEntries
         if (
             wire.Kind == V1.OrderKind.Unspecified
             || !Enum.IsDefined(wire.Kind)
-            || !Condition.OfQuarantine(wire.Reason).IsValid
+            || (wire.Kind == V1.OrderKind.Quarantine && !Condition.OfQuarantine(wire.Reason).IsValid)
         )
         {
             check.Refuse("an order is missing or out of range");
@@ -36,12 +38,14 @@ internal static class OrderEntries
         var hasKeys = check.Fits(wire.RemoveKeys.Count, 2 * NodeLabel.CountMax, "label keys");
         return new(wire.Id, (OrderKind)wire.Kind, AgentEntries.Nodes(wire.Nodes, ref check), warrant)
         {
-            Reason = wire.Reason,
+            Reason = check.Text(wire.Reason, "reason"),
             Type = check.Text(wire.Type, "type"),
             Subject = check.Text(wire.Subject, "subject"),
             Only = check.Index(wire.Only, "order"),
             SetLabels = AgentEntries.Labels(wire.SetLabels, ref check),
             RemoveKeys = hasKeys ? [.. wire.RemoveKeys] : [],
+            IsForced = wire.Forced,
+            Joins = Joins(wire, ref check),
         };
     }
 
@@ -53,5 +57,27 @@ internal static class OrderEntries
         }
 
         return (OrderRefusal)wire;
+    }
+
+    private static V1.WaitingJoin Write(WaitingJoin join) =>
+        new()
+        {
+            Name = join.Name,
+            Source = join.Source,
+            BootHigh = LogWriter.High(join.Boot.Value),
+            BootLow = LogWriter.Low(join.Boot.Value),
+        };
+
+    private static EquatableArray<WaitingJoin> Joins(V1.Order wire, ref FieldCheck check)
+    {
+        var joins = new WaitingJoin[check.Fits(wire.Joins.Count, Order.JoinsMax, "joins") ? wire.Joins.Count : 0];
+        for (var at = 0; at < joins.Length; at++)
+        {
+            var join = wire.Joins[at];
+            var boot = new BootId(new UInt128(join.BootHigh, join.BootLow));
+            joins[at] = new(check.Name(join.Name, "name"), check.Text(join.Source, "source"), boot);
+        }
+
+        return [.. joins];
     }
 }

@@ -91,6 +91,7 @@ internal static class PayloadReader
             )
             {
                 Why = check.Text(wire.Closed.Why, "why"),
+                Request = wire.Closed.Request,
             },
             V1.EntryPayload.PayloadOneofCase.HandlerDeclared => new EntryPayload.HandlerDeclared(
                 LogReader.Handler(wire.HandlerDeclared.Handler, ref check)
@@ -150,7 +151,10 @@ internal static class PayloadReader
             V1.EntryPayload.PayloadOneofCase.Ordered => new EntryPayload.Ordered(
                 Order(wire.Ordered.Order, ref check),
                 OrderEntries.Read(wire.Ordered.Refusal, ref check)
-            ),
+            )
+            {
+                Quarantined = AgentEntries.Nodes(wire.Ordered.Quarantined, ref check),
+            },
             V1.EntryPayload.PayloadOneofCase.OrderDone => new EntryPayload.OrderDone(),
             V1.EntryPayload.PayloadOneofCase.ConditionRequested => ConditionEntries.Read(
                 wire.ConditionRequested,
@@ -244,6 +248,7 @@ internal static class PayloadReader
             AwaitsHoldDecision = wire.AwaitsHoldDecision,
             Condition = ConditionEntries.Optional(wire.Condition, ref check),
             Order = check.Index(wire.Order, "order"),
+            IsLegacyOrder = ConditionEntries.IsLegacyOrder(wire),
         };
 
     private static Order Order(V1.Order? wire, ref FieldCheck check) =>

@@ -42,6 +42,7 @@ internal static class PayloadWriter
                 {
                     Incident = (ulong)closed.Incident.Index.Value,
                     Reason = (V1.CloseReason)closed.Reason,
+                    Request = closed.Request,
                     By = FreeText.Clip(closed.By),
                     Why = FreeText.Clip(closed.Why),
                 },
@@ -120,6 +121,7 @@ internal static class PayloadWriter
                 {
                     Order = OrderEntries.Write(ordered.Order, Write(ordered.Order.Warrant)),
                     Refusal = (V1.OrderRefusal)ordered.Refusal,
+                    Quarantined = { ordered.Quarantined.Select(static node => (uint)node.Value) },
                 },
             },
             EntryPayload.OrderDone => new() { OrderDone = new() },

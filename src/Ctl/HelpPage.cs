@@ -137,7 +137,7 @@ internal sealed class HelpPage : SynchronousCommandLineAction
                     ("rasctl maintenance 'cn[001-400]' --for 4h", "one window for a range of nodes"),
                     ("rasctl maintenance cn017 --end", "end it for one node; the others stay in maintenance"),
                 ],
-                "Windows may overlap. --end ends your own on these nodes, or everyone's if you have none there."
+                "Windows may overlap. --end ends only your own on these nodes; rasctl mute end ID ends a colleague's."
             ),
             "rasctl logs" or "rasctl logs explain" => (
                 [("rasctl logs explain window.over", "explain one log event")],

@@ -13,4 +13,10 @@ internal sealed class RefusedException(int exitCode, string message, Exception? 
     /// <summary>The cluster says no, or nothing.</summary>
     public static RefusedException No(string message, Exception? cause = null) =>
         new(Ctl.ExitCode.Refused, message, cause);
+
+    /// <summary>The answer would rest on the copy of a server that may be behind.</summary>
+    public static RefusedException Unconfirmed(string server, string claim) =>
+        No(
+            $"{server} cannot confirm with a master that {claim}; nothing was changed.\n  check rasctl status, and try again or ask another server with --node"
+        );
 }

@@ -67,7 +67,7 @@ public abstract record Effect
     public sealed record Alarm(IncidentId Incident, NodeId Victim, EventKind Kind, Decision Decision) : Effect;
 
     /// <summary>A wish is committed, or refused with a reason.</summary>
-    public sealed record Granted(ulong Nonce, string Refusal) : Effect;
+    public sealed record Granted(ulong Nonce, string Refusal, RefusalCode Code = RefusalCode.Final) : Effect;
 
     /// <summary>A fact for logs, metrics and tests; never an instruction.</summary>
     public sealed record Note(Fact Fact) : Effect;

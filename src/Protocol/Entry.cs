@@ -18,6 +18,7 @@ public abstract record EntryPayload
     private EntryPayload() { }
 
     /// <summary>A new master's first entry: commits what older terms left.</summary>
+    /// <remarks>As a request it appends nothing, and is granted once the asker has all that the master had committed.</remarks>
     public sealed record NoOp : EntryPayload;
 
     /// <summary>The first entry of a cluster: its id and first control group (B2, B3).</summary>
@@ -65,6 +66,9 @@ public abstract record EntryPayload
 
         /// <summary>The <see cref="Ordered"/> entry for which the condition is set; zero: none.</summary>
         public LogIndex Order { get; init; }
+
+        /// <summary>An operator set this quarantine through release 0.4.0 or earlier, so it has no <see cref="Order"/>.</summary>
+        public bool IsLegacyOrder { get; init; }
     }
 
     /// <summary>The automatic actions of these incidents are held, or may start.</summary>
@@ -114,6 +118,9 @@ public abstract record EntryPayload
     {
         /// <summary>The operator's reason, for the audit log.</summary>
         public string Why { get; init; } = "";
+
+        /// <summary>A random number, by which an operator's server tells its own entry from an equal one; zero below feature level 9.</summary>
+        public ulong Request { get; init; }
     }
 
     /// <summary>The control group from here on: one seat more or fewer than before (G1). Counts from when it is appended.</summary>
@@ -301,12 +308,19 @@ public abstract record EntryPayload
     {
         /// <summary>The master removed them, so it is not in the audit log.</summary>
         public bool IsExpiry { get; init; }
+
+        /// <summary>The <see cref="Ordered"/> entry that it carries out, and that the audit log has instead; zero: none.</summary>
+        public LogIndex Order { get; init; }
     }
 
     /// <summary>These members and agents have exactly these labels from here on.</summary>
     /// <param name="Labels">Sorted by key.</param>
     public sealed record NodesLabelled(EquatableArray<NodeId> Nodes, EquatableArray<NodeLabel> Labels, Warrant Warrant)
-        : EntryPayload;
+        : EntryPayload
+    {
+        /// <summary>The <see cref="Ordered"/> entry that it carries out, and that the audit log has instead; zero: none.</summary>
+        public LogIndex Order { get; init; }
+    }
 
     /// <summary>These agents are expected, and have not joined yet.</summary>
     /// <param name="First">The id of the first; the others follow. Zero in a request for new nodes, since the master assigns the ids. Those of expected agents correct their addresses.</param>
@@ -340,14 +354,14 @@ public abstract record EntryPayload
     public sealed record OrderRequested(Order Order, LogIndex After) : EntryPayload;
 
     /// <summary>The master's decision on an order. Once it is committed, this master or a later one carries it out.</summary>
-    /// <param name="Order">With only the nodes that change, or those that the refusal is about.</param>
+    /// <param name="Order">With only the nodes and joins that change, or those that the refusal is about.</param>
     public sealed record Ordered(Order Order, OrderRefusal Refusal) : EntryPayload
     {
-        /// <summary>It is accepted, and changes some node.</summary>
-        public bool IsChange => Refusal == OrderRefusal.None && Order.Nodes.Count > 0;
+        /// <summary>Of a removal: the nodes whose quarantine it ends.</summary>
+        public EquatableArray<NodeId> Quarantined { get; init; }
 
-        /// <summary>The audit log has it. That of a change of labels has the resulting <see cref="NodesLabelled"/> entries instead.</summary>
-        public bool IsAudited => IsChange && Order.Kind != OrderKind.Label;
+        /// <summary>It is accepted and changes something, so it is the order's audit entry.</summary>
+        public bool IsChange => Refusal == OrderRefusal.None && Order.Nodes.Count + Order.Joins.Count > 0;
     }
 
     /// <summary>Every entry that the latest order needs is before this one.</summary>

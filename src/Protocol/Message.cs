@@ -178,8 +178,11 @@ public abstract record Message
     }
 
     /// <summary>The master's word on a wish: empty text means it is committed.</summary>
-    public sealed record Granting(ulong Nonce, string Refusal) : Message
+    public sealed record Granting(ulong Nonce, string Refusal, RefusalCode Code = RefusalCode.Final) : Message
     {
+        /// <summary>The master's commit index, in answer to a <see cref="EntryPayload.NoOp"/>; otherwise zero.</summary>
+        public LogIndex Commit { get; init; }
+
         /// <summary>In which it was judged.</summary>
         public Term Term { get; init; }
     }

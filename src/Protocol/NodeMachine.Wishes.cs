@@ -22,6 +22,9 @@ public sealed partial class NodeMachine
 
         /// <summary>The term of the master that was asked last.</summary>
         public Term AskedIn { get; set; }
+
+        /// <summary>Of a <see cref="EntryPayload.NoOp"/>: the commit index that the master has answered with.</summary>
+        public LogIndex? AwaitedCommit { get; set; }
     }
 
     /// <summary>The committed revocations, as at the last step.</summary>
@@ -32,6 +35,8 @@ public sealed partial class NodeMachine
             .Values.Where(pending => pending.OnlyIn == default || pending.OnlyIn == raft.Term)
             .Select(static pending => pending.Wish)
             .OfType<EntryPayload.ChannelDeclared>();
+
+    AgentPresence IMasterHost.PresenceOf(NodeId node) => admission.PresenceOf(node);
 
     private void OnAsked(Input.Asked asked)
     {
@@ -54,14 +59,18 @@ public sealed partial class NodeMachine
     private void AskPending(ulong wishNonce, PendingWish pending)
     {
         pending.RepeatAt = outlet.Now + WishRepeats;
-        if (Ask(wishNonce, pending) is { Length: > 0 } refusal)
+        if (Ask(wishNonce, pending) is { IsRefused: true } refusal)
         {
             Grant(wishNonce, refusal);
+        }
+        else if (pending.Wish is EntryPayload.NoOp)
+        {
+            GrantIfCommitted(wishNonce, pending);
         }
     }
 
     /// <returns>Why this node refuses it; empty: it does not, or that is another master's to say.</returns>
-    private string Ask(ulong wishNonce, PendingWish pending)
+    private MasterReply Ask(ulong wishNonce, PendingWish pending)
     {
         if (pending.OnlyIn != default && pending.OnlyIn != raft.Term)
         {
@@ -87,14 +96,18 @@ public sealed partial class NodeMachine
         return "";
     }
 
-    private string Judge(NodeId from, EntryPayload wish, int revocations) =>
+    private MasterReply Judge(NodeId from, EntryPayload wish, int revocations) =>
         Revocations.Outdates(wish, revocations, state.Appended)
             ? $"{map.Name(from)} had not yet received the latest revocations when it accepted the request; try again"
             : wish switch
             {
                 EntryPayload.StopPlanned stop => backend.OnDrainRequest(stop),
                 EntryPayload.MapChanged changed => mapDesk.OnWish(changed),
-                EntryPayload.AgentJoinRequested { IsApproved: true } approval => admission.Approve(approval),
+                EntryPayload.NoOp => "",
+                EntryPayload.AgentJoinRequested { IsApproved: true }
+                or EntryPayload.AgentsRemoved
+                or EntryPayload.NodesLabelled =>
+                    $"{map.Name(from)} runs an older release than the master; repeat this when every member is upgraded",
                 EntryPayload.AgentJoinRequested join => admission.Refusal(join)
                     ?? admission.RemoveFormerName(join)
                     ?? master.OnWish(join),
@@ -117,9 +130,16 @@ public sealed partial class NodeMachine
             asking.Nonce,
             () => Judge(from, asking.Wish, asking.Revocations)
         );
-        if (refusal.Length > 0 || (MayNeedNoEntry(asking.Wish) && IsTrue(asking.Wish)))
+        if (refusal.IsRefused || (MayNeedNoEntry(asking.Wish) && IsTrue(asking.Wish)))
         {
-            outlet.Send(from, new Message.Granting(asking.Nonce, refusal) { Term = raft.Term });
+            outlet.Send(
+                from,
+                new Message.Granting(asking.Nonce, refusal.Refusal, refusal.Code)
+                {
+                    Term = raft.Term,
+                    Commit = asking.Wish is EntryPayload.NoOp ? raft.CommitIndex : default,
+                }
+            );
         }
     }
 
@@ -127,11 +147,20 @@ public sealed partial class NodeMachine
     {
         // A master that was asked since may do what an earlier one has refused; and one that was followed may not know what there is to take back.
         if (
-            wishes.TryGetValue(granting.Nonce, out var pending)
-            && granting.Term == (granting.Refusal.Length == 0 ? raft.Term : pending.AskedIn)
+            !wishes.TryGetValue(granting.Nonce, out var pending)
+            || granting.Term != (granting.Refusal.Length == 0 ? raft.Term : pending.AskedIn)
         )
         {
-            Grant(granting.Nonce, granting.Refusal);
+            return;
+        }
+
+        if (granting.Commit.Value > raft.CommitIndex.Value)
+        {
+            pending.AwaitedCommit ??= granting.Commit;
+        }
+        else
+        {
+            Grant(granting.Nonce, new(granting.Refusal, granting.Code));
         }
     }
 
@@ -164,7 +193,7 @@ public sealed partial class NodeMachine
 
     private void GrantIfCommitted(ulong wishNonce, PendingWish pending)
     {
-        if (IsTrue(pending.Wish))
+        if (IsTrue(pending.Wish) || pending.AwaitedCommit?.Value <= raft.CommitIndex.Value)
         {
             Grant(wishNonce, "");
         }
@@ -182,7 +211,11 @@ public sealed partial class NodeMachine
 
     /// <summary>A node that is behind cannot tell that such a request changes nothing, so the master answers it.</summary>
     private static bool MayNeedNoEntry(EntryPayload wish) =>
-        wish is EntryPayload.StopPlanned { IsOff: true } or EntryPayload.HandlerDropped or EntryPayload.Muted;
+        wish
+            is EntryPayload.StopPlanned { IsOff: true }
+                or EntryPayload.HandlerDropped
+                or EntryPayload.Muted
+                or EntryPayload.NoOp;
 
     /// <summary>On the master: the caller has this mute already, and no appended entry ends it.</summary>
     private bool IsRepeated(EntryPayload.Muted request) =>
@@ -193,6 +226,7 @@ public sealed partial class NodeMachine
     private bool IsTrue(EntryPayload wish) =>
         wish switch
         {
+            EntryPayload.NoOp => raft.IsReady && !raft.MayBeReplaced,
             EntryPayload.Closed closed => Book.Incidents.TryGetValue(closed.Incident, out var incident)
                 && !incident.IsOpen,
             EntryPayload.HandlerDeclared declared => Book.Handlers.TryGetValue(declared.Handler.Name, out var known)
@@ -212,10 +246,8 @@ public sealed partial class NodeMachine
             EntryPayload.Notified notified => Book.Incidents.TryGetValue(notified.Incident, out var told)
                 && told.Notices.Any(notice => notice.IsOf(notified)),
             EntryPayload.ChannelDeclared declared => Book.NoticeRules.Channels.ContainsKey(declared.Name),
-            EntryPayload.AgentJoinRequested { IsApproved: true } join when Book.RefusedJoins.IsApproved(join) => true,
             EntryPayload.Attached or EntryPayload.Audited => AttachmentRules.Holds(Book, wish),
-            EntryPayload.AgentJoinRequested or EntryPayload.AgentsRemoved or EntryPayload.NodesLabelled =>
-                AgentRules.Holds(Book, wish),
+            EntryPayload.AgentJoinRequested join => AgentRules.Holds(Book, join),
             EntryPayload.NodesDeclared declared => InventoryRules.Holds(Book, map.Topology, declared),
             EntryPayload.ConditionRequested request => ConditionController.Holds(Book, request),
             EntryPayload.OrderRequested request => Book.Orders.IsDone(request.Order.Id),
@@ -253,18 +285,18 @@ public sealed partial class NodeMachine
         }
     }
 
-    private void Grant(ulong wishNonce, string refusal)
+    private void Grant(ulong wishNonce, MasterReply reply)
     {
         if (
             wishes.Remove(wishNonce, out var pending)
             && pending.Wish is EntryPayload.HandlerDeclared declared
-            && refusal.Length == 0
+            && !reply.IsRefused
         )
         {
             declaredHere.Note(declared);
         }
 
-        outlet.Emit(new Effect.Granted(wishNonce, refusal));
+        outlet.Emit(new Effect.Granted(wishNonce, reply.Refusal, reply.Code));
     }
 
     /// <summary>What is connected here and in no new incident would never be called. Nobody waits for an answer: the next round says it again.</summary>

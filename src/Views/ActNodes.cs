@@ -32,8 +32,28 @@ public static class ActNodes
         {
             OrderKind.Quarantine => ("quarantine", "start"),
             OrderKind.Release => ("quarantine", "release"),
+            OrderKind.Label => ("label", LabelChanges(order)),
+            OrderKind.Remove => ("remove", ""),
+            OrderKind.Approve => (
+                "approve",
+                order.Joins is [var only]
+                    ? $"{only.Name} at {only.Source}"
+                    : HostList.Compress(order.Joins.Select(static join => join.Name), ShortLength)
+            ),
             _ => ("clear", $"{(order.Type.Length > 0 ? order.Type : "conditions")} {order.Subject}".TrimEnd()),
         };
+
+    /// <summary>Such as "set a=1,b=2; unset c".</summary>
+    private static string LabelChanges(Order order)
+    {
+        var (set, unset) = ($"set {string.Join(',', order.SetLabels)}", $"unset {string.Join(',', order.RemoveKeys)}");
+        return (order.SetLabels.Count, order.RemoveKeys.Count) switch
+        {
+            (_, 0) => set,
+            (0, _) => unset,
+            _ => $"{set}; {unset}",
+        };
+    }
 
     private static EquatableArray<NodeId> Nodes(EntryPayload act) =>
         act switch

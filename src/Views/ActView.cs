@@ -75,8 +75,14 @@ public static class ActView
                 Sign(shown, audited.Warrant);
                 break;
             case EntryPayload.Ordered ordered:
-                (shown.Kind, shown.NodeName) = (V1.ActKind.NodeAction, ActNodes.Of(ordered, view.Name));
-                (shown.Action, shown.Detail) = ActNodes.ActionOf(ordered.Order);
+                (var action, shown.Detail) = ActNodes.ActionOf(ordered.Order);
+                (shown.Kind, shown.Action) = ordered.Order.Kind switch
+                {
+                    OrderKind.Label => (V1.ActKind.Label, ""),
+                    OrderKind.Remove => (V1.ActKind.Remove, ""),
+                    _ => (V1.ActKind.NodeAction, action),
+                };
+                shown.NodeName = ActNodes.Of(ordered, view.Name);
                 Sign(shown, ordered.Order.Warrant);
                 break;
             case EntryPayload.HoldDecided { Warrant: { } warrant } release:

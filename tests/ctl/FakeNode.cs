@@ -45,6 +45,8 @@ internal sealed class FakeNode : IAsyncDisposable
 
     public List<FormerNode> RemovedMembers { get; } = [];
 
+    public bool IsBehind { get; set; }
+
     public Func<ApplyTopologyRequest, ApplyTopologyReply> OnApply { get; set; } = _ => new ApplyTopologyReply();
 
     /// <summary>Newest first.</summary>

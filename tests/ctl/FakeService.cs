@@ -65,6 +65,7 @@ internal sealed class FakeService(FakeNode node) : Cluster.ClusterBase
                     MapVersion = node.Status.MapVersion,
                     EarlierDigests = { node.EarlierDigests },
                     RemovedMembers = { node.RemovedMembers },
+                    Unconfirmed = node.IsBehind,
                 }
             )
             : throw new RpcException(new Grpc.Core.Status(StatusCode.Unimplemented, ""));

@@ -73,14 +73,17 @@ public sealed class MuteTests : IAsyncLifetime
     [InlineData("cn1", "cy", "", "cannot end for single nodes")]
     [InlineData("--all", "cy", "3", "^ended the maintenance of all nodes, mute 3 by cy\nnot ended: ")]
     [InlineData("cn1", "bob", "", "bob has no maintenance there, so nothing was ended")]
-    [InlineData("--all", "dee", "", "to end a colleague's window: rasctl mute end 3")]
+    [InlineData("--all", "dee", "", "mute 3 by cy\n.*mute 1 by ana\n.*mute 2 by bob\n.*rasctl mute end ID")]
+    [InlineData("--all", "cy", "", "cannot confirm with a master", true)]
     public async Task MaintenanceEnd_EndsOnlyTheCallersOwnWindows_AndNamesAll(
         string hosts,
         string by,
         string ended,
-        string says
+        string says,
+        bool isBehind = false
     )
     {
+        node.Mutes.Unconfirmed = isBehind;
         node.Mutes.Mutes.Add([Window(3, "", "cy"), Window(1, "cn[1-2]", "ana"), Window(2, "cn2", "bob")]);
 
         var run = await AskAsync("maintenance", hosts, "--end", "--by", by);

@@ -59,6 +59,18 @@ public sealed class StaleTopologyTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task ServerThatMayBeBehind_DoesNotCallATopologyActive()
+    {
+        (await ApplyAsync(Text())).Out.ShouldContain("already active");
+        node.IsBehind = true;
+
+        var run = await ApplyAsync(Text());
+
+        run.ExitCode.ShouldBe(1);
+        run.Error.ShouldContain("cannot confirm with a master that version 0 is still active");
+    }
+
+    [Fact]
     public async Task FetchedFile_ThatEditsTheSettingThatHasChanged_IsRefused()
     {
         await RunAsync("get", "-o", Ana);

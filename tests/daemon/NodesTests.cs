@@ -74,8 +74,9 @@ public sealed class NodesTests : IDisposable
             "muted: cn[8-9] (maintenance)"
         );
         await SaysAsync("nodes remove cn[9-10]", 0, "removed 2 nodes: cn[9-10]");
+        await SaysAsync("nodes remove cn9", 1, "it has been removed");
         await SaysAsync("nodes", 0, "cn8   agent   agent_down", " maintenance\n", "2 nodes: 1 up, 1 agent_down");
-        await SaysAsync("audit", 0, "cn[9-10]", "cn[8-10] until", "cn[8-9],n1 rack=r1");
+        await SaysAsync("audit", 0, "cn[9-10]", "cn[8-10] until", "cn[8-9],n1 set rack=r1");
         await cluster.SaidAsync(cluster[1], "Agent cn8 is registered");
         await cluster.SaidAsync(cluster[1], "removed the agents cn[9-10]");
     }

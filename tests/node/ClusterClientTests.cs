@@ -19,18 +19,15 @@ public class ClusterClientTests
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Theory]
-    [InlineData(AttachmentRules.Retry)]
-    [InlineData("the master is changing; try again")]
-    [InlineData("the master is handing over or waiting for its disk; try again")]
-    public async Task TryAgain_IsRepeatedOnlyIfThatIsSafe(string refusal)
+    [Fact]
+    public async Task TryAgain_IsRepeatedOnlyIfThatIsSafe()
     {
         var once = client.CommitAsync(Entry, CommitPolicy.Once, Stop);
-        await AnswerAsync(refusal);
-        (await once).ShouldBe(new(CommitStatus.TryAgain, refusal));
+        await AnswerAsync("later", RefusalCode.TryAgain);
+        (await once).ShouldBe(new(CommitStatus.TryAgain, "later"));
 
         var repeated = client.CommitAsync(Entry, CommitPolicy.Repeatable, Stop);
-        var first = await AnswerAsync(refusal);
+        var first = await AnswerAsync("later", RefusalCode.TryAgain);
         var second = await AnswerAsync("");
         (await repeated).ShouldBe(CommitResult.Committed);
 
@@ -42,7 +39,7 @@ public class ClusterClientTests
     [Theory]
     [InlineData("no incident 7")]
     [InlineData("n1 had not yet received the latest revocations when it accepted the request; try again")]
-    [InlineData($"{Behind}; n0 is still master")]
+    [InlineData("the master is changing; try again")]
     public async Task ARefusal_IsFinal(string refusal)
     {
         var commit = client.CommitAsync(
@@ -155,19 +152,19 @@ public class ClusterClientTests
     public async Task AHandover_WaitsForItsSuccessor_OnlyAsLongAsAsked()
     {
         var patient = client.CommitAsync(Entry, CommitPolicy.Once with { CatchUpWithin = TimeSpan.MaxValue }, Stop);
-        await AnswerAsync(Behind);
+        await AnswerAsync(Behind, RefusalCode.SuccessorBehind);
         await AnswerAsync("");
         (await patient).IsCommitted.ShouldBeTrue();
 
         var leaving = client.CommitAsync(Entry, CommitPolicy.Once with { OnlyIn = new Term(4) }, Stop);
-        (await AnswerAsync(Behind)).OnlyIn.ShouldBe(new Term(4));
+        (await AnswerAsync(Behind, RefusalCode.SuccessorBehind)).OnlyIn.ShouldBe(new Term(4));
         (await leaving).ShouldBe(new(CommitStatus.SuccessorBehind, Behind));
     }
 
-    private async Task<Input.Asked> AnswerAsync(string refusal)
+    private async Task<Input.Asked> AnswerAsync(string refusal, RefusalCode code = RefusalCode.Final)
     {
         var asked = await NextAsync<Input.Asked>();
-        desk.Answer(new Effect.Granted(asked.Nonce, refusal));
+        desk.Answer(new Effect.Granted(asked.Nonce, refusal, code));
         return asked;
     }
 

@@ -26,16 +26,18 @@ public sealed class InventoryPlanTests
     }
 
     [Fact]
-    public void KnownNodes_GetTheListedLabels_AndKeepTheirOthers()
+    public void KnownNodes_GetAnOrderWithOnlyTheListedLabels()
     {
         site.Known.Log(
             new EntryPayload.NodesLabelled(KnownSite.Agents(1, 2), [new("gpu", "a"), new("rack", "r0")], Anna)
         );
         var nodes = InventoryFile.Read("cn1 labels=rack=r1\ncn2 labels=rack=r0\ncn3\ncn4 labels=rack=r1");
 
-        var entry = InventoryPlan.Labels(site.Status().Nodes, nodes, Anna).ShouldHaveSingleItem();
+        var order = InventoryPlan.Labels(site.Status().Nodes, nodes, Anna).ShouldHaveSingleItem();
 
-        entry.ShouldBe(new(KnownSite.Agents(1, 1), [new("gpu", "a"), new("rack", "r1")], Anna));
+        order.ShouldBe(
+            new(order.Id, OrderKind.Label, KnownSite.Agents(1, 1), Anna) { SetLabels = [new("rack", "r1")] }
+        );
     }
 
     [Theory]

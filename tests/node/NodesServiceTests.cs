@@ -37,7 +37,7 @@ public sealed class NodesServiceTests
             AgentState.Late
         );
         EquatableArray<Fabric.NodeId> Remove() =>
-            NodesService.Removable(site.Status(), new() { Hosts = hosts, Force = force });
+            NodeOrders.Removable(site.Status(), new() { Hosts = hosts, Force = force });
 
         if (reason is null)
         {
@@ -47,6 +47,16 @@ public sealed class NodesServiceTests
         {
             Should.Throw<RpcException>(() => Remove()).Status.Detail.ShouldContain(reason);
         }
+    }
+
+    [Fact]
+    public void AuditRow_OfALabelChange_HasWhatWasSetAndUnset()
+    {
+        var decision = new EntryPayload.Ordered(Label("cn[1-2]", "b=2 c=3 a"), OrderRefusal.None);
+
+        var row = ActView.Of(new(new(9), new(1), decision), new StatusView(site.Status().Nodes.NameOf, "1"));
+
+        (row.Kind, row.NodeName, row.Detail).ShouldBe((V1.ActKind.Label, "cn[1-2]", "set b=2,c=3; unset a"));
     }
 
     [Fact]

@@ -51,7 +51,7 @@ public class AgentIdentityTests
     public void MovedNode_Waits_AndIsApprovedAsItself()
     {
         var node = site.Join("cn1", "10.9.0.1");
-        site.Ask(new EntryPayload.NodesLabelled([node], [new("rack", "r1")], Anna)).ShouldBe("");
+        site.Decide(new(0, OrderKind.Label, [node], Anna) { SetLabels = [new("rack", "r1")] }).IsChange.ShouldBeTrue();
         Quarantine(node);
         var moved = site.Request("cn1", "10.9.0.2", boot: 2);
         site.Ask(moved).ShouldContain("rasctl nodes approve cn1");
@@ -62,10 +62,10 @@ public class AgentIdentityTests
 
         site.Cluster.Status(0).CommitIndex.ShouldBe(index, "a repeated attempt writes nothing");
         Refused.All.ShouldHaveSingleItem().Refusal.Cause.ShouldBe(JoinRefusalCause.Moved);
-        site.Ask(moved with { IsApproved = true }).ShouldContain("still sends heartbeats");
+        site.Approve(moved).ShouldContain("still sends heartbeats");
 
         See(node, AgentState.Unreachable);
-        site.Ask(moved with { IsApproved = true }).ShouldBe("");
+        site.Approve(moved).ShouldBe("");
 
         // A server that has not read the approval yet does not undo it, and it is for this boot only.
         site.Ask(new EntryPayload.JoinRefused(moved, new(JoinRefusalCause.Moved, "late"), 0))
@@ -92,7 +92,7 @@ public class AgentIdentityTests
         var renamed = site.Request("vm4", "10.9.0.3") with { Terms = new(isDynamic, 0) };
         site.Ask(renamed).ShouldContain("has run as vm3 in this boot; vm3 is quarantined");
         See(old, AgentState.Accepted);
-        site.Ask(renamed with { IsApproved = true }).ShouldContain("vm3 is quarantined");
+        site.Approve(renamed).ShouldContain("vm3 is quarantined");
 
         if (isReleased)
         {
@@ -105,7 +105,7 @@ public class AgentIdentityTests
         }
 
         site.Ask(renamed).ShouldContain("rasctl nodes approve vm4 removes vm3");
-        site.Ask(renamed with { IsApproved = true }).ShouldBe("");
+        site.Approve(renamed).ShouldBe("");
         site.Ask(renamed).ShouldBe("");
         See(old, AgentState.Unreachable);
 
@@ -133,7 +133,7 @@ public class AgentIdentityTests
     {
         var node = site.Join("cn1", "10.9.0.1");
         var clone = site.Request("cn1", "10.9.0.2", boot: 2) with { Holder = node };
-        site.Ask(clone).ShouldBe(AgentRules.Undecided);
+        site.Ask(clone).ShouldBe(MasterReply.Undecided.Refusal);
 
         See(node, AgentState.Refused);
 
@@ -162,7 +162,7 @@ public class AgentIdentityTests
         var clone = site.Request("cn1", "10.9.0.2", boot: 9);
         site.Ask(new EntryPayload.JoinRefused(clone, JoinRefusal.OfDuplicate("cn1"), 5)).ShouldBe("");
         See(node, AgentState.Refused);
-        site.Ask(clone with { IsApproved = true }).ShouldBe("");
+        site.Approve(clone).ShouldBe("");
         site.See(node, null);
         site.Run(1);
 

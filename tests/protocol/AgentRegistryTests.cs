@@ -78,7 +78,7 @@ public class AgentRegistryTests
         var delayed = site.Request("cn1", "10.9.0.1", boot: 2);
         site.Join("cn1", "10.9.0.1", boot: 3);
 
-        site.Ask(delayed).ShouldBe(AgentRules.Retry);
+        site.Ask(delayed).ShouldBe(MasterReply.Outdated.Refusal);
         site.Ask(site.Request("cn1", "10.9.0.1", boot: 1)).ShouldContain("has ended");
 
         site.Book.Lives[node].Current.Boot.ShouldBe(new BootId(5003));
@@ -92,13 +92,14 @@ public class AgentRegistryTests
         site.Run(3);
         site.Book.OpenFatal(node).ShouldNotBeNull();
 
-        site.Ask(new EntryPayload.AgentsRemoved([node], Operator)).ShouldBe("");
+        site.Remove(node);
         site.Run(2);
 
         site.Book.Open.ShouldBeEmpty();
         var (incident, act) = (site.Book.OutagesOf(node).Single(), site.Book.Audit.Acts.ShouldHaveSingleItem());
+        act.Payload.ShouldBeOfType<EntryPayload.Ordered>().Order.Nodes.ShouldBe([node]);
         (incident.Closed, incident.ClosedBy, incident.ClosedAt).ShouldBe(
-            (CloseReason.Operator, Operator.By, act.Index)
+            (CloseReason.Operator, Operator.By, site.Book.Agents.Former[node].RemovedAt)
         );
         site.Cluster.Machines[0].Nodes.NameOf(node).ShouldBe("cn1");
         site.Join("cn1", "10.9.0.5").Value.ShouldBe(node.Value + 1);

@@ -60,8 +60,33 @@ internal sealed class AgentSite
     /// <returns>The refusal; empty: committed.</returns>
     public string Ask(EntryPayload request) => Answer(asked => new Input.Asked(asked, request));
 
+    /// <summary>Gives the order an id, and returns the master's decision.</summary>
+    public EntryPayload.Ordered Decide(Order order)
+    {
+        order = order with { Id = ulong.MaxValue - nonce };
+        Ask(new EntryPayload.OrderRequested(order, Cluster.Status(Follower).CommitIndex)).ShouldBe("");
+        return (EntryPayload.Ordered)Book.Orders.Find(order.Id)!.Payload;
+    }
+
+    public void Remove(NodeId agent) =>
+        Decide(new(0, OrderKind.Remove, [agent], new("anna", "", 1)) { IsForced = true }).IsChange.ShouldBeTrue();
+
+    /// <returns>Why it is refused; empty: it is approved.</returns>
+    public string Approve(EntryPayload.AgentJoinRequested join) =>
+        Decide(
+            new(0, OrderKind.Approve, [], new("anna", "", 1)) { Joins = [new(join.Name, join.Source, join.Boot)] }
+        ).Order.Reason;
+
     public string AskDeath(IncidentId incident, int? server = null) =>
         Answer(asked => new Input.DeathAsked(new(asked, incident, 600_000)), server);
+
+    /// <summary>From now on this server gets no log entries, but all other messages. Null: none lags.</summary>
+    public void Lag(int? server) =>
+        Cluster.IsLost = (_, to, message) =>
+            to == server
+            && ((message as Message.Relayed)?.Inner ?? message)
+                is Message.AppendEntries { Entries.Count: > 0 }
+                    or Message.InstallSnapshot;
 
     /// <summary>From now on these servers, or all, find the agent so. Null: they hear it.</summary>
     public void See(NodeId node, AgentState? state, params int[] servers)

@@ -42,7 +42,8 @@ public sealed class AttachmentTests
         Start();
         Attach(Dump with { Claim = 1 }).ShouldBe("");
 
-        Ask(new EntryPayload.Attached(Panic().Id, Dump with { Claim = 2 }, default)).ShouldBe(AttachmentRules.Retry);
+        Ask(new EntryPayload.Attached(Panic().Id, Dump with { Claim = 2 }, default))
+            .ShouldBe(MasterReply.Outdated.Refusal);
 
         Panic().Attachments.Single().Attachment.Claim.ShouldBe(1ul);
     }

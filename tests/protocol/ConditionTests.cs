@@ -85,7 +85,7 @@ public sealed class ConditionTests
         site.Ask(request).ShouldBe("");
         Clear(Hung).ShouldBe("");
 
-        site.Ask(request).ShouldBe(AttachmentRules.Retry);
+        site.Ask(request).ShouldBe(MasterReply.Outdated.Refusal);
         Conditions.Active.ShouldBeEmpty();
     }
 
@@ -114,7 +114,7 @@ public sealed class ConditionTests
         Set(Hung).ShouldBe("a node has at most 32 conditions");
         Set(Hung with { Severity = ConditionSeverity.Critical }).ShouldBe("");
 
-        site.Ask(new EntryPayload.AgentsRemoved([node], Anna)).ShouldBe("");
+        site.Remove(node);
         site.Run(1);
         Conditions.ActiveCount.ShouldBe(0);
     }

@@ -196,6 +196,7 @@ public class HandoverTests
         Ask(cluster, master, new EntryPayload.Closed(closed, CloseReason.Operator, "anna"), nonce: 22);
         cluster.RunUntil(() => Answer(cluster, 22) == "").ShouldBeTrue();
         AnswerOf(cluster, master, To(behind)).ShouldContain("it is not caught up: its log ends at entry");
+        cluster.Of<Effect.Granted>().Last().Code.ShouldBe(RefusalCode.SuccessorBehind);
         cluster.Status(master).IsReady.ShouldBeTrue();
     }
 
@@ -237,6 +238,7 @@ public class HandoverTests
         HoldTimeoutNow(cluster);
         AnswerOf(cluster, Other(cluster, master), To(null))
             .ShouldBe($"no voter took over within 500 ms; n{master:00} is still master");
+        cluster.Of<Effect.Granted>().Last().Code.ShouldBe(RefusalCode.Final);
         cluster.Status(master).IsReady.ShouldBeTrue();
         cluster.Give(master, new Input.Raised(cluster.Panic(4, master), new DeviceRef(0, 1)));
         cluster.RunUntil(() => cluster.Of<Effect.Release>(master).Any(), 2).ShouldBeTrue();

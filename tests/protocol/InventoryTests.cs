@@ -15,7 +15,7 @@ public class InventoryTests
         site.Ask(new EntryPayload.Muted(node, [], long.MaxValue, true, Anna)).ShouldBe("");
         var quarantine = Condition.OfQuarantine("new");
         site.Ask(new EntryPayload.ConditionRequested(node, quarantine, false, new(long.MaxValue), "anna")).ShouldBe("");
-        site.Ask(new EntryPayload.AgentsRemoved([site.Book.Agents.IdOf("cn2")!.Value], Anna)).ShouldBe("");
+        site.Remove(site.Book.Agents.IdOf("cn2")!.Value);
         site.Run(10);
         site.Book.OpenFatal(node).ShouldBeNull();
 
@@ -33,7 +33,7 @@ public class InventoryTests
     {
         var site = new AgentSite();
         var (joined, server) = (site.Join("cn1", "10.9.0.1"), site.Cluster.Topology.Nodes[0].Name);
-        site.Ask(new EntryPayload.AgentsRemoved([site.Join("cn2", "10.9.0.2")], Anna)).ShouldBe("");
+        site.Remove(site.Join("cn2", "10.9.0.2"));
         var request = Declare($"cn1\ncn2\ncn3\n{server}");
 
         site.Ask(request with { KeepsRemovals = true }).ShouldBe("");
@@ -55,7 +55,7 @@ public class InventoryTests
         site.Ask(stray).ShouldStartWith("the inventory has cn1 at 10.9.0.1:");
 
         site.Book.Agents.Active.ShouldBeEmpty();
-        site.Ask(stray with { IsApproved = true }).ShouldBe("");
+        site.Approve(stray).ShouldBe("");
         site.Ask(stray).ShouldBe("");
         site.Ask(site.Request("cn2", "10.9.0.2")).ShouldBe("");
         site.Ask(site.Request("cn3", "10.9.0.8") with { Terms = new() { HasDynamicAddresses = true } }).ShouldBe("");

@@ -23,7 +23,7 @@ public class ManyHandlersTests
         string Asks(EntryPayload wish)
         {
             var refusal = "?";
-            bed.Does(1, () => refusal = bed.Master.OnWish(wish));
+            bed.Does(1, () => refusal = bed.Master.OnWish(wish).Refusal);
             return refusal;
         }
     }

@@ -26,7 +26,7 @@ public class MapDeskTests
         var next = TopologyFile.Write(Nodes.MapOf(Enumerable.Range(0, 4))).PadRight(length);
         var wish = new EntryPayload.MapChanged(0, [.. ancestors], next, [], new Warrant("anna", "", 0));
         var answer = "";
-        bed.Does(0, () => answer = desk.OnWish(wish));
+        bed.Does(0, () => answer = desk.OnWish(wish).Refusal);
         return answer;
     }
 

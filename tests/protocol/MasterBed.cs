@@ -185,6 +185,8 @@ internal sealed class MasterBed : ILogListener, IMasterHost
 
     IEnumerable<EntryPayload.ChannelDeclared> IMasterHost.PendingChannels() => [];
 
+    AgentPresence IMasterHost.PresenceOf(NodeId node) => AgentPresence.Gone;
+
     void IMasterHost.ToOwnReporter(Message.Answering answer) { }
 
     void ILogListener.OnCommitted(EquatableArray<Entry> entries)

@@ -142,7 +142,7 @@ public sealed class MuteRulesTests
         long at = Now
     ) => new(new NodeId(node), [], at + length, true, new(by, why, at));
 
-    private string Ask(EntryPayload.Muted request) => MuteRules.Decide(book, request, Append);
+    private string Ask(EntryPayload.Muted request) => MuteRules.Decide(book, request, entry => Append(entry)).Refusal;
 
     private string Append(EntryPayload payload)
     {

@@ -159,7 +159,7 @@ public sealed class NoticeTests
                 while (bed.Raft.Propose(new EntryPayload.ChannelDeclared($"{channel++}"))) { }
             }
         );
-        bed.Does(0, () => bed.Master.OnWish(notice).ShouldBe(refusal));
+        bed.Does(0, () => bed.Master.OnWish(notice).Refusal.ShouldBe(refusal));
         bed.Incident.Notices.ShouldBeEmpty();
     }
 

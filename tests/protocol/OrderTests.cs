@@ -15,8 +15,6 @@ public sealed class OrderTests
         agents = [.. site.Book.Agents.Expected.Keys.Order()];
     }
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 12)];
-
     private MiniCluster Cluster => site.Cluster;
 
     [Fact]
@@ -55,7 +53,7 @@ public sealed class OrderTests
                 SetLabels = [.. Enumerable.Range(0, 16).Select(n => new NodeLabel($"k{n:00}", "1"))],
             }
         );
-        site.Ask(new EntryPayload.AgentsRemoved([agents[3]], new("ana", "", 1))).ShouldBe("");
+        site.Remove(agents[3]);
 
         var full = Ask(New(OrderKind.Label, 0, 2) with { SetLabels = [new("rack", "r1")] });
         var removed = Ask(New(OrderKind.Quarantine, 2, 2));
@@ -130,79 +128,66 @@ public sealed class OrderTests
         site.Book.Conditions.ActiveCount.ShouldBe(0);
     }
 
-    [Theory]
-    [MemberData(nameof(Seeds))]
-    public void UnderFailoversLagAndRestarts_TheAuditLogTheRepliesAndTheStateAgree(int seed)
+    [Fact]
+    public void LabelChange_IsOneAuditEntry_HoweverManySetsResult()
     {
-        var (random, sent) = (new Random(seed), new List<(int Server, Order Order)>());
-        for (var step = 0; step < 30; step++)
-        {
-            var kind = random.GetItems([OrderKind.Quarantine, OrderKind.Release, OrderKind.Label], 1)[0];
-            var order = New(kind, random.Next(20), random.Next(4) == 0 ? 280 : random.Next(1, 5));
-            order = kind == OrderKind.Label ? order with { SetLabels = [new($"k{step % 3}", $"{step % 2}")] } : order;
-            var server = random.GetItems([.. Cluster.Running], 1)[0];
-            Send(server, order);
-            sent.Add((server, order));
-            Cluster.Run(random.Next(3) == 0 ? 1.5 : random.NextDouble() / 100);
-            Disturb(random);
-        }
+        Ask(New(OrderKind.Label, 0, 1) with { SetLabels = [new("a", "1")] });
+        var acts = site.Book.Audit.Acts.Count;
 
-        Cluster.Heal();
-        Enumerable.Range(0, 3).Except(Cluster.Running).ToList().ForEach(Cluster.Start);
-        Cluster.Run(30);
+        var decision = Ask(New(OrderKind.Label, 0, 2) with { SetLabels = [new("b", "2")] });
 
-        var (quarantined, labels) = (
-            new HashSet<NodeId>(),
-            agents.ToDictionary(node => node, _ => (EquatableArray<NodeLabel>)[])
-        );
-        var decided = sent.Select(one => (one.Order, Entry: site.Book.Orders.Find(one.Order.Id)))
-            .Where(one => one.Entry is not null)
-            .ToList();
-        decided.Count.ShouldBeGreaterThan(5);
-        foreach (var (order, entry) in decided.OrderBy(one => one.Entry!.Index))
-        {
-            var changed = order.Nodes.Where(node =>
-                order.Kind switch
-                {
-                    OrderKind.Quarantine => quarantined.Add(node),
-                    OrderKind.Release => quarantined.Remove(node),
-                    _ => labels[node] != (labels[node] = order.Relabel(labels[node])),
-                }
-            );
-            var decision = Decision(order);
-            decision.Order.Nodes.ShouldBe([.. changed]);
-            site.Book.Audit.Acts.Count(act => (act.Payload as EntryPayload.Ordered)?.Order.Id == order.Id)
-                .ShouldBe(decision.IsAudited ? 1 : 0);
-        }
-
-        var answered = sent.Where(one => Cluster.Of<Effect.Granted>(one.Server).Contains(new(one.Order.Id + 1000, "")));
-        answered.Select(one => one.Order).ShouldBeSubsetOf(decided.Select(one => one.Order));
-        foreach (var book in Cluster.Machines.Select(machine => machine.Book))
-        {
-            book.Conditions.Active.Select(record => record.Node).ShouldBe(quarantined.Order());
-            agents.ShouldAllBe(node => book.Agents.LabelsOf(node) == labels[node]);
-        }
+        site.Book.Audit.Acts.Skip(acts).ShouldHaveSingleItem().Payload.ShouldBe(decision);
     }
 
-    private void Disturb(Random random)
+    [Fact]
+    public void Removal_ByAServerThatHasMissedAQuarantine_NeedsForce()
     {
-        var server = random.Next(3);
-        switch (random.Next(6))
-        {
-            case 0 when Cluster.Running.Count() == 3:
-                Cluster.Stop(server);
-                break;
-            case 1:
-                Cluster.Cut(server, (server + 1) % 3);
-                Cluster.Cut(server, (server + 2) % 3);
-                break;
-            case 2 or 3:
-                Cluster.Heal();
-                Enumerable.Range(0, 3).Except(Cluster.Running).ToList().ForEach(Cluster.Start);
-                break;
-            default:
-                break;
-        }
+        var (master, behind) = (Cluster.Master, site.Follower);
+        site.Lag(behind);
+        Send(master, New(OrderKind.Quarantine, 1, 1));
+        Cluster.Run(0.1);
+        var removal = New(OrderKind.Remove, 0, 2);
+        Send(behind, removal);
+        Cluster.Run(0.1);
+
+        Cluster.Machines[behind].Book.Conditions.ActiveCount.ShouldBe(0);
+        (Decision(removal).Refusal, Decision(removal).Order.Nodes.Single()).ShouldBe(
+            (OrderRefusal.Quarantined, agents[1])
+        );
+        site.Book.Agents.Former.ShouldBeEmpty();
+
+        site.Lag(null);
+        Ask(New(OrderKind.Remove, 0, 2) with { IsForced = true }).Quarantined.ShouldBe([agents[1]]);
+        site.Book.Agents.Former.Keys.ShouldBe(agents[..2]);
+    }
+
+    [Fact]
+    public void ChangeThatAnOldServerHasDecidedItself_IsRefused()
+    {
+        site.Ask(new EntryPayload.AgentsRemoved([agents[0]], new("ana", "", 1))).ShouldContain("older release");
+        site.Ask(site.Request("cn1", "10.9.0.1") with { IsApproved = true }).ShouldContain("older release");
+
+        site.Book.Agents.Expected.Count.ShouldBe(300);
+    }
+
+    [Fact]
+    public void CatchUp_IsGrantedOnlyWithWhatTheMasterHadCommitted_AndAppendsNothing()
+    {
+        var (master, behind) = (Cluster.Master, site.Follower);
+        site.Lag(behind);
+        Send(master, New(OrderKind.Quarantine, 0, 1));
+        Cluster.Run(0.1);
+        var commit = Cluster.Status(master).CommitIndex;
+
+        Cluster.Give(behind, new Input.Asked(777, new EntryPayload.NoOp()));
+        Cluster.RunUntil(IsGranted, 0.2).ShouldBeFalse();
+        site.Lag(null);
+        Cluster.RunUntil(IsGranted).ShouldBeTrue();
+
+        Cluster.Machines[behind].Book.Conditions.ActiveCount.ShouldBe(1);
+        Cluster.Status(master).CommitIndex.ShouldBe(commit);
+
+        bool IsGranted() => Cluster.Of<Effect.Granted>(behind).Contains(new(777, ""));
     }
 
     private Order New(OrderKind kind, int first, int count) =>

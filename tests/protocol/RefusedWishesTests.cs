@@ -22,5 +22,6 @@ public class RefusedWishesTests
         Judge(0, "").ShouldBe(toCopy);
     }
 
-    private string Judge(int nonce, string now) => wishes.Judge(new Term(2), new NodeId(1), (ulong)nonce, () => now);
+    private string Judge(int nonce, string now) =>
+        wishes.Judge(new Term(2), new NodeId(1), (ulong)nonce, () => now).Refusal;
 }

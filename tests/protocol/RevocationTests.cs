@@ -21,14 +21,16 @@ public class RevocationTests
         appended.ShouldBe([Leaver]);
 
         string Decide(RevocationRecord record, EntryPayload.Revoked request) =>
-            record.Decide(
-                request,
-                entry =>
-                {
-                    appended.Add(entry);
-                    return true;
-                }
-            );
+            record
+                .Decide(
+                    request,
+                    entry =>
+                    {
+                        appended.Add(entry);
+                        return true;
+                    }
+                )
+                .Refusal;
     }
 
     [Fact]

@@ -54,7 +54,7 @@ public class UncommittedWordTests
     private void Declare(string name, EventKind kind)
     {
         var handler = new HandlerDeclaration(name, [kind], TimeSpan.FromSeconds(2), true, false, false);
-        bed.Does(0, () => bed.Master.OnWish(new EntryPayload.HandlerDeclared(handler)).ShouldBeEmpty());
+        bed.Does(0, () => bed.Master.OnWish(new EntryPayload.HandlerDeclared(handler)).Refusal.ShouldBeEmpty());
     }
 
     private void Answer(string name)

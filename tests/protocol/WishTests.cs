@@ -161,7 +161,7 @@ public class WishTests
 
     [Fact]
     public void Wish_ThatIsNone_IsRefused() =>
-        Asks(new EntryPayload.NoOp()).ShouldBe(("NoOp is not a supported request", 0));
+        Asks(new EntryPayload.OrderDone()).ShouldBe(("OrderDone is not a supported request", 0));
 
     [Fact]
     public void Handler_IsDeclaredAndDroppedOnce_AndAnotherOfItsNameIsAnother()

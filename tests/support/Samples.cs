@@ -264,6 +264,24 @@ public static class Samples
             },
             OrderRefusal.TooManyLabels
         ),
+        new EntryPayload.Ordered(
+            new(10, OrderKind.Remove, [new(32)], new("anna", "", 5)) { IsForced = true },
+            OrderRefusal.None
+        )
+        {
+            Quarantined = [new(32)],
+        },
+        new EntryPayload.Ordered(
+            new(11, OrderKind.Approve, [], new("anna", "", 5))
+            {
+                Joins = [new("cn1", "10.0.0.1", new(7))],
+                Reason = "it runs",
+            },
+            OrderRefusal.NotApprovable
+        ),
+        new EntryPayload.AgentsRemoved([new(32)], new("anna", "", 5)) { Order = new(9) },
+        new EntryPayload.NodesLabelled([new(32)], [], new("anna", "", 5)) { Order = new(9) },
+        new EntryPayload.Closed(Incident, CloseReason.Operator, "anna") { Request = ulong.MaxValue },
         new EntryPayload.OrderDone(),
         new EntryPayload.Audited("quarantine", new NodeId(0), "start", new Warrant("anna", "", 5))
         {
@@ -423,6 +441,10 @@ public static class Samples
         .. Payloads.Select(payload => new Message.Asking(77, payload)),
         new Message.Asking(77, new EntryPayload.ChannelDeclared("people")) { Term = new Term(6), Revocations = 3 },
         new Message.Granting(77, "no such incident"),
+        new Message.Granting(77, "later", RefusalCode.TryAgain),
+        new Message.Granting(77, "behind", RefusalCode.SuccessorBehind),
+        new Message.Granting(77, "unknown", RefusalCode.Undecided),
+        new Message.Granting(77, "") { Commit = new LogIndex(9) },
         new Message.Granting(77, "no such incident") { Term = new Term(6) },
         new Message.HandlerStart(Call, 77, Now),
         new Message.HandlerStart(Call with { Kind = EventKind.Silent, Words = null }, 77, Now),

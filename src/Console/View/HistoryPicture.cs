@@ -85,7 +85,12 @@ public static class HistoryPicture
                 audited.Warrant
             ),
             EntryPayload.Ordered ordered when ActNodes.ActionOf(ordered.Order) is var (action, detail) => (
-                $"requested {action} {detail} on {ActNodes.Of(ordered, status.Of)}",
+                ordered.Order.Kind switch
+                {
+                    OrderKind.Remove => $"removed {ActNodes.Of(ordered, status.Of)}",
+                    OrderKind.Label => $"changed the labels of {ActNodes.Of(ordered, status.Of)}: {detail}",
+                    _ => $"requested {action} {detail} on {ActNodes.Of(ordered, status.Of)}",
+                },
                 ordered.Order.Warrant
             ),
             EntryPayload.HoldDecided release => (

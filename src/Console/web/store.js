@@ -106,7 +106,7 @@ export async function get(base, path, timeoutMs = 10_000) {
  * Sends an operator action to the node that the stream comes from.
  * @param {string} action
  * @param {Record<string, unknown>} values
- * @returns {Promise<string>} Why it failed; empty: it is committed.
+ * @returns {Promise<string>} Why it failed or changed nothing; empty: it is committed.
  */
 export async function act(action, values) {
   const unknown = "No confirmation arrived. Check the Audit page before you try again.";
@@ -118,7 +118,7 @@ export async function act(action, values) {
       body: new URLSearchParams(values),
       signal: AbortSignal.timeout(30_000),
     });
-    if (answer.ok) return "";
+    if (answer.ok) return await answer.text();
     const text = answer.headers.get("Content-Type")?.startsWith("text/plain") ? await answer.text() : "";
     return answer.status < 500 ? `Refused: ${text || `HTTP ${answer.status}`}` : text || unknown;
   } catch {

@@ -28,7 +28,7 @@ internal static class EventsCloseCommand
                 var reply = await asked.ChangeAsync(asked.Cluster.CloseIncidentAsync, request, advice, stop);
                 var incident = reply.Incident ?? new Incident();
                 EventsShowCommand.Write(asking.IsJson(parsed), surroundings, asked, incident);
-                if (WhyUnchanged(incident) is { } why)
+                if (WhyUnchanged(incident, reply.Unchanged) is { } why)
                 {
                     await surroundings.Out.FlushAsync(stop).ConfigureAwait(false);
                     surroundings.Note($"nothing changed: incident {incident.Id} {Text.Printable.Of(why)}");
@@ -40,8 +40,8 @@ internal static class EventsCloseCommand
         return command;
     }
 
-    /// <summary>Null: an operator has closed it.</summary>
-    private static string? WhyUnchanged(Incident incident) =>
+    /// <summary>Null: this command has closed it.</summary>
+    private static string? WhyUnchanged(Incident incident, bool isUnchanged) =>
         incident switch
         {
             { HasConditionActive: true, ConditionActive: false } => "records a condition that has already ended.",
@@ -50,6 +50,7 @@ internal static class EventsCloseCommand
             { Condition: { } condition } =>
                 $"records a condition. To end it: rasctl nodes clear {incident.VictimNodeName} --type {condition.Type}",
             { State: IncidentState.Closed, CloseReason: not CloseReason.Operator } => "was already closed.",
+            _ when isUnchanged => $"was already closed by {incident.ClosedBy}.",
             _ => null,
         };
 }

@@ -91,6 +91,11 @@ internal sealed class MaintenanceCommand(AskingOptions asking, Surroundings surr
     private async Task<int> EndAsync(ReachedNode asked, string? hosts, ParseResult parsed, CancellationToken stop)
     {
         var listed = await asked.ListMutesAsync(stop).ConfigureAwait(false);
+        if (listed.Unconfirmed)
+        {
+            throw RefusedException.Unconfirmed(asked.Title, "it knows every maintenance window");
+        }
+
         var windows = await FindAsync(asked, listed, hosts, stop).ConfigureAwait(false);
         var ending = Choose(windows, CallerOf(listed, parsed), hosts);
         var (page, isJson, kept) = (Page.On(surroundings), asking.IsJson(parsed), new List<Mute>());
@@ -152,9 +157,14 @@ internal sealed class MaintenanceCommand(AskingOptions asking, Surroundings surr
         var own = windows.FindAll(window => window.Mute.By == caller);
         if (own.Count == 0)
         {
-            var other = windows[0].Mute;
+            var shown = windows.Take(OverlapsShownMax).Select(static one => $"  {MuteText.Describe(one.Mute)}\n");
+            var more =
+                windows.Count > OverlapsShownMax
+                    ? $"  and {windows.Count - OverlapsShownMax} more; see rasctl mute list\n"
+                    : "";
+            var id = windows is [var only] ? $"{only.Mute.Id}" : "ID";
             throw RefusedException.No(
-                $"{Printable.Of(caller)} has no maintenance there, so nothing was ended; there is {MuteText.Describe(other)}.\n  to end a colleague's window: rasctl mute end {other.Id}"
+                $"{Printable.Of(caller)} has no maintenance there, so nothing was ended.\n{string.Concat(shown)}{more}  to end a colleague's window: rasctl mute end {id}"
             );
         }
 

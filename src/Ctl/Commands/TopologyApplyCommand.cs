@@ -39,7 +39,15 @@ internal static class TopologyApplyCommand
                 using var asked = await Reach.AnyAsync(plan, surroundings, stop).ConfigureAwait(false);
                 var live = await LiveMap.OfAsync(asked, stop).ConfigureAwait(false);
                 var (now, version, _) = live;
-                if (wanted is not null && !now.Digest.ToString().StartsWith(wanted, StringComparison.Ordinal))
+                var isOntoOther =
+                    wanted is not null && !now.Digest.ToString().StartsWith(wanted, StringComparison.Ordinal);
+                if (live.IsUnconfirmed && (isOntoOther || now.Digest == next.Digest))
+                {
+                    // These answers would not pass through the master.
+                    throw RefusedException.Unconfirmed(asked.Title, $"version {version} is still active");
+                }
+
+                if (isOntoOther)
                 {
                     throw RefusedException.No(
                         $"the cluster has version {version}, {Short(now)}, not {wanted}; nothing was changed.\n"

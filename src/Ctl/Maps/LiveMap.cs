@@ -11,6 +11,9 @@ internal sealed record LiveMap(Topology Map, ulong Version, string[] EarlierDige
 {
     public Protocol.FormerNode[] Removed { get; private init; } = [];
 
+    /// <summary>The node may be behind: no master has confirmed that this is the active version.</summary>
+    public bool IsUnconfirmed { get; private init; }
+
     /// <summary>The newest version that had one of <see cref="EarlierDigests"/>.</summary>
     public ulong VersionOf(string digest) =>
         Version - (ulong)(EarlierDigests.Length - Array.LastIndexOf(EarlierDigests, digest));
@@ -31,6 +34,7 @@ internal sealed record LiveMap(Topology Map, ulong Version, string[] EarlierDige
                 [
                     .. reply.RemovedMembers.Select(one => new Protocol.FormerNode(new((int)one.Node), one.Name)),
                 ],
+                IsUnconfirmed = reply.Unconfirmed,
             },
             TopologyReading.Refused refused => throw RefusedException.No(
                 $"{asked.Title} has a topology that this rasctl cannot read: {refused.Problems[0]}\n  use a rasctl of the same version"

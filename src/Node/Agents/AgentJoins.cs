@@ -209,7 +209,7 @@ internal sealed class AgentJoins(
             var result = await cluster.CommitAsync(PrepareAsync, CommitPolicy.Repeatable, stop).ConfigureAwait(false);
             if (!result.IsCommitted)
             {
-                throw result.Reason == AgentRules.Undecided
+                throw result.Status == CommitStatus.Undecided
                     ? AgentCall.Unavailable(result.Reason)
                     : Refuse(request, result.Reason);
             }

@@ -7,10 +7,9 @@ using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Node.Agents;
 
-/// <summary>Lists refused joins, and marks those that an operator approves. The agent joins at its next attempt.</summary>
-internal sealed class JoinApprovals(CurrentMap map, ClusterClient cluster)
+/// <summary>Lists refused joins, and has the master mark those that an operator approves. The agent joins at its next attempt.</summary>
+internal sealed class JoinApprovals(CurrentMap map, NodeOrders orders)
 {
-    private const int JoinsAtOnce = 32;
     private const int PageMax = 1000;
 
     public V1.ListRefusedJoinsReply List(V1.ListRefusedJoinsRequest request)
@@ -32,33 +31,32 @@ internal sealed class JoinApprovals(CurrentMap map, ClusterClient cluster)
     {
         var warrant = ClusterService.Signed(request.By, request.Why);
         AgentCall.RequireMaster(map);
-        var book = map.Book;
-        var joins = Approvable(book, request);
-        var (approved, failure) = (new List<EntryPayload.AgentJoinRequested>(), "");
-        foreach (var batch in joins.Chunk(JoinsAtOnce))
+        var status = await orders.ReadyAsync(stop).ConfigureAwait(false);
+        var joins = Approvable(status.Book, request)
+            .Select(static join => new WaitingJoin(join.Name, join.Source, join.Boot));
+        var (names, last) = (new List<string>(), 0UL);
+        try
         {
-            var results = await Task.WhenAll(batch.Select(join => CommitAsync(join, stop))).ConfigureAwait(false);
-            approved.AddRange(batch.Where((_, at) => results[at].IsCommitted));
-            if (Array.FindIndex(results, static result => !result.IsCommitted) is >= 0 and var first)
+            foreach (var batch in joins.Chunk(Order.JoinsMax))
             {
-                failure = $"cannot approve {batch[first].Name}: {results[first].Reason}";
-                break;
+                var order = NodeOrders.New(OrderKind.Approve, warrant) with { Joins = [.. batch] };
+                var (decision, index) = await orders.DecideAsync(status, order, stop).ConfigureAwait(false);
+                names.AddRange(decision.Order.Joins.Select(static join => join.Name));
+                last = Math.Max(last, index);
             }
         }
-
-        var nodes = approved.SelectMany(join => Displaced(book.Agents, join)).Distinct().ToList();
-        var names = approved.ConvertAll(static join => join.Name);
-        if (nodes is [var node, .. var others])
+        catch (RpcException error) when (error.StatusCode == StatusCode.FailedPrecondition)
         {
-            var detail = approved is [var only] ? $"{only.Name} at {only.Source}" : NodeResolver.Shown(names);
-            var audit = new EntryPayload.Audited("approve", node, detail, warrant) { MoreNodes = [.. others] };
-            await cluster.CommitOrThrowAsync(audit, CancellationToken.None).WaitAsync(stop).ConfigureAwait(false);
+            var done = names.Count == 0 ? "Nothing was approved" : $"Approved only {NodeResolver.Shown(names)}";
+            throw AgentCall.Refused($"{error.Status.Detail}. {done}");
         }
 
-        var done = approved.Count == 0 ? "Nothing was approved" : $"Approved only {NodeResolver.Shown(names)}";
-        return failure.Length > 0
-            ? throw AgentCall.Refused($"{failure}. {done}")
-            : new() { Hosts = HostList.Compress(names), Count = (uint)approved.Count };
+        return new()
+        {
+            Hosts = HostList.Compress(names),
+            Count = (uint)names.Count,
+            Order = last,
+        };
     }
 
     /// <summary>One waiting join for each selected name.</summary>
@@ -122,18 +120,4 @@ internal sealed class JoinApprovals(CurrentMap map, ClusterClient cluster)
                 (book.Agents.Find(join.Request.Name)?.Addresses ?? []).Select(static address => address.ToString()),
             },
         };
-
-    /// <summary>The node that has the join's name or, if that is new, one of its addresses.</summary>
-    private static IEnumerable<NodeId> Displaced(AgentRegistry agents, EntryPayload.AgentJoinRequested join) =>
-        agents.IdOf(join.Name) is { } known ? [known] : join.Addresses.SelectMany(address => agents.At(address.Host));
-
-    private Task<CommitResult> CommitAsync(EntryPayload.AgentJoinRequested join, CancellationToken stop) =>
-        cluster.CommitAsync(
-            join with
-            {
-                IsApproved = true,
-            },
-            CommitPolicy.Repeatable.Within(AgentCall.CommitWithin),
-            stop
-        );
 }

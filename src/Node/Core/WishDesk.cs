@@ -7,14 +7,13 @@ namespace ClusterRas.Node;
 /// <summary>Operators and programs that wish an entry and wait until it is committed.</summary>
 internal sealed class WishDesk
 {
-    private readonly ConcurrentDictionary<ulong, TaskCompletionSource<string>> waiting = new();
+    private readonly ConcurrentDictionary<ulong, TaskCompletionSource<Effect.Granted>> waiting = new();
 
     /// <summary>Posts an input that is answered by <see cref="Effect.Granted"/>. Features use <see cref="ClusterClient"/>.</summary>
-    /// <returns>Why it was refused; empty: granted.</returns>
-    public async Task<string> AskAsync(Func<ulong, Input> input, Action<Input> post, CancellationToken stop)
+    public async Task<Effect.Granted> AskAsync(Func<ulong, Input> input, Action<Input> post, CancellationToken stop)
     {
         var nonce = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8));
-        var answer = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var answer = new TaskCompletionSource<Effect.Granted>(TaskCreationOptions.RunContinuationsAsynchronously);
         waiting[nonce] = answer;
         try
         {
@@ -46,7 +45,7 @@ internal sealed class WishDesk
     {
         if (waiting.TryGetValue(granted.Nonce, out var caller))
         {
-            caller.TrySetResult(granted.Refusal);
+            caller.TrySetResult(granted);
         }
     }
 }

@@ -67,7 +67,7 @@ internal sealed class ApiActions(ClusterService cluster, NodesService nodes, Api
     {
         var close = new CloseIncidentRequest { Id = request.Id, Why = request.Text("why") };
         var reply = await cluster.CloseIncident(close, request.Call).ConfigureAwait(false);
-        return await queries.JsonAsync(reply.Incident, request).ConfigureAwait(false);
+        return await queries.JsonAsync(reply.Incident, request, changed: !reply.Unchanged).ConfigureAwait(false);
     }
 
     private async Task<string> ReleaseActionsAsync(ApiRequest request)

@@ -11,9 +11,8 @@ internal static class ApiError
 
     public static RpcException Invalid(string why) => new(new Status(StatusCode.InvalidArgument, why));
 
-    public static Task WriteAsync(HttpResponse response, StatusCode code, string message)
-    {
-        var (status, word) = code switch
+    public static (int Status, string Word) Of(StatusCode code) =>
+        code switch
         {
             StatusCode.InvalidArgument => (StatusCodes.Status400BadRequest, "invalid_argument"),
             StatusCode.Unauthenticated => (StatusCodes.Status401Unauthorized, "unauthenticated"),
@@ -25,6 +24,10 @@ internal static class ApiError
             StatusCode.Unavailable => (StatusCodes.Status503ServiceUnavailable, "unavailable"),
             _ => (StatusCodes.Status409Conflict, "refused"),
         };
+
+    public static Task WriteAsync(HttpResponse response, StatusCode code, string message)
+    {
+        var (status, word) = Of(code);
         (response.StatusCode, response.ContentType) = (status, JsonContent);
         var body = JsonLine.Of(json =>
         {

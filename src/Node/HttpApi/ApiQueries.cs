@@ -45,10 +45,17 @@ internal sealed class ApiQueries(ClusterService cluster, NodesService nodes, Sta
             Get("/stats", "Statistics/GetStats", "hosts since until count", StatsAsync),
         ];
 
-    public async Task<string> JsonAsync(Incident incident, ApiRequest request)
+    public async Task<string> JsonAsync(Incident incident, ApiRequest request, bool? changed = null)
     {
         var names = new NodeNames(await StatusOfAsync(request).ConfigureAwait(false));
-        return JsonLine.Of(json => IncidentJson.Write(json, incident, names));
+        return JsonLine.Of(json =>
+        {
+            IncidentJson.Write(json, incident, names);
+            if (changed is { } value)
+            {
+                json.WriteBoolean("changed", value);
+            }
+        });
     }
 
     private static ApiRoute Get(string path, string rpc, string parameters, Func<ApiRequest, Task<string>> answer) =>

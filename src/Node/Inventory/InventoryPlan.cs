@@ -90,25 +90,23 @@ internal static class InventoryPlan
         where node.Addresses.Any(given => !given.IsName && agent.Addresses.All(own => own.Host != given.Host))
         select node.Name;
 
-    /// <summary>Sets the given labels of the nodes that the cluster has, and keeps their other labels.</summary>
+    /// <summary>One order for each set of listed labels that some known node lacks. The master merges them with its other labels.</summary>
     /// <exception cref="FormatException">A node would have too many labels.</exception>
-    public static List<EntryPayload.NodesLabelled> Labels(
-        SiteDirectory site,
-        IEnumerable<DeclaredNode> nodes,
-        Warrant warrant
-    )
+    public static List<Order> Labels(SiteDirectory site, IEnumerable<DeclaredNode> nodes, Warrant warrant)
     {
         var changes = new List<(Fabric.NodeId Node, EquatableArray<NodeLabel> Labels)>();
         foreach (var node in nodes)
         {
             if (site.IdOf(node.Name) is { } id && !node.Labels.All(site.LabelsOf(id).Contains))
             {
-                var merged = node.Labels.Concat(site.Agents.LabelsOf(id)).DistinctBy(static label => label.Key);
-                changes.Add((id, [.. merged.OrderBy(static label => label.Key, StringComparer.Ordinal)]));
+                changes.Add((id, node.Labels));
             }
         }
 
-        var full = changes.Where(static change => change.Labels.Count > NodeLabel.CountMax);
+        var full = changes.Where(change =>
+            change.Labels.UnionBy(site.Agents.LabelsOf(change.Node), static label => label.Key).Count()
+            > NodeLabel.CountMax
+        );
         if (NodeResolver.Shown(full.Select(change => site.NameOf(change.Node))) is { Length: > 0 } hosts)
         {
             throw new FormatException($"{hosts} would have more than {NodeLabel.CountMax} labels");
@@ -119,11 +117,13 @@ internal static class InventoryPlan
         [
             .. changes
                 .GroupBy(static change => change.Labels.ToString())
-                .Select(same => new EntryPayload.NodesLabelled(
-                    [.. same.Select(static change => change.Node).Order()],
-                    same.First().Labels,
-                    warrant
-                )),
+                .Select(same =>
+                    NodeOrders.New(OrderKind.Label, warrant) with
+                    {
+                        Nodes = [.. same.Select(static change => change.Node).Order()],
+                        SetLabels = same.First().Labels,
+                    }
+                ),
         ];
     }
 

@@ -9,7 +9,8 @@ internal static class InventoryRegistration
     {
         services.AddSingleton(provider => new InventoryWriter(
             provider.GetRequiredService<StatusFeed>(),
-            provider.GetRequiredService<ClusterClient>()
+            provider.GetRequiredService<ClusterClient>(),
+            provider.GetRequiredService<Services.NodeOrders>()
         ));
         if (options.InventoryPath is not { } path)
         {

@@ -7,7 +7,7 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Inventory;
 
 /// <summary>Commits declared nodes and their labels. Throws an <see cref="RpcException"/> if that is refused.</summary>
-internal sealed class InventoryWriter(StatusFeed feed, ClusterClient cluster)
+internal sealed class InventoryWriter(StatusFeed feed, ClusterClient cluster, NodeOrders orders)
 {
     // Well below the audit log's length, in which a server finds that its request was committed.
     private const int EntriesAtOnce = 32;
@@ -26,12 +26,16 @@ internal sealed class InventoryWriter(StatusFeed feed, ClusterClient cluster)
         CancellationToken stop
     )
     {
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var status = await feed.ReadCurrentAsync(cluster, stop).ConfigureAwait(false);
         var nodes = Select(status.Nodes);
         var declarations = InventoryPlan.Declarations(status.Nodes, nodes, warrant);
 
-        // Too many labels are refused before anything is committed.
-        _ = Checked(() => InventoryPlan.Labels(status.Nodes, nodes, warrant));
+        // Labels that cannot be set are refused before anything is committed.
+        if (Checked(() => InventoryPlan.Labels(status.Nodes, nodes, warrant)).Count > 0 && !isImport)
+        {
+            await orders.ReadyAsync(stop).ConfigureAwait(false);
+        }
+
         var added = declarations.SelectMany(static entry => entry.Nodes).Select(static node => node.Name).ToList();
         if (added.Count > 0 && InventoryRules.WhyNot(status.Book, status.Map.Topology, added.Count) is { } refusal)
         {
@@ -58,12 +62,16 @@ internal sealed class InventoryWriter(StatusFeed feed, ClusterClient cluster)
         // An agent that has joined meanwhile was not declared, and lacks its labels.
         var site = (await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false)).Nodes;
         var labels = Checked(() => InventoryPlan.Labels(site, Select(site), warrant));
+        var changed = new List<NodeId>();
         foreach (var batch in labels.Chunk(EntriesAtOnce))
         {
-            await Task.WhenAll(batch.Select(entry => cluster.CommitOrThrowAsync(entry, stop))).ConfigureAwait(false);
+            var ready = await orders.ReadyAsync(stop).ConfigureAwait(false);
+            var decided = await Task.WhenAll(batch.Select(order => orders.DecideAsync(ready, order, stop)))
+                .ConfigureAwait(false);
+            changed.AddRange(decided.SelectMany(static one => one.Decision.Order.Nodes));
         }
 
-        var labelled = labels.SelectMany(static entry => entry.Nodes).Select(site.NameOf).Except(added);
+        var labelled = changed.Select(site.NameOf).Except(added);
         return new()
         {
             Added = Changed(added),

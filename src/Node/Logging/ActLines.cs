@@ -51,7 +51,7 @@ internal static partial class ActLines
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "operator.label",
-        Message = "{By} set the labels of {Nodes} to {Labels}: {Why} (entry {Index})"
+        Message = "{By} changed the labels of {Nodes} ({Labels}): {Why} (entry {Index})"
     )]
     public static partial void NodesLabelled(
         this ILogger log,

@@ -184,7 +184,16 @@ internal sealed class FactLog(ILogger log, CurrentMap map)
             case EntryPayload.NodesDeclared added:
                 log.NodesDeclared(added.Warrant.By, ActNodes.Of(added, Name), added.Warrant.Why, entry.Index.Value);
                 break;
-            case EntryPayload.NodesLabelled labelled:
+            case EntryPayload.Ordered { IsChange: true, Order: { Kind: OrderKind.Label } order }:
+                log.NodesLabelled(
+                    order.Warrant.By,
+                    ActNodes.Of(entry.Payload, Name),
+                    ActNodes.ActionOf(order).Detail,
+                    order.Warrant.Why,
+                    entry.Index.Value
+                );
+                break;
+            case EntryPayload.NodesLabelled { Order.Value: 0 } labelled:
                 log.NodesLabelled(
                     labelled.Warrant.By,
                     ActNodes.Of(labelled, Name),
@@ -287,7 +296,7 @@ internal sealed class FactLog(ILogger log, CurrentMap map)
                     entry.Index.Value
                 );
                 break;
-            case EntryPayload.Ordered { IsAudited: true } ordered:
+            case EntryPayload.Ordered { IsChange: true, Order.Kind: not OrderKind.Remove } ordered:
                 var (action, detail) = ActNodes.ActionOf(ordered.Order);
                 log.ActionAudited(
                     ordered.Order.Warrant.By,

@@ -119,14 +119,10 @@ internal sealed class ClusterService(
         ServerCallContext context
     )
     {
-        var incident = await FindAsync(request.Id).ConfigureAwait(false);
-        var entry = new EntryPayload.Closed(incident.Id, CloseReason.Operator, By(request.By))
-        {
-            Why = FreeText.Clip(request.Why),
-        };
-        await cluster.CommitOrThrowAsync(entry, context.CancellationToken).ConfigureAwait(false);
-
-        return new V1.CloseIncidentReply { Incident = view.Of(await FindAsync(request.Id).ConfigureAwait(false)) };
+        var (incident, isChange) = await new IncidentClosing(feed, cluster)
+            .CloseAsync(request.Id, Signed(request.By, request.Why), context.CancellationToken)
+            .ConfigureAwait(false);
+        return new V1.CloseIncidentReply { Incident = view.Of(incident), Unchanged = !isChange };
     }
 
     /// <inheritdoc />

@@ -19,12 +19,13 @@ internal sealed class MapDoor(NodeOptions options, StatusFeed feed, ClusterClien
     /// <summary>The map that this node runs with.</summary>
     public async Task<V1.GetTopologyReply> ReadAsync()
     {
-        var status = await feed.ReadAsync().ConfigureAwait(false);
+        var (status, isCurrent) = await feed.TryReadCurrentAsync(cluster, CancellationToken.None).ConfigureAwait(false);
         var change = status.Book.Map.Change;
         return new V1.GetTopologyReply
         {
             Text = TopologyFile.Write(status.Map.Topology),
             MapVersion = (ulong)status.Map.Version,
+            Unconfirmed = !isCurrent,
             EarlierDigests = { change?.Version == status.Map.Version ? change.Ancestors : [] },
             RemovedMembers =
             {

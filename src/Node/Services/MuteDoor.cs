@@ -14,8 +14,6 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, ClusterClient c
 
     public async Task<V1.MuteReply> MuteAsync(V1.Mute wish, Warrant warrant, CancellationToken stop)
     {
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-        var nodes = wish.NodeName.Length == 0 ? [] : status.Nodes.All(wish.NodeName);
         var now = ClusterTime.Now;
         var until = (long)Math.Min(wish.UntilUnixMs, long.MaxValue);
         if (until <= now.ToUnixTimeMilliseconds() || until > (now + LongestMute).ToUnixTimeMilliseconds())
@@ -26,6 +24,8 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, ClusterClient c
             );
         }
 
+        var status = await feed.ReadCurrentAsync(cluster, stop).ConfigureAwait(false);
+        var nodes = wish.NodeName.Length == 0 ? [] : status.Nodes.All(wish.NodeName);
         var entry = new EntryPayload.Muted(
             nodes.Count == 0 ? null : nodes[0],
             new([.. wish.Kinds.Distinct().Select(EventsService.AnyKind)]),
@@ -42,10 +42,10 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, ClusterClient c
     /// <summary>Repeats a mute for some of its nodes, in its author's name. It covers nothing that the author had not muted.</summary>
     public async Task<V1.MuteReply> KeepAsync(ulong id, string hosts, CancellationToken stop)
     {
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var status = await feed.ReadCurrentAsync(cluster, stop).ConfigureAwait(false);
         if (!status.Book.NoticeRules.Mutes.TryGetValue(new LogIndex((long)Math.Min(id, long.MaxValue)), out var whole))
         {
-            throw Refused(StatusCode.NotFound, $"no mute {id} on this node");
+            throw NotActive(id);
         }
 
         var nodes = hosts.Length == 0 ? [] : status.Nodes.All(hosts);
@@ -64,21 +64,25 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, ClusterClient c
     public async Task<V1.UnmuteReply> UnmuteAsync(ulong id, Warrant warrant, CancellationToken stop)
     {
         var index = new LogIndex((long)Math.Min(id, long.MaxValue));
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var status = await feed.ReadCurrentAsync(cluster, stop).ConfigureAwait(false);
         if (!status.Book.NoticeRules.Mutes.ContainsKey(index))
         {
-            throw Refused(StatusCode.NotFound, $"no mute {id} on this node");
+            throw NotActive(id);
         }
 
-        await cluster.CommitOrThrowAsync(new EntryPayload.Unmuted(index, warrant), stop).ConfigureAwait(false);
-        return new V1.UnmuteReply();
+        var entry = new EntryPayload.Unmuted(index, warrant);
+        await cluster.CommitOrThrowAsync(entry, stop).ConfigureAwait(false);
+
+        // The master appends nothing if another operator was first.
+        var book = (await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false)).Book;
+        return book.Audit.Find(entry) is not null ? new V1.UnmuteReply() : throw NotActive(id);
     }
 
     public async Task<V1.ListMutesReply> ListAsync(CancellationToken stop)
     {
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var (status, isCurrent) = await feed.TryReadCurrentAsync(cluster, stop).ConfigureAwait(false);
         var now = ClusterTime.UnixMs;
-        var reply = new V1.ListMutesReply { Caller = Security.Caller.AuditName ?? "" };
+        var reply = new V1.ListMutesReply { Caller = Security.Caller.AuditName ?? "", Unconfirmed = !isCurrent };
         reply.Mutes.AddRange(status.Book.NoticeRules.Active(now).Reverse().Select(one => Of(one.Index, one.Mute)));
         reply.Channels.AddRange(status.Book.NoticeRules.Channels.Keys);
         if (status.CopyAge is { } age)
@@ -108,6 +112,9 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, ClusterClient c
 
     private V1.Mute Of(LogIndex index, EntryPayload.Muted muted) =>
         MuteMessages.Of(index, muted, HostList.Compress(muted.AllNodes.Select(view.Name)));
+
+    private static RpcException NotActive(ulong id) =>
+        Refused(StatusCode.NotFound, $"no mute {id} is active: it has already ended, or is unknown");
 
     private static RpcException Refused(StatusCode code, string why) => new(new Status(code, why));
 }

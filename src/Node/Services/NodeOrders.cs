@@ -47,6 +47,93 @@ internal sealed class NodeOrders(StatusFeed feed, ClusterClient cluster, Conditi
     public Task<V1.ChangedNodes> LabelAsync(V1.LabelNodesRequest request, CancellationToken stop) =>
         SendAsync(request.Hosts, Labelling(request), stop);
 
+    public async Task<V1.RemoveNodesReply> RemoveAsync(V1.RemoveNodesRequest request, CancellationToken stop)
+    {
+        var status = await ReadyAsync(stop).ConfigureAwait(false);
+        var order = New(OrderKind.Remove, request.By, request.Why) with
+        {
+            Nodes = Removable(status, request),
+            IsForced = request.Force,
+        };
+        var (decision, _) = await DecideAsync(status, order, stop).ConfigureAwait(false);
+        return new()
+        {
+            Hosts = HostList.Compress(decision.Order.Nodes.Select(status.Nodes.NameOf)),
+            Count = (uint)decision.Order.Nodes.Count,
+            QuarantinedHosts = HostList.Compress(decision.Quarantined.Select(status.Nodes.NameOf)),
+        };
+    }
+
+    /// <summary>The current state, once the cluster can take orders.</summary>
+    public async Task<NodeStatus> ReadyAsync(CancellationToken stop)
+    {
+        if ((await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false)).Master is null)
+        {
+            throw Refused("this node knows of no master; see rasctl status");
+        }
+
+        await feed.ReadCurrentAsync(cluster, stop).ConfigureAwait(false);
+
+        // Right after an election or a start, the entry with the cluster's level may still be on its way.
+        var status = await feed.WatchAsync(stop)
+            .FirstAsync(static one => one.Book.Lives.ContainsKey(one.Node), stop)
+            .ConfigureAwait(false);
+        RequireLevel(status);
+        return status;
+    }
+
+    /// <param name="status">From which the order was made.</param>
+    /// <returns>The accepted order, and the index of its audit entry; 0: it changed nothing.</returns>
+    public async Task<(EntryPayload.Ordered Decision, ulong Index)> DecideAsync(
+        NodeStatus status,
+        Order order,
+        CancellationToken stop
+    )
+    {
+        await cluster
+            .CommitOrThrowAsync(new EntryPayload.OrderRequested(order, status.CommitIndex), stop)
+            .ConfigureAwait(false);
+
+        var book = (await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false)).Book;
+        if (book.Orders.Find(order.Id) is not { Payload: EntryPayload.Ordered decision } entry)
+        {
+            throw new RpcException(
+                new(StatusCode.Unknown, "the master has decided, but its decision is no longer here; see rasctl audit")
+            );
+        }
+
+        return decision.Refusal == OrderRefusal.None
+            ? (decision, decision.IsChange ? (ulong)entry.Index.Value : 0)
+            : throw Refused(decision, NodeResolver.Shown(decision.Order.Nodes.Select(status.Nodes.NameOf)));
+    }
+
+    internal static Order New(OrderKind kind, Warrant warrant) =>
+        new(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)), kind, [], warrant);
+
+    /// <summary>Checks what is not in the log. The master checks for quarantines.</summary>
+    internal static EquatableArray<NodeId> Removable(NodeStatus status, V1.RemoveNodesRequest request)
+    {
+        var site = status.Nodes;
+        var nodes = site.All(request.Hosts);
+        Refuse(static node => !node.IsAgent, "servers are removed from the topology, with rasctl topology apply");
+        Refuse(
+            node =>
+                !request.Force
+                && !site.Agents.Expected.ContainsKey(node)
+                && status.HealthOf(node) is not (NodeHealth.AgentDown or NodeHealth.Unheard),
+            "rasd may still be running there; stop it first, or use --force"
+        );
+        return nodes;
+
+        void Refuse(Func<NodeId, bool> isRefused, string why)
+        {
+            if (NodeResolver.Shown(nodes.Where(isRefused).Select(site.NameOf)) is { Length: > 0 } hosts)
+            {
+                throw NotRemoved(hosts, why);
+            }
+        }
+    }
+
     internal static Order Labelling(V1.LabelNodesRequest request)
     {
         var added = request.Set.Select(static label => new NodeLabel(label.Key, label.Value)).ToList();
@@ -68,7 +155,7 @@ internal sealed class NodeOrders(StatusFeed feed, ClusterClient cluster, Conditi
     }
 
     private static Order New(OrderKind kind, string by, string why, ulong only = 0) =>
-        new(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)), kind, [], ClusterService.Signed(by, why))
+        New(kind, ClusterService.Signed(by, why)) with
         {
             Only = only <= long.MaxValue ? new((long)only) : throw Invalid($"there is no order {only}"),
         };
@@ -76,6 +163,9 @@ internal sealed class NodeOrders(StatusFeed feed, ClusterClient cluster, Conditi
     private static RpcException Invalid(string why) => new(new(StatusCode.InvalidArgument, why));
 
     private static RpcException Refused(string why) => new(new(StatusCode.FailedPrecondition, why));
+
+    private static RpcException NotRemoved(string hosts, string why) =>
+        Refused($"cannot remove {hosts}: {why}. Nothing was removed");
 
     private static RpcException Refused(EntryPayload.Ordered decision, string hosts) =>
         decision.Refusal switch
@@ -87,51 +177,32 @@ internal sealed class NodeOrders(StatusFeed feed, ClusterClient cluster, Conditi
                     $"what is active on {hosts} is not from order {decision.Order.Only}; see rasctl nodes conditions. Nothing was changed"
                 )
             ),
+            OrderRefusal.Quarantined => NotRemoved(
+                hosts,
+                "that would end a quarantine. Use rasctl nodes approve if the machine has moved, or --force if it is gone"
+            ),
+            OrderRefusal.NotApprovable => Refused(
+                $"cannot approve {decision.Order.Joins[0].Name}: {decision.Order.Reason}"
+            ),
             _ => Refused($"{hosts} would have more than {NodeLabel.CountMax} labels; nothing was changed"),
         };
 
     private async Task<V1.ChangedNodes> SendAsync(string hosts, Order order, CancellationToken stop)
     {
         var status = await ReadyAsync(stop).ConfigureAwait(false);
-        var request = new EntryPayload.OrderRequested(
-            order with
-            {
-                Nodes = status.Nodes.All(hosts),
-            },
-            status.CommitIndex
-        );
-        await cluster.CommitOrThrowAsync(request, stop).ConfigureAwait(false);
-
-        var book = (await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false)).Book;
-        if (book.Orders.Find(order.Id) is not { Payload: EntryPayload.Ordered decision } entry)
-        {
-            throw new RpcException(
-                new(StatusCode.Unknown, "the master has decided, but its decision is no longer here; see rasctl audit")
-            );
-        }
-
+        var (decision, index) = await DecideAsync(status, order with { Nodes = status.Nodes.All(hosts) }, stop)
+            .ConfigureAwait(false);
         var names = decision.Order.Nodes.Select(status.Nodes.NameOf).ToList();
-        return decision.Refusal == OrderRefusal.None
-            ? new()
-            {
-                Hosts = HostList.Compress(names),
-                Count = (uint)names.Count,
-                Order = decision.IsChange ? (ulong)entry.Index.Value : 0,
-            }
-            : throw Refused(decision, NodeResolver.Shown(names));
+        return new()
+        {
+            Hosts = HostList.Compress(names),
+            Count = (uint)names.Count,
+            Order = index,
+        };
     }
 
-    private async Task<NodeStatus> ReadyAsync(CancellationToken stop)
+    private static void RequireLevel(NodeStatus status)
     {
-        // Right after an election or a start, this node has not yet read the entry with the cluster's level.
-        var status = await feed.WatchAsync(stop)
-            .FirstAsync(static one => one.Master is null || one.Book.Lives.ContainsKey(one.Node), stop)
-            .ConfigureAwait(false);
-        if (status.Master is null)
-        {
-            throw Refused("this node knows of no master; see rasctl status");
-        }
-
         var level = status.Book.FeatureLevel;
         if (level < FeatureLevels.Supported)
         {
@@ -142,7 +213,5 @@ internal sealed class NodeOrders(StatusFeed feed, ClusterClient cluster, Conditi
                     : $"this needs feature level {FeatureLevels.Supported}, which is held back by {behind}: start and upgrade rasd there, or remove it from the topology"
             );
         }
-
-        return status;
     }
 }

@@ -104,6 +104,7 @@ internal static class NodeResolver
             site.Agents.Count == 0
                 ? $"no node \"{shown}\" in the topology; expected one of: {servers}"
                 : $"no server or agent \"{shown}\"; rasctl nodes lists them";
-        return new(new Status(StatusCode.NotFound, problem + Guess(name, site.Names())));
+        var hint = site.RemovedNames().Contains(name) ? "; it has been removed" : Guess(name, site.Names());
+        return new(new Status(StatusCode.NotFound, problem + hint));
     }
 }

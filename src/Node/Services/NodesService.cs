@@ -10,7 +10,6 @@ namespace ClusterRas.Node.Services;
 /// <summary>Lists, labels, quarantines and removes servers and agents.</summary>
 internal sealed class NodesService(
     StatusFeed feed,
-    ClusterClient cluster,
     NodeOrders orders,
     Conditions.ConditionTypes conditionTypes,
     Agents.JoinApprovals approvals,
@@ -44,24 +43,8 @@ internal sealed class NodesService(
         return new() { Hosts = changed.Hosts, Count = changed.Count };
     }
 
-    public override async Task<V1.RemoveNodesReply> RemoveNodes(
-        V1.RemoveNodesRequest request,
-        ServerCallContext context
-    )
-    {
-        var status = await feed.ReadAsync().WaitAsync(context.CancellationToken).ConfigureAwait(false);
-        var agents = Removable(status, request);
-        var entry = new EntryPayload.AgentsRemoved(agents, ClusterService.Signed(request.By, request.Why));
-        await cluster.CommitOrThrowAsync(entry, context.CancellationToken).ConfigureAwait(false);
-        return new()
-        {
-            Hosts = HostList.Compress(agents.Select(status.Nodes.NameOf)),
-            Count = (uint)agents.Count,
-            QuarantinedHosts = HostList.Compress(
-                agents.Where(status.Book.Conditions.IsQuarantined).Select(status.Nodes.NameOf)
-            ),
-        };
-    }
+    public override Task<V1.RemoveNodesReply> RemoveNodes(V1.RemoveNodesRequest request, ServerCallContext context) =>
+        orders.RemoveAsync(request, context.CancellationToken);
 
     public override Task<V1.ListRefusedJoinsReply> ListRefusedJoins(
         V1.ListRefusedJoinsRequest request,
@@ -81,33 +64,6 @@ internal sealed class NodesService(
         V1.ClearConditionsRequest request,
         ServerCallContext context
     ) => orders.ClearAsync(request, context.CancellationToken);
-
-    internal static EquatableArray<NodeId> Removable(NodeStatus status, V1.RemoveNodesRequest request)
-    {
-        var site = status.Nodes;
-        var nodes = site.All(request.Hosts);
-        Refuse(static node => !node.IsAgent, "servers are removed from the topology, with rasctl topology apply");
-        Refuse(
-            node =>
-                !request.Force
-                && !site.Agents.Expected.ContainsKey(node)
-                && status.HealthOf(node) is not (NodeHealth.AgentDown or NodeHealth.Unheard),
-            "rasd may still be running there; stop it first, or use --force"
-        );
-        Refuse(
-            node => !request.Force && status.Book.Conditions.IsQuarantined(node),
-            "that would end a quarantine. Use rasctl nodes approve if the machine has moved, or --force if it is gone"
-        );
-        return nodes;
-
-        void Refuse(Func<NodeId, bool> isRefused, string why)
-        {
-            if (NodeResolver.Shown(nodes.Where(isRefused).Select(site.NameOf)) is { Length: > 0 } hosts)
-            {
-                throw Refused(StatusCode.FailedPrecondition, $"cannot remove {hosts}: {why}. Nothing was removed");
-            }
-        }
-    }
 
     private static void RequireKnown(SiteDirectory site, V1.ListNodesRequest request, HostList? hosts)
     {

@@ -41,19 +41,19 @@ internal sealed class ActionsEndpoint(ClusterService cluster, NodesService nodes
             var form = context.Request.HasFormContentType
                 ? await context.Request.ReadFormAsync(deadline.Token).ConfigureAwait(false)
                 : throw Invalid("send the fields as application/x-www-form-urlencoded");
-            await CallAsync(context.Request.RouteValues["action"] as string, form, new(context, deadline.Token))
+            var isChange = await CallAsync(
+                    context.Request.RouteValues["action"] as string,
+                    form,
+                    new(context, deadline.Token)
+                )
                 .ConfigureAwait(false);
-            return (StatusCodes.Status204NoContent, "");
+            return isChange
+                ? (StatusCodes.Status204NoContent, "")
+                : (StatusCodes.Status200OK, "Nothing was changed, because this is so already.");
         }
         catch (RpcException error)
         {
-            var status = error.StatusCode switch
-            {
-                StatusCode.InvalidArgument => StatusCodes.Status400BadRequest,
-                StatusCode.NotFound => StatusCodes.Status404NotFound,
-                _ => StatusCodes.Status409Conflict,
-            };
-            return (status, error.Status.Detail);
+            return (HttpApi.ApiError.Of(error.StatusCode).Status, error.Status.Detail);
         }
         catch (Exception error) when (error is OperationCanceledException or CoreRestartedException)
         {
@@ -68,18 +68,34 @@ internal sealed class ActionsEndpoint(ClusterService cluster, NodesService nodes
         }
     }
 
-    private Task CallAsync(string? action, IFormCollection form, ConsoleCall call)
+    /// <returns>False: the master has found nothing to change, so there is no audit entry.</returns>
+    private async Task<bool> CallAsync(string? action, IFormCollection form, ConsoleCall call)
     {
-        return action switch
+        switch (action)
         {
-            "close" => cluster.CloseIncident(new() { Id = Number("id"), Why = Optional("why").Trim() }, call),
-            "maintenance" => cluster.Mute(new() { Mute = Maintenance() }, call),
-            "end-maintenance" => cluster.Unmute(new() { Id = Number("id"), Why = Text("why") }, call),
-            "quarantine" => nodes.QuarantineNodes(new() { Hosts = Text("node"), Why = Text("why") }, call),
-            "release" => nodes.ReleaseNodes(new() { Hosts = Text("node"), Why = Text("why") }, call),
-            "clear" => nodes.ClearConditions(Clearing(), call),
-            _ => throw Invalid("the action must be close, maintenance, end-maintenance, quarantine, release or clear"),
-        };
+            case "close":
+                var close = cluster.CloseIncident(new() { Id = Number("id"), Why = Optional("why").Trim() }, call);
+                return !(await close.ConfigureAwait(false)).Unchanged;
+            case "maintenance":
+                await cluster.Mute(new() { Mute = Maintenance() }, call).ConfigureAwait(false);
+                return true;
+            case "end-maintenance":
+                await cluster.Unmute(new() { Id = Number("id"), Why = Text("why") }, call).ConfigureAwait(false);
+                return true;
+            default:
+                return (await OrderAsync().ConfigureAwait(false)).Count > 0;
+        }
+
+        Task<Wire.V1.ChangedNodes> OrderAsync() =>
+            action switch
+            {
+                "quarantine" => nodes.QuarantineNodes(new() { Hosts = Text("node"), Why = Text("why") }, call),
+                "release" => nodes.ReleaseNodes(new() { Hosts = Text("node"), Why = Text("why") }, call),
+                "clear" => nodes.ClearConditions(Clearing(), call),
+                _ => throw Invalid(
+                    "the action must be close, maintenance, end-maintenance, quarantine, release or clear"
+                ),
+            };
 
         Wire.V1.ClearConditionsRequest Clearing() =>
             new()

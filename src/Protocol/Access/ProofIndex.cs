@@ -30,7 +30,7 @@ public sealed class ProofIndex
         && consoles.TrueForAll(static record => record.Proof.State == ProofState.Unverified);
 
     /// <returns>Why the master refuses the request; empty: it is in the log.</returns>
-    internal static string Decide(
+    internal static MasterReply Decide(
         IncidentBook appended,
         EntryPayload.AccessChecked request,
         Func<EntryPayload, bool> propose
@@ -51,7 +51,7 @@ public sealed class ProofIndex
             return "a newer test has been recorded";
         }
 
-        return propose(request) ? "" : AttachmentRules.Retry;
+        return propose(request) ? "" : MasterReply.Outdated;
     }
 
     internal bool Holds(EntryPayload.AccessChecked request) => Find(request)?.Proof == request.Proof;

@@ -33,7 +33,7 @@ internal sealed class AgentAdmission(
     private bool HasRoom => budget > 0 && log.LastIndex.Value - log.CommitIndex.Value < UncommittedMax;
 
     /// <summary>Why the master refuses a join; null: it does not.</summary>
-    public string? Refusal(EntryPayload.AgentJoinRequested request)
+    public MasterReply? Refusal(EntryPayload.AgentJoinRequested request)
     {
         if (AgentRules.Holds(state.Appended, request))
         {
@@ -42,17 +42,23 @@ internal sealed class AgentAdmission(
 
         NoteCaller(request);
         var refusal = AgentRules.Refusal(state.Appended, map.Topology, request, PresenceOf);
-        if (refusal is not null && refusal != IdentityRules.Undecided)
+        if (refusal is null)
         {
-            _ = Record(new(request, refusal, clock.UnixMs(outlet.Now) ?? 0));
+            return null;
         }
 
-        return refusal?.Reason;
+        if (ReferenceEquals(refusal, IdentityRules.Undecided))
+        {
+            return MasterReply.Undecided;
+        }
+
+        _ = Record(new(request, refusal, clock.UnixMs(outlet.Now) ?? 0));
+        return refusal.Reason;
     }
 
     /// <summary>For an admitted join: removes the name that the machine had, which would otherwise be called unresponsive.</summary>
     /// <returns>Why the join must wait; null: it need not.</returns>
-    public string? RemoveFormerName(EntryPayload.AgentJoinRequested request)
+    public MasterReply? RemoveFormerName(EntryPayload.AgentJoinRequested request)
     {
         if (RenameRules.FormerSelf(state.Appended, request) is not { } former)
         {
@@ -60,34 +66,14 @@ internal sealed class AgentAdmission(
         }
 
         var warrant = new Warrant("rasd", $"renamed to {request.Name}", clock.UnixMs(outlet.Now) ?? 0);
-        return log.Propose(new EntryPayload.AgentsRemoved([former.Node], warrant)) ? null : AgentRules.Retry;
-    }
-
-    /// <summary>Marks a refused join, so that its next attempt is admitted. Until it has its keys, the machine could not be heard.</summary>
-    /// <returns>Why the master does not; empty: it is marked.</returns>
-    public string Approve(EntryPayload.AgentJoinRequested request)
-    {
-        var book = state.Appended;
-        if (AgentRules.Holds(book, request) || book.RefusedJoins.IsApproved(request))
-        {
-            return "";
-        }
-
-        if (
-            book.RefusedJoins.Find(request) is not { Refusal.IsApprovable: true } known
-            || known.Request.Boot != request.Boot
-        )
-        {
-            return "its request has changed; see rasctl nodes refused";
-        }
-
-        return AgentRules.Refusal(book, map.Topology, request, PresenceOf)?.Reason
-            ?? (log.Propose(known with { Request = request }) ? "" : AgentRules.Retry);
+        return log.Propose(new EntryPayload.AgentsRemoved([former.Node], warrant))
+            ? (MasterReply?)null
+            : MasterReply.Outdated;
     }
 
     /// <summary>Takes a refusal that a server has decided by itself.</summary>
     /// <returns>Why it is not recorded; empty: it is.</returns>
-    public string OnRefused(EntryPayload.JoinRefused refused)
+    public MasterReply OnRefused(EntryPayload.JoinRefused refused)
     {
         if (refused.Refusal.Cause != JoinRefusalCause.Token)
         {
@@ -178,7 +164,7 @@ internal sealed class AgentAdmission(
         }
     }
 
-    private string Record(EntryPayload.JoinRefused refused)
+    private MasterReply Record(EntryPayload.JoinRefused refused)
     {
         var all = state.Appended.RefusedJoins;
         var known = all.Find(refused.Request);
@@ -195,7 +181,7 @@ internal sealed class AgentAdmission(
             attempts[KeyOf(refused)] = outlet.Now;
         }
 
-        return isRecorded ? "" : AgentRules.Retry;
+        return isRecorded ? "" : MasterReply.Outdated;
     }
 
     private bool TryAppend(EntryPayload.JoinRefused entry)

@@ -2,16 +2,9 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>The master's rules for joining, removing and labelling (docs/guides/agents.md).</summary>
+/// <summary>The master's rules for joining (docs/guides/agents.md).</summary>
 public static class AgentRules
 {
-    /// <summary>The refusal of a request that may succeed if it is made again from the current state.</summary>
-    public const string Retry = AttachmentRules.Retry;
-
-    /// <summary>The answer while it is not known whether the machine that had a name or address is down. The agent asks again.</summary>
-    public const string Undecided =
-        "the node that had this name or address may still be running; ask again in a few seconds";
-
     /// <summary>Why the state rules out a join; null: it does not. Any server can check this before it asks the master.</summary>
     public static string? WhyNot(IncidentBook book, Topology members, EntryPayload.AgentJoinRequested request) =>
         Refusal(book, members, request)?.Reason;
@@ -31,31 +24,20 @@ public static class AgentRules
             : IdentityRules.Refusal(book, request, presenceOf);
 
     /// <summary>The state shows what was requested.</summary>
-    internal static bool Holds(IncidentBook book, EntryPayload request) =>
-        request switch
-        {
-            EntryPayload.AgentJoinRequested join => book.Agents.Find(join.Name) is { } agent
-                && agent.Node == (join.Holder ?? agent.Node)
-                && agent.Addresses == join.Addresses
-                && agent.Addresses.Any(address => address.Host == join.Source)
-                && book.Lives.GetValueOrDefault(agent.Node)?.Current.Boot == join.Boot,
-            EntryPayload.AgentsRemoved or EntryPayload.NodesLabelled => book.Audit.Find(request) is not null,
-            _ => false,
-        };
+    internal static bool Holds(IncidentBook book, EntryPayload.AgentJoinRequested join) =>
+        book.Agents.Find(join.Name) is { } agent
+        && agent.Node == (join.Holder ?? agent.Node)
+        && agent.Addresses == join.Addresses
+        && agent.Addresses.Any(address => address.Host == join.Source)
+        && book.Lives.GetValueOrDefault(agent.Node)?.Current.Boot == join.Boot;
 
     /// <returns>Why the master refuses the request; empty: it is appended.</returns>
-    internal static string Decide(ClusterState state, Topology members, IReplicatedLog log, EntryPayload request) =>
-        request switch
-        {
-            _ when Holds(state.Appended, request) => "",
-            EntryPayload.AgentJoinRequested join => WhyNot(state.Appended, members, join) ?? Join(state, log, join),
-            EntryPayload.AgentsRemoved removal => log.Propose(removal) ? "" : Retry,
-            EntryPayload.NodesLabelled labels
-                when labels.Nodes.All(node =>
-                    state.Appended.Agents.Listed(node) is not null || members.FindNode(node) is not null
-                ) => log.Propose(labels) ? "" : Retry,
-            _ => "one of the nodes has been removed",
-        };
+    internal static MasterReply Decide(
+        ClusterState state,
+        Topology members,
+        IReplicatedLog log,
+        EntryPayload.AgentJoinRequested join
+    ) => Holds(state.Appended, join) ? "" : WhyNot(state.Appended, members, join) ?? Join(state, log, join);
 
     private static string? Misconfiguration(
         IncidentBook book,
@@ -89,7 +71,7 @@ public static class AgentRules
             : null;
     }
 
-    private static string Join(ClusterState state, IReplicatedLog log, EntryPayload.AgentJoinRequested request)
+    private static MasterReply Join(ClusterState state, IReplicatedLog log, EntryPayload.AgentJoinRequested request)
     {
         var known = state.Appended.Agents.Find(request.Name);
         var node = state.Appended.Agents.IdOf(request.Name) ?? state.Appended.Agents.NextId;
@@ -99,7 +81,7 @@ public static class AgentRules
         // A delayed request must not end the boot that has joined since.
         if (isNewBoot && (lives?.CurrentIndex ?? default) != request.After)
         {
-            return Retry;
+            return MasterReply.Outdated;
         }
 
         var token = request.Holder is null ? request.Token : known!.Token;
@@ -115,13 +97,13 @@ public static class AgentRules
             )
         )
         {
-            return Retry;
+            return MasterReply.Outdated;
         }
 
         // The master counts the boots, so an agent's "disk" never changes.
         var life = new Life(request.Boot, ((lives?.Current.Tag ?? 0) % Life.TagMax) + 1);
         return !isNewBoot || log.Propose(new EntryPayload.Joined(node, life, new DiskId((UInt128)node.Value)))
             ? ""
-            : Retry;
+            : MasterReply.Outdated;
     }
 }

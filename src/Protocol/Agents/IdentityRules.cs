@@ -22,7 +22,7 @@ internal enum AgentPresence
 internal static class IdentityRules
 {
     /// <summary>Not a refusal of the machine, which should ask again soon.</summary>
-    public static readonly JoinRefusal Undecided = new(JoinRefusalCause.NameInUse, AgentRules.Undecided);
+    public static readonly JoinRefusal Undecided = new(JoinRefusalCause.NameInUse, MasterReply.Undecided.Refusal);
 
     /// <returns>Null: the machine may have the name and the addresses.</returns>
     public static JoinRefusal? Refusal(

@@ -49,7 +49,7 @@ public static class InventoryRules
 
     /// <summary>Gives ids to the nodes that the cluster does not have. One may have joined since the request was made.</summary>
     /// <returns>Why the master refuses the request; empty: it is appended.</returns>
-    internal static string Decide(
+    internal static MasterReply Decide(
         ClusterState state,
         Topology members,
         IReplicatedLog log,
@@ -64,7 +64,7 @@ public static class InventoryRules
                 return "one of the nodes has just joined or been removed; repeat the command";
             }
 
-            return Holds(book, members, request) || log.Propose(request) ? "" : AgentRules.Retry;
+            return Holds(book, members, request) || log.Propose(request) ? "" : MasterReply.Outdated;
         }
 
         EquatableArray<DeclaredNode> added = [.. Missing(book, members, request).DistinctBy(static node => node.Name)];
@@ -78,7 +78,7 @@ public static class InventoryRules
             return refusal;
         }
 
-        return log.Propose(request with { First = book.Agents.NextId, Nodes = added }) ? "" : AgentRules.Retry;
+        return log.Propose(request with { First = book.Agents.NextId, Nodes = added }) ? "" : MasterReply.Outdated;
     }
 
     private static bool IsCorrection(EntryPayload.NodesDeclared request) => request.First.IsAgent;

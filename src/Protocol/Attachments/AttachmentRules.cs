@@ -9,9 +9,6 @@ public static class AttachmentRules
     /// <summary>Most attachments of one type, so that one collector cannot crowd out the others.</summary>
     public const int MaxPerType = 12;
 
-    /// <summary>The refusal after which a collector reads the incident again and repeats its request.</summary>
-    public const string Retry = "the incident or the master has changed; try again";
-
     /// <summary>The version that <paramref name="next"/> would replace; null: none.</summary>
     public static AttachmentRecord? Current(Incident incident, Attachment next) =>
         incident.Attachments.FirstOrDefault(record => record.Attachment.Key == next.Key);
@@ -36,11 +33,11 @@ public static class AttachmentRules
             : book.Audit.Find(request) is not null;
 
     /// <returns>Why the request is refused; empty: it is in the log.</returns>
-    internal static string Decide(IncidentBook appended, EntryPayload request, Func<EntryPayload, bool> propose) =>
+    internal static MasterReply Decide(IncidentBook appended, EntryPayload request, Func<EntryPayload, bool> propose) =>
         Holds(appended, request) ? ""
         : request is EntryPayload.Attached attached && Refusal(appended, attached) is { } refusal ? refusal
         : propose(request) ? ""
-        : Retry;
+        : MasterReply.Outdated;
 
     /// <summary>Unconditional, because a snapshot keeps only the newest version of each attachment.</summary>
     internal static Incident Apply(Incident incident, LogIndex index, Attachment next) =>
@@ -53,7 +50,7 @@ public static class AttachmentRules
             ],
         };
 
-    private static string? Refusal(IncidentBook book, EntryPayload.Attached request)
+    private static MasterReply? Refusal(IncidentBook book, EntryPayload.Attached request)
     {
         if (!book.Incidents.TryGetValue(request.Incident, out var incident))
         {
@@ -61,11 +58,17 @@ public static class AttachmentRules
         }
 
         var (current, type) = (Current(incident, request.Attachment), request.Attachment.Type);
-        return (current?.Index ?? default) != request.Replaces ? Retry
-            : current is not null ? null
+        if ((current?.Index ?? default) != request.Replaces)
+        {
+            return MasterReply.Outdated;
+        }
+
+        var full =
+            current is not null ? null
             : incident.Attachments.Count >= MaxPerIncident ? $"an incident holds at most {MaxPerIncident} attachments"
             : incident.Attachments.Count(record => record.Attachment.Type == type) >= MaxPerType
                 ? $"an incident holds at most {MaxPerType} attachments of type {type}"
             : null;
+        return full is null ? (MasterReply?)null : new MasterReply(full);
     }
 }

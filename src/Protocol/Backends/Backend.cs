@@ -40,7 +40,7 @@ internal abstract class Backend
     public abstract bool ConfirmsSilence(NodeId node, Instant lastSign, List<NodeId> observers, bool isRefused);
 
     /// <returns>Why the drain request is refused; empty: appended, or so already.</returns>
-    public abstract string OnDrainRequest(EntryPayload.StopPlanned request);
+    public abstract MasterReply OnDrainRequest(EntryPayload.StopPlanned request);
 
     /// <summary>The committed log shows that the drain request has taken effect.</summary>
     public abstract bool IsDrainDone(EntryPayload.StopPlanned request);

@@ -32,7 +32,8 @@ internal interface IReplicatedLog
 
     /// <summary>The nodes that can be elected, this one included, each with why it cannot take over now.</summary>
     /// <param name="isBegun">False: a node that is about to catch up has no obstacle.</param>
-    IEnumerable<(NodeId Node, string? Obstacle)> Successors(bool isBegun);
+    /// <remarks>IsBehind: its only obstacle is that its log is behind.</remarks>
+    IEnumerable<(NodeId Node, string? Obstacle, bool IsBehind)> Successors(bool isBegun);
 
     /// <summary>Prepares a handover.</summary>
     void AwaitSuccessor();

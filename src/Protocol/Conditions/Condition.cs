@@ -117,6 +117,9 @@ public sealed record ConditionRecord(
     /// <summary>The entry of the operator's order that set it; zero: none did, or an earlier release.</summary>
     public LogIndex Order { get; init; }
 
+    /// <summary>An operator set it, with any release.</summary>
+    public bool IsOrdered { get; init; }
+
     /// <summary>It has not been cleared.</summary>
     public bool IsActive { get; init; } = true;
 

@@ -33,7 +33,7 @@ internal sealed class ConditionController(
         == (request.IsCleared ? null : request.Condition);
 
     /// <returns>Why the request is refused; empty: it is appended.</returns>
-    public string Decide(EntryPayload.ConditionRequested request)
+    public MasterReply Decide(EntryPayload.ConditionRequested request)
     {
         var (node, wanted) = (request.Node, request.Condition);
         if (Holds(state.Appended, request))
@@ -45,7 +45,7 @@ internal sealed class ConditionController(
         var latest = Conditions.HistoryOf(node).LastOrDefault(record => record.Condition.Key == wanted.Key);
         if (IsBusy || latest?.Index.Value > request.After.Value)
         {
-            return AttachmentRules.Retry;
+            return MasterReply.Outdated;
         }
 
         var current = Conditions.Find(node, wanted.Key);
@@ -56,11 +56,11 @@ internal sealed class ConditionController(
 
         // An alert is identified by its severity, so another severity is another incident.
         var isAppended =
-            current is null ? Set(node, wanted)
+            current is null ? open(Opening(node, wanted) with { IsLegacyOrder = wanted.Type == Condition.Quarantine })
             : request.IsCleared ? Clear(current, request.By)
             : current.Condition.Severity != wanted.Severity ? Clear(current, request.By) && Set(node, wanted)
             : log.Propose(new EntryPayload.ConditionChanged(current.Incident, wanted, false, ""));
-        return isAppended ? "" : AttachmentRules.Retry;
+        return isAppended ? "" : MasterReply.Outdated;
     }
 
     /// <summary>Notes the nodes that a committed entry may have made due for <see cref="Review"/>.</summary>
@@ -158,13 +158,14 @@ internal sealed class ConditionController(
             : null;
     }
 
-    public bool Set(NodeId node, Condition condition, LogIndex order = default)
+    private EntryPayload.Opened Opening(NodeId node, Condition condition)
     {
         var boot = state.Appended.Lives.GetValueOrDefault(node)?.Current ?? default;
-        return open(
-            new(node, boot, 0, EventKind.Condition, null, 0, null, []) { Condition = condition, Order = order }
-        );
+        return new(node, boot, 0, EventKind.Condition, null, 0, null, []) { Condition = condition };
     }
+
+    public bool Set(NodeId node, Condition condition, LogIndex order = default) =>
+        open(Opening(node, condition) with { Order = order });
 
     public bool Clear(ConditionRecord record, string by) =>
         log.Propose(new EntryPayload.ConditionChanged(record.Incident, record.Condition, true, by));

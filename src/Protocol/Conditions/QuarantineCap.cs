@@ -24,10 +24,7 @@ public static class QuarantineCap
                     .Where(node => QuarantineRule.Reason(book, topology.Tuning, node, nowUnixMs) is not null),
             ];
 
-    /// <summary>An operator's quarantine, whose reason begins with "by", neither counts nor is limited.</summary>
+    /// <summary>An operator's quarantine neither counts nor is limited.</summary>
     internal static int Used(ConditionIndex conditions) =>
-        conditions.Active.Count(static record =>
-            record.Condition.Type == Condition.Quarantine
-            && !record.Condition.Reason.StartsWith("by ", StringComparison.Ordinal)
-        );
+        conditions.Active.Count(static record => record is { Condition.Type: Condition.Quarantine, IsOrdered: false });
 }

@@ -5,7 +5,7 @@ internal static class DrainRules
 {
     /// <returns>Why it is refused; empty: appended, or so already.</returns>
     /// <param name="whyNot">Why a node that is not draining yet may not start to; null: it may.</param>
-    public static string OnWish(
+    public static MasterReply OnWish(
         EntryPayload.StopPlanned wish,
         IncidentBook appended,
         MapInForce map,
@@ -40,7 +40,7 @@ internal static class DrainRules
             return reason;
         }
 
-        return log.Propose(wish) ? "" : "the master is handing over or waiting for its disk; try again";
+        return log.Propose(wish) ? "" : MasterReply.Busy;
     }
 
     /// <summary>The committed log shows the request, and no uncommitted entry reverses it.</summary>

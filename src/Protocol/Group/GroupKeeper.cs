@@ -80,7 +80,7 @@ internal sealed partial class GroupKeeper(
 
     /// <summary>A wish that a node stop, or stop not after all.</summary>
     /// <returns>Why it is refused; empty: appended, or so already.</returns>
-    public string OnWish(EntryPayload.StopPlanned wish) =>
+    public MasterReply OnWish(EntryPayload.StopPlanned wish) =>
         DrainRules.OnWish(
             wish,
             state.Appended,

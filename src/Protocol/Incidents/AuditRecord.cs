@@ -59,9 +59,9 @@ public sealed record AuditRecord
                 or EntryPayload.Muted
                 or EntryPayload.Unmuted
                 or EntryPayload.Audited
-                or EntryPayload.Ordered { IsAudited: true }
-                or EntryPayload.AgentsRemoved { IsExpiry: false }
-                or EntryPayload.NodesLabelled
+                or EntryPayload.Ordered { IsChange: true }
+                or EntryPayload.AgentsRemoved { IsExpiry: false, Order.Value: 0 }
+                or EntryPayload.NodesLabelled { Order.Value: 0 }
                 or EntryPayload.NodesDeclared
                 or EntryPayload.HoldDecided { Warrant: not null }
                 or EntryPayload.Closed { Reason: CloseReason.Operator };

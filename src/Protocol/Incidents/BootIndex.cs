@@ -22,14 +22,14 @@ public sealed class BootIndex
     public BootRecord? Of(Incident incident) => Of(incident.Victim, incident.Life.Boot);
 
     /// <returns>Why the master refuses the request; empty: it is in the log.</returns>
-    internal static string Decide(
+    internal static MasterReply Decide(
         IncidentBook appended,
         EntryPayload.BootDescribed request,
         Func<EntryPayload, bool> propose
     ) =>
         appended.Lives.GetValueOrDefault(request.Node)?.Current.Boot != request.Boot ? "the boot is not registered"
         : appended.Boots.Holds(request) || propose(request) ? ""
-        : AttachmentRules.Retry;
+        : MasterReply.Outdated;
 
     internal bool Holds(EntryPayload.BootDescribed request) =>
         Of(request.Node, request.Boot)?.Details == request.Details;

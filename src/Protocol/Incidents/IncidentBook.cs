@@ -420,7 +420,11 @@ public sealed partial record IncidentBook
             Kind = opened.Kind,
             Handlers = opened.Handlers,
             Condition = opened.Condition is { } set
-                ? new(entry.Index, opened.Victim, set, id, entry.UnixMs) { Order = opened.Order }
+                ? new(entry.Index, opened.Victim, set, id, entry.UnixMs)
+                {
+                    Order = opened.Order,
+                    IsOrdered = opened.Order != default || opened.IsLegacyOrder,
+                }
                 : null,
             Hold = new(opened.AwaitsHoldDecision ? HoldState.Pending : HoldState.None),
             FellSilent = opened.Kind == EventKind.Silent,

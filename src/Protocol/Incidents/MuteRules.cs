@@ -17,7 +17,11 @@ public static class MuteRules
     }
 
     /// <returns>Why the request is refused; empty: it is appended, or needs no entry.</returns>
-    internal static string Decide(IncidentBook appended, EntryPayload.Muted request, Func<EntryPayload, string> append)
+    internal static MasterReply Decide(
+        IncidentBook appended,
+        EntryPayload.Muted request,
+        Func<EntryPayload, MasterReply> append
+    )
     {
         var rules = appended.NoticeRules;
         if (appended.Audit.Find(request) is not null || Satisfying(rules, request) is not null)
@@ -33,7 +37,7 @@ public static class MuteRules
         }
 
         var refusal = append(request);
-        foreach (var (shorter, _) in refusal.Length == 0 ? Alike(rules, request) : [])
+        foreach (var (shorter, _) in refusal.IsRefused ? [] : Alike(rules, request))
         {
             append(new EntryPayload.Unmuted(shorter, request.Warrant));
         }

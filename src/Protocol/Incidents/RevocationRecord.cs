@@ -25,12 +25,12 @@ public sealed record RevocationRecord(ImmutableHashSet<string> Serials, Immutabl
         Holds(revoked) ? this : new(Serials.Union(revoked.Serials), Retained.Add(index));
 
     /// <summary>On the master, with the appended record: why the request is refused; empty: appended, or held already.</summary>
-    internal string Decide(EntryPayload.Revoked request, Func<EntryPayload, bool> propose) =>
+    internal MasterReply Decide(EntryPayload.Revoked request, Func<EntryPayload, bool> propose) =>
         Holds(request) ? ""
         : request.Serials.Count > BatchMax || !request.Serials.All(IsSerial) ? "malformed serial numbers"
         : Serials.Union(request.Serials).Count > CountMax ? $"the ledger holds at most {CountMax} revocations"
         : propose(request) ? ""
-        : "the master is handing over or waiting for its disk; try again";
+        : MasterReply.Busy;
 
     /// <summary>On the master: an operator's request was admitted by a node that knew fewer revocations, perhaps not its caller's.</summary>
     internal bool Outdates(EntryPayload request, int known, IncidentBook appended) =>

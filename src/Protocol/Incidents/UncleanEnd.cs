@@ -31,7 +31,7 @@ public static class UncleanEnd
 
     /// <param name="claim">How many incidents the boot has survived.</param>
     /// <returns>Why the request is refused; empty: the log has the incident.</returns>
-    internal static string Decide(
+    internal static MasterReply Decide(
         IncidentBook appended,
         EntryPayload.Opened request,
         int claim,
@@ -44,6 +44,6 @@ public static class UncleanEnd
             : node.IsAgent && lives.Previous is null ? "this is the node's first boot; its disk may be a copy"
             : Find(appended, node, ended) is not null ? ""
             : propose(Request(node, ended, request.AgeMs) with { Claim = claim }) ? ""
-            : AttachmentRules.Retry;
+            : MasterReply.Outdated;
     }
 }

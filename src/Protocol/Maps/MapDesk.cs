@@ -8,7 +8,7 @@ internal sealed class MapDesk(MapInForce map, IReplicatedLog raft, ClusterState 
 {
     /// <summary>A wish, for the first time or again. It holds the text, the parent as only ancestor, and the warrant.</summary>
     /// <returns>Why it is refused; empty: appended, or so already.</returns>
-    public string OnWish(EntryPayload.MapChanged wish)
+    public MasterReply OnWish(EntryPayload.MapChanged wish)
     {
         if (state.Appended.Audit.FindMap(wish) is not null)
         {
@@ -42,7 +42,7 @@ internal sealed class MapDesk(MapInForce map, IReplicatedLog raft, ClusterState 
             FormerOf(next),
             wish.Warrant
         );
-        return raft.Propose(entry) ? "" : "the master is handing over or waiting for its disk; try again";
+        return raft.Propose(entry) ? "" : MasterReply.Busy;
     }
 
     private string? WhyNotNow(EntryPayload.MapChanged wish)

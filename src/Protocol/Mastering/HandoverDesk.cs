@@ -26,7 +26,7 @@ internal sealed class HandoverDesk(
 
     /// <summary>A wish, for the first time or again.</summary>
     /// <returns>Why it is refused; empty: appended, or so already.</returns>
-    public string OnWish(EntryPayload.HandoverAsked wish)
+    public MasterReply OnWish(EntryPayload.HandoverAsked wish)
     {
         if (state.Appended.Audit.Find(wish) is { } entry)
         {
@@ -43,12 +43,12 @@ internal sealed class HandoverDesk(
 
         if (WhyNot(wish.To, isBegun: false) is { } reason)
         {
-            return reason;
+            return new(reason, IsAnyBehind(wish.To) ? RefusalCode.SuccessorBehind : RefusalCode.Final);
         }
 
         if (!raft.Propose(wish))
         {
-            return "the master is handing over or waiting for its disk; try again";
+            return MasterReply.Busy;
         }
 
         appended = wish;
@@ -118,6 +118,9 @@ internal sealed class HandoverDesk(
             : to is { } node ? $"{Name(node)} is not a voter; voters are {VoterNames()}"
             : $"{Name(self)} is the only voter";
     }
+
+    private bool IsAnyBehind(NodeId? to) =>
+        raft.Successors(isBegun: false).Any(voter => voter.IsBehind && (to ?? voter.Node) == voter.Node);
 
     private string VoterNames() => string.Join(", ", raft.Successors(isBegun: true).Select(voter => Name(voter.Node)));
 

@@ -21,7 +21,7 @@ internal sealed partial class MasterMachine
     }
 
     /// <summary>Records of notices, and what operators want no notices of. Whoever comes first in the log has a notice.</summary>
-    private string OnNoticeWish(EntryPayload wish)
+    private MasterReply OnNoticeWish(EntryPayload wish)
     {
         var rules = Appended.NoticeRules;
         switch (wish)
@@ -66,6 +66,5 @@ internal sealed partial class MasterMachine
         }
     }
 
-    private string Take(EntryPayload wish) =>
-        raft.Propose(wish) ? "" : "the master is handing over or waiting for its disk; try again";
+    private MasterReply Take(EntryPayload wish) => raft.Propose(wish) ? "" : MasterReply.Busy;
 }

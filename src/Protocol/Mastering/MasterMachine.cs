@@ -45,7 +45,7 @@ internal sealed partial class MasterMachine : IHandlerContext
         };
         handover = new HandoverDesk(self, map, options, outlet, raft, state);
         conditions = new ConditionController(state, map, nodes, raft, OpenWithHandlers);
-        orders = new OrderRunner(state, map, raft, conditions);
+        orders = new OrderRunner(state, map, raft, conditions, host.PresenceOf);
 
         // Not by now: whatever is taken before this timer must not make it forgotten.
         ackDeadlines = new(held => held.AckBy > answeredAt && unanswered.Contains(held) ? held.AckBy : Instant.Never);
@@ -143,11 +143,11 @@ internal sealed partial class MasterMachine : IHandlerContext
 
     /// <summary>A wish of an operator or program.</summary>
     /// <returns>Why it is refused; empty: appended, or so already.</returns>
-    public string OnWish(EntryPayload wish)
+    public MasterReply OnWish(EntryPayload wish)
     {
         if (!raft.IsReady)
         {
-            return "the master is changing; try again";
+            return MasterReply.Changing;
         }
 
         switch (wish)
@@ -158,9 +158,7 @@ internal sealed partial class MasterMachine : IHandlerContext
                     return $"no incident {closed.Incident}";
                 }
 
-                return !incident.IsOpen || raft.Propose(closed)
-                    ? ""
-                    : "the master is handing over or waiting for its disk; try again";
+                return !incident.IsOpen || raft.Propose(closed) ? "" : MasterReply.Busy;
             case EntryPayload.HoldDecided { IsHeld: false } release:
                 return SilenceHold.IsReleased(Appended, release) ? "" : Take(release);
             case EntryPayload.HandlerDeclared declared:
@@ -172,7 +170,7 @@ internal sealed partial class MasterMachine : IHandlerContext
                     : (places.Find(dropped.Name) ?? places.FindAway(dropped.Name)) is { } holder
                         ? $"{nodes.NameOf(holder)} still has this handler: remove it from that node's configuration and restart rasd there first"
                     : raft.Propose(dropped) ? ""
-                    : "the master is handing over or waiting for its disk; try again";
+                    : MasterReply.Busy;
             case EntryPayload.Notified or EntryPayload.ChannelDeclared or EntryPayload.Muted or EntryPayload.Unmuted:
                 return OnNoticeWish(wish);
             case EntryPayload.Revoked revoked:
@@ -195,8 +193,8 @@ internal sealed partial class MasterMachine : IHandlerContext
                 );
             case EntryPayload.Attached or EntryPayload.Audited:
                 return AttachmentRules.Decide(Appended, wish, entry => raft.Propose(entry));
-            case EntryPayload.AgentJoinRequested or EntryPayload.AgentsRemoved or EntryPayload.NodesLabelled:
-                return AgentRules.Decide(state, map.Topology, raft, wish);
+            case EntryPayload.AgentJoinRequested join:
+                return AgentRules.Decide(state, map.Topology, raft, join);
             case EntryPayload.NodesDeclared nodesDeclared:
                 return InventoryRules.Decide(state, map.Topology, raft, nodesDeclared);
             default:
@@ -378,7 +376,7 @@ internal sealed partial class MasterMachine : IHandlerContext
         desk.Wake(raft.Term);
     }
 
-    private string OnDeclared(EntryPayload.HandlerDeclared declared)
+    private MasterReply OnDeclared(EntryPayload.HandlerDeclared declared)
     {
         if (Appended.Handlers.TryGetValue(declared.Handler.Name, out var known))
         {

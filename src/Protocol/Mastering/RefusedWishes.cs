@@ -7,12 +7,11 @@ internal sealed class RefusedWishes
 {
     private const int RefusalsMax = 1024;
 
-    private readonly Dictionary<(Term, NodeId, ulong), string> reasons = [];
+    private readonly Dictionary<(Term, NodeId, ulong), MasterReply> reasons = [];
     private readonly Queue<(Term, NodeId, ulong)> oldestFirst = new();
 
     /// <summary>Judges a wish, unless a copy of it was refused in this term.</summary>
-    /// <param name="judge">Says why it is refused; empty: it is not.</param>
-    public string Judge(Term term, NodeId asker, ulong nonce, Func<string> judge)
+    public MasterReply Judge(Term term, NodeId asker, ulong nonce, Func<MasterReply> judge)
     {
         var name = (term, asker, nonce);
         if (reasons.TryGetValue(name, out var earlier))
@@ -21,7 +20,7 @@ internal sealed class RefusedWishes
         }
 
         var reason = judge();
-        if (reason.Length > 0)
+        if (reason.IsRefused)
         {
             reasons.Add(name, reason);
             oldestFirst.Enqueue(name);

@@ -11,6 +11,8 @@ public enum OrderKind
     Release = 2,
     Clear = 3,
     Label = 4,
+    Remove = 5,
+    Approve = 6,
 }
 
 /// <summary>Why the master has refused an order.</summary>
@@ -27,14 +29,27 @@ public enum OrderRefusal
 
     /// <summary>The nodes would have more than <see cref="NodeLabel.CountMax"/> labels.</summary>
     TooManyLabels = 3,
+
+    /// <summary>A removal would end the nodes' quarantine.</summary>
+    Quarantined = 4,
+
+    /// <summary>The machine cannot be let in; <see cref="Order.Reason"/> says why.</summary>
+    NotApprovable = 5,
 }
+
+/// <summary>One boot of a machine whose join is refused.</summary>
+/// <param name="Source">The IP address that it calls from.</param>
+public sealed record WaitingJoin(string Name, string Source, BootId Boot);
 
 /// <summary>An operator's intent, which the master checks against its own state.</summary>
 /// <param name="Id">A random number, by which a repeated copy and the caller find the decision.</param>
 /// <param name="Nodes">Ascending.</param>
 public sealed record Order(ulong Id, OrderKind Kind, EquatableArray<NodeId> Nodes, Warrant Warrant)
 {
-    /// <summary>Of a quarantine: the reason of its condition.</summary>
+    /// <summary>Most <see cref="Joins"/> of one order, which keeps its entry small enough for etcd.</summary>
+    public const int JoinsMax = 500;
+
+    /// <summary>Of a quarantine: the reason of its condition. Of a refused approval: why, for people.</summary>
     public string Reason { get; init; } = "";
 
     /// <summary>Clear only conditions of this type; empty: any but quarantine.</summary>
@@ -49,6 +64,12 @@ public sealed record Order(ulong Id, OrderKind Kind, EquatableArray<NodeId> Node
     public EquatableArray<NodeLabel> SetLabels { get; init; }
 
     public EquatableArray<string> RemoveKeys { get; init; }
+
+    /// <summary>Remove quarantined nodes too.</summary>
+    public bool IsForced { get; init; }
+
+    /// <summary>The machines to approve. The master fills in <see cref="Nodes"/> with those whose name or address they take.</summary>
+    public EquatableArray<WaitingJoin> Joins { get; init; }
 
     /// <summary>A release or clear selects this condition, apart from <see cref="Only"/>.</summary>
     internal bool Selects(Condition condition) =>

@@ -11,7 +11,11 @@ internal static class OrderRules
         return Refusal(OrderRefusal.Removed, node => !IsListed(book, members, node))
             ?? Refusal(OrderRefusal.Replaced, IsReplaced)
             ?? Refusal(OrderRefusal.TooManyLabels, HasTooManyLabels)
-            ?? new(Of(node => Changes(book, order, node)), OrderRefusal.None);
+            ?? Refusal(OrderRefusal.Quarantined, node => !order.IsForced && LosesQuarantine(node))
+            ?? new(Of(node => Changes(book, order, node)), OrderRefusal.None)
+            {
+                Quarantined = Of(LosesQuarantine).Nodes,
+            };
 
         Order Of(Func<NodeId, bool> matches) => order with { Nodes = [.. order.Nodes.Where(matches)] };
 
@@ -22,6 +26,8 @@ internal static class OrderRules
             order.Only != default
             && !Changes(book, order, node)
             && book.Conditions.ActiveOf(node).Any(record => order.Selects(record.Condition));
+
+        bool LosesQuarantine(NodeId node) => order.Kind == OrderKind.Remove && book.Conditions.IsQuarantined(node);
 
         bool HasTooManyLabels(NodeId node) =>
             order.Kind == OrderKind.Label && order.Relabel(book.Agents.LabelsOf(node)).Count > NodeLabel.CountMax;
@@ -34,6 +40,7 @@ internal static class OrderRules
         order.Kind switch
         {
             OrderKind.Quarantine => !book.Conditions.IsQuarantined(node),
+            OrderKind.Remove => node.IsAgent,
             OrderKind.Label => book.Agents.LabelsOf(node) is var labels && order.Relabel(labels) != labels,
             _ => book.Conditions.ActiveOf(node).Any(order.Ends),
         };

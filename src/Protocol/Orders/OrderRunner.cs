@@ -7,7 +7,8 @@ internal sealed class OrderRunner(
     ClusterState state,
     MapInForce map,
     IReplicatedLog log,
-    ConditionController conditions
+    ConditionController conditions,
+    Func<NodeId, AgentPresence> presenceOf
 )
 {
     // How many nodes of this order are done. A new term may have lost their entries.
@@ -28,11 +29,7 @@ internal sealed class OrderRunner(
             return "too many other orders were decided while this one waited; check rasctl audit, and repeat it if it is not there";
         }
 
-        if (
-            Book.Orders.Unfinished is null
-            && !conditions.IsBusy
-            && log.Propose(OrderRules.Decide(Book, map.Topology, request.Order))
-        )
+        if (Book.Orders.Unfinished is null && !conditions.IsBusy && log.Propose(Decision(request.Order)))
         {
             Continue();
         }
@@ -48,14 +45,37 @@ internal sealed class OrderRunner(
             return;
         }
 
-        if (order.Kind == OrderKind.Label ? TryLabel(order) : TryChangeConditions(order, entry.Index))
+        var isDone = order.Kind switch
+        {
+            OrderKind.Label => TryLabel(order, entry.Index),
+            OrderKind.Remove => TryRemove(order, entry.Index),
+            OrderKind.Approve => TryApprove(order),
+            _ => TryChangeConditions(order, entry.Index),
+        };
+        if (isDone)
         {
             log.Propose(new EntryPayload.OrderDone());
         }
     }
 
+    private EntryPayload.Ordered Decision(Order order) =>
+        order.Kind == OrderKind.Approve
+            ? ApprovalRules.Decide(Book, map.Topology, order, presenceOf)
+            : OrderRules.Decide(Book, map.Topology, order);
+
+    private bool TryRemove(Order order, LogIndex index)
+    {
+        EquatableArray<NodeId> left = [.. order.Nodes.Where(IsListed)];
+        return left.Count == 0 || log.Propose(new EntryPayload.AgentsRemoved(left, order.Warrant) { Order = index });
+    }
+
+    private bool TryApprove(Order order) =>
+        order.Joins.All(join =>
+            ApprovalRules.Marked(Book, join) is not { } marked || (!conditions.IsBusy && log.Propose(marked))
+        );
+
     /// <summary>One entry for each resulting set of labels.</summary>
-    private bool TryLabel(Order order) =>
+    private bool TryLabel(Order order, LogIndex index) =>
         order
             .Nodes.Where(IsListed)
             .Select(node =>
@@ -72,6 +92,9 @@ internal sealed class OrderRunner(
                         same.First().After,
                         order.Warrant
                     )
+                    {
+                        Order = index,
+                    }
                 )
             );
 

@@ -75,7 +75,7 @@ internal sealed class EmbeddedBackend : Backend, IRaftHost
     public override bool ConfirmsSilence(NodeId node, Instant lastSign, List<NodeId> observers, bool isRefused) =>
         1 + observers.Count(observer => raft.Voters.Any(voter => voter.Node == observer)) > raft.Voters.Count / 2;
 
-    public override string OnDrainRequest(EntryPayload.StopPlanned request) => keeper.OnWish(request);
+    public override MasterReply OnDrainRequest(EntryPayload.StopPlanned request) => keeper.OnWish(request);
 
     public override bool IsDrainDone(EntryPayload.StopPlanned request) => keeper.IsTrue(request);
 

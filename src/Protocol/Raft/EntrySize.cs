@@ -42,7 +42,7 @@ public static class EntrySize
             EntryPayload.NodesLabelled labelled => (labelled.Nodes.Count * NumberBytes)
                 + (labelled.Labels.Count * 2 * ItemBytes),
             EntryPayload.NodesDeclared declared => declared.Nodes.Sum(static node => node.BytesAtMost),
-            EntryPayload.Ordered ordered => BytesOf(ordered.Order),
+            EntryPayload.Ordered ordered => BytesOf(ordered.Order) + (ordered.Quarantined.Count * NumberBytes),
             EntryPayload.OrderRequested request => BytesOf(request.Order),
             EntryPayload.Unknown unknown => unknown.Bytes.Count,
             _ => 0,
@@ -50,6 +50,7 @@ public static class EntrySize
 
     private static int BytesOf(Order order) =>
         (order.Nodes.Count * NumberBytes)
+        + order.Joins.Sum(static join => ItemBytes + ((join.Name.Length + join.Source.Length) * CharacterBytes))
         + (((2 * order.SetLabels.Count) + order.RemoveKeys.Count) * ItemBytes)
         + ((order.Reason.Length + order.Type.Length + order.Subject.Length) * CharacterBytes);
 

@@ -39,13 +39,12 @@ internal sealed partial class RaftMachine
 
     bool IReplicatedLog.TransferAway(NodeId? wished) => TransferAway(wished);
 
-    public IEnumerable<(NodeId Node, string? Obstacle)> Successors(bool isBegun) =>
-        Voters.Select(voter =>
-            (
-                voter.Node,
-                voter.Node == self ? null : WhyNoSuccessor(voter, !isBegun && HasFsynced(voter.Node, CommitIndex))
-            )
-        );
+    public IEnumerable<(NodeId Node, string? Obstacle, bool IsBehind)> Successors(bool isBegun) =>
+        from voter in Voters
+        let obstacle = voter.Node == self
+            ? null
+            : WhyNoSuccessor(voter, !isBegun && HasFsynced(voter.Node, CommitIndex))
+        select (voter.Node, obstacle, obstacle is not null && WhyNoSuccessor(voter, isCaughtUp: true) is null);
 
     /// <summary>This leader is about to hand over: what can wait is to stay out of the log, or nobody might ever have all of it (ADR 48).</summary>
     public bool AwaitsSuccessor => awaited.In == term && outlet.Now < awaited.Until;

@@ -31,7 +31,7 @@ internal sealed class StoreBackend : Backend
     public override bool ConfirmsSilence(NodeId node, Instant lastSign, List<NodeId> observers, bool isRefused) =>
         isRefused || log.IsAbsent(node, lastSign);
 
-    public override string OnDrainRequest(EntryPayload.StopPlanned request) =>
+    public override MasterReply OnDrainRequest(EntryPayload.StopPlanned request) =>
         DrainRules.OnWish(
             request,
             context.State.Appended,

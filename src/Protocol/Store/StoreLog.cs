@@ -102,8 +102,8 @@ internal sealed class StoreLog : ILogReplica
 
     public bool TransferAway(NodeId? wished = null) => leader?.TransferAway(wished) ?? false;
 
-    public IEnumerable<(NodeId Node, string? Obstacle)> Successors(bool isBegun) =>
-        candidates.InOrder.Select(node => (node, candidates.Obstacle(node)));
+    public IEnumerable<(NodeId Node, string? Obstacle, bool IsBehind)> Successors(bool isBegun) =>
+        candidates.InOrder.Select(node => (node, candidates.Obstacle(node), false));
 
     /// <summary>On the master: a node that was last heard then does not answer through the store either.</summary>
     /// <remarks>After an outage of the store, nodes first get time to reconnect.</remarks>

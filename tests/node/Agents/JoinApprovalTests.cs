@@ -1,7 +1,6 @@
 using ClusterRas.Agent;
 using ClusterRas.Fabric;
 using ClusterRas.Node.Agents;
-using ClusterRas.Node.Services;
 using ClusterRas.Protocol;
 using Grpc.Core;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -45,24 +44,6 @@ public sealed class JoinApprovalTests
                 "agents_duplicate: two machines claim the name cn2 (cn2: 10.1.0.2 and 10.2.0.2)",
                 "agents_refused: cn[1,9] cannot join (cn1: moved)",
             ]);
-
-    [Fact]
-    public void Remove_EndsAQuarantineOnlyByForce()
-    {
-        var node = KnownSite.Agent(1);
-        site.Missed[1] = AgentState.Unreachable;
-        site.Known.Log(
-            new EntryPayload.Opened(node, default, 0, EventKind.Condition, null, 0, null, [])
-            {
-                Condition = Condition.OfQuarantine("bad memory"),
-            }
-        );
-
-        Should
-            .Throw<RpcException>(() => NodesService.Removable(site.Status(), new() { Hosts = "cn1" }))
-            .Status.Detail.ShouldContain("end a quarantine");
-        NodesService.Removable(site.Status(), new() { Hosts = "cn1", Force = true }).ShouldBe([node]);
-    }
 
     [Fact]
     public void ClonedDisk_KeepsAnotherNodesFilesAside_UntilThatNameReturns()
