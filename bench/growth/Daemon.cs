@@ -26,7 +26,7 @@ internal sealed class Daemon(TopologyNode node, string home, string rasd, Cancel
 
     public ProcessUsage Usage => new(RunningId());
 
-    public double LedgerMiB => SizeMiB("data");
+    public double DataMiB => SizeMiB("data");
 
     public double AttachmentsMiB => SizeMiB("data/attachments");
 

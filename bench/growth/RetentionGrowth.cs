@@ -71,7 +71,7 @@ internal sealed class RetentionGrowth(LocalCluster cluster, Table table, int eve
     {
         table.Add("Idle CPU per node, % of a core", $"{(await cluster.IdleAsync(time)).Values.Average():0.00}");
         table.Add("PSS per node, MiB", $"{cluster.Nodes.Average(node => node.Usage.PssMiB):0.0}");
-        table.Add("Ledger per node, MiB", $"{cluster.Nodes.Average(node => node.LedgerMiB):0.0}");
+        table.Add("Data directory per node, MiB", $"{cluster.Nodes.Average(node => node.DataMiB):0.0}");
     }
 
     private async Task WatchedEventsAsync()

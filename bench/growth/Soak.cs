@@ -117,7 +117,7 @@ internal sealed class Soak(LocalCluster cluster, TimeSpan duration, Cancellation
             ("Anonymous memory, MiB", node => node.Usage.AnonymousMiB),
             ("Descriptors", node => node.Usage.Descriptors),
             ("Threads", node => node.Usage.Threads),
-            ("Ledger, MiB", node => node.LedgerMiB),
+            ("Data directory, MiB", node => node.DataMiB),
             ("Attachment texts, MiB", node => node.AttachmentsMiB),
         ];
         var nodes = cluster.Nodes[..Measured];

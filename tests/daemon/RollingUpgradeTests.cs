@@ -64,6 +64,25 @@ public sealed class RollingUpgradeTests : IDisposable
     }
 
     [Fact(Explicit = true)]
+    public async Task UpgradedMember_BeforeTheLevelIsRaised_CanBeRolledBackAndUpgradedAgain()
+    {
+        var previous = (await Release.GetAsync(Release.Last)).Rasd;
+        cluster.Nodes.ToList().ForEach(node => node.Around = previous);
+        await cluster.StartAsync();
+        await ReportEverywhereAsync();
+        await UpgradeAsync(cluster[1]);
+        await ReportEverywhereAsync();
+
+        (await cluster[1].StopAsync()).ShouldBe(0);
+        cluster[1].Around = previous;
+        await cluster.StartAsync(cluster[1]);
+        await ReportEverywhereAsync();
+
+        await UpgradeAsync(cluster[1]);
+        await ReportEverywhereAsync();
+    }
+
+    [Fact(Explicit = true)]
     public async Task LastRelease_HeldAtTheFirstLevelByAnAbsentMember_GetsItsFeaturesByTheUpgrade()
     {
         using var four = new RealCluster(nodeCount: 4, control: 3);
