@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using ClusterRas.Console.Door;
 using ClusterRas.Console.Stream;
 using ClusterRas.Console.View;
@@ -92,7 +93,11 @@ public sealed class ConsoleHost : IAsyncDisposable
         );
         app.MapGet("/api/nodes", new NodesEndpoint(source).GetAsync);
         app.MapGet("/api/site", new NodesEndpoint(source).GetSiteAsync);
-        app.MapGet("/api/incidents", IncidentsAsync);
+        app.MapGet("/api/audit", context => ListAsync(context, feed.AuditAsync, ConsoleJson.Default.AuditView));
+        app.MapGet(
+            "/api/incidents",
+            context => ListAsync(context, feed.IncidentsAsync, ConsoleJson.Default.IReadOnlyListIncidentSummary)
+        );
         app.MapGet("/api/incidents/{id}", IncidentAsync);
         app.MapGet("/metrics", MetricsAsync);
         app.MapGet("/{file?}", PageAsync);
@@ -213,7 +218,11 @@ public sealed class ConsoleHost : IAsyncDisposable
         }
     }
 
-    private async Task IncidentsAsync(HttpContext context)
+    private static async Task ListAsync<T>(
+        HttpContext context,
+        Func<long?, CancellationToken, Task<T>> read,
+        JsonTypeInfo<T> type
+    )
     {
         long? before = null;
         if (context.Request.Query.TryGetValue("before", out var text))
@@ -222,7 +231,7 @@ public sealed class ConsoleHost : IAsyncDisposable
             {
                 context.Response.StatusCode = StatusCodes.Status400BadRequest;
                 await context
-                    .Response.WriteAsync("The parameter \"before\" must be an incident id.\n")
+                    .Response.WriteAsync("The parameter \"before\" must be an incident id or a log index.\n")
                     .ConfigureAwait(false);
                 return;
             }
@@ -230,8 +239,8 @@ public sealed class ConsoleHost : IAsyncDisposable
             before = id;
         }
 
-        var found = await feed.IncidentsAsync(before).ConfigureAwait(false);
-        await Json(context, found, ConsoleJson.Default.IReadOnlyListIncidentSummary).ConfigureAwait(false);
+        var found = await read(before, context.RequestAborted).ConfigureAwait(false);
+        await Json(context, found, type).ConfigureAwait(false);
     }
 
     private async Task IncidentAsync(HttpContext context)
@@ -242,7 +251,7 @@ public sealed class ConsoleHost : IAsyncDisposable
             CultureInfo.InvariantCulture,
             out var id
         )
-            ? await feed.FindAsync(id).ConfigureAwait(false)
+            ? await feed.FindAsync(id, context.RequestAborted).ConfigureAwait(false)
             : null;
         if (found is null)
         {
@@ -285,11 +294,7 @@ public sealed class ConsoleHost : IAsyncDisposable
         await context.Response.BodyWriter.WriteAsync(file.Bytes, context.RequestAborted).ConfigureAwait(false);
     }
 
-    private static Task Json<T>(
-        HttpContext context,
-        T value,
-        System.Text.Json.Serialization.Metadata.JsonTypeInfo<T> type
-    )
+    private static Task Json<T>(HttpContext context, T value, JsonTypeInfo<T> type)
     {
         context.Response.ContentType = "application/json; charset=utf-8";
         return JsonSerializer.SerializeAsync(context.Response.Body, value, type, context.RequestAborted);

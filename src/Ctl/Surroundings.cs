@@ -35,4 +35,13 @@ internal sealed record Surroundings(
 
     /// <summary>One note beside the answer.</summary>
     public void Note(string text) => Error.WriteLine($"rasctl: {text}");
+
+    /// <summary>A note for each of a server's warnings.</summary>
+    public void Warn(IEnumerable<string> warnings)
+    {
+        foreach (var warning in warnings)
+        {
+            Note(Text.Printable.Of(warning));
+        }
+    }
 }

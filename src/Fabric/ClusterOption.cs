@@ -192,8 +192,8 @@ public sealed record ClusterOption(
         1000,
         10,
         100_000,
-        "closed incidents that a snapshot retains; this many panics are kept even if they are older",
-        "incidents expire before they are investigated",
+        "closed incidents that can still get evidence, with as many panics; older ones are only in the archive",
+        "late evidence, such as a dump, finds no incident",
         "snapshots grow and catching up is slower"
     );
 

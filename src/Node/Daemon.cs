@@ -1,5 +1,6 @@
 using ClusterRas.Local;
 using ClusterRas.Node.Agents;
+using ClusterRas.Node.Archive;
 using ClusterRas.Node.Attachments;
 using ClusterRas.Node.Collectors.DumpAnalysis;
 using ClusterRas.Node.Collectors.Dumps;
@@ -79,7 +80,8 @@ internal static class Daemon
             .AddClusterConditions()
             .AddDoctor()
             .AddFleet(options)
-            .AddStats(options)
+            .AddArchive(options)
+            .AddStats()
             .AddSerialConsoles(options.Serial)
             .AddPower(options)
             .AddScheduler(options)

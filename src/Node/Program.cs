@@ -64,8 +64,8 @@ static async Task<int> RestoreAsync(NodeOptions options, string copy)
         await Console
             .Out.WriteLineAsync(
                 contents is null
-                    ? "The backup has only the ledger, without the history and attachment text."
-                    : $"Restored the history and {contents.TextCount} attachment texts."
+                    ? "The backup has only the ledger, without the archive and attachment text."
+                    : $"Restored the archive and {contents.TextCount} attachment texts."
                         + (contents.MissingTextCount > 0 ? $" The backup lacks {contents.MissingTextCount} more." : "")
             )
             .ConfigureAwait(false);

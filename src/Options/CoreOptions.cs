@@ -49,6 +49,24 @@ public static class CoreOptions
         "a node that loses its data directory loses its vote"
     ).AsOptional(NodeOptionKind.Path, Declare.NotEmpty);
 
+    public static readonly ValueOption<int> ArchiveDays = Declare.Number(
+        "archive_days",
+        "--archive-days N",
+        "how long this server keeps closed incidents, audit entries and boots",
+        (1, 36_500),
+        730,
+        "older records are deleted from this server"
+    );
+
+    public static readonly ValueOption<int> ArchiveMib = Declare.Number(
+        "archive_mib",
+        "--archive-mib N",
+        "the size limit of this server's archive, without attachment texts",
+        (1, 1_000_000),
+        2048,
+        "repeats of frequent incidents are deleted from this server, and then the oldest records"
+    );
+
     public static readonly ValueOption<string> Vote = Declare.Choice(
         "vote",
         "--vote WHEN",
@@ -324,6 +342,8 @@ public static class CoreOptions
         Inventory,
         Node,
         Data,
+        ArchiveDays,
+        ArchiveMib,
         Vote,
         Sources,
         Tls,

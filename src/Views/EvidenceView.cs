@@ -34,15 +34,6 @@ public static class EvidenceView
             _ => $"all on kernel {kernel} and model {model}",
         };
 
-    /// <summary>The latest of each condition, since one that flaps may have been set thousands of times in a boot.</summary>
-    public static IEnumerable<ConditionRecord> Preceding(IncidentBook book, Incident incident) =>
-        book
-            .Conditions.Preceding(incident)
-            .Reverse()
-            .DistinctBy(static record => record.Condition.Key)
-            .Take(incident.IsDrill ? 0 : Condition.PerNodeMax)
-            .Reverse();
-
     /// <summary>The times and log indexes that only a timeline needs.</summary>
     public static void WriteEntries(Incident incident, V1.Incident view)
     {
@@ -60,29 +51,28 @@ public static class EvidenceView
         );
     }
 
-    /// <summary>What needs the rest of the ledger, and is too costly for a list.</summary>
-    public static void WriteContext(IncidentBook book, Incident incident, V1.Incident view, StatusView names)
+    /// <summary>What needs the rest of the record, and is too costly for a list.</summary>
+    public static void WriteContext(IncidentBook book, IncidentContext context, V1.Incident view, StatusView names)
     {
+        var (incident, group) = (context.Incident, context.Group);
         WriteEntries(incident, view);
-        var group = CrashGroup.Of(book, incident);
         (view.NextStep, view.NextCommand) = NextStep.Of(book, incident, names.Name(incident.Victim), group);
-        view.Workloads = WorkloadView.Of(incident, new(book));
-        view.PrecedingConditions.Add(Preceding(book, incident).Select(ConditionMessages.Of));
-        if (book.Boots.Of(incident) is { } boot)
+        view.Workloads = WorkloadView.Of(incident, context.Repeat);
+        view.PrecedingConditions.Add(context.Preceding.Select(ConditionMessages.Of));
+        view.SameCrash = group is null ? null : Of(group, names);
+        if (context.Boot is { } boot)
         {
             view.BootDetails = BootEntries.Write(boot.Details with { SystemUuid = "" }, boot.UptimeMsAt(incident));
         }
-
-        if (group is not null)
-        {
-            view.SameCrash = new()
-            {
-                Count = (uint)group.Count,
-                NodeNames = { group.Nodes.Select(names.Name) },
-                Incidents = { group.Newest.Select(id => (ulong)id.Index.Value) },
-                Kernel = group.Kernel,
-                Model = group.Model,
-            };
-        }
     }
+
+    public static V1.CrashGroup Of(CrashGroup group, StatusView names) =>
+        new()
+        {
+            Count = (uint)group.Count,
+            NodeNames = { group.Nodes.Select(names.Name) },
+            Incidents = { group.Newest.Select(id => (ulong)id.Index.Value) },
+            Kernel = group.Kernel,
+            Model = group.Model,
+        };
 }

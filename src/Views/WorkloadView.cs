@@ -10,7 +10,7 @@ public static class WorkloadView
     private const int LostShown = 8;
 
     /// <summary>Null: the incident names no workload.</summary>
-    public static V1.IncidentWorkloads? Of(Incident incident, RepeatSuspects repeats)
+    public static V1.IncidentWorkloads? Of(Incident incident, RepeatSuspect? repeat)
     {
         var (task, lost) = (RunningTask.Of(incident), Casualties.Of(incident));
         if (task is null && lost is null)
@@ -23,7 +23,7 @@ public static class WorkloadView
             Task = task is null ? null : WorkloadEntries.Write(task),
             Running = task?.WorkloadIn(lost) is { } running ? WorkloadEntries.Write(running) : null,
             Lost = lost is null ? null : WorkloadEntries.Write(lost),
-            Repeat = repeats.Of(incident) is { } repeat
+            Repeat = repeat is not null
                 ? new()
                 {
                     Workload = WorkloadEntries.Write(repeat.Workload),
@@ -35,18 +35,6 @@ public static class WorkloadView
             LostText = lost?.Text(LostShown) ?? "",
         };
     }
-
-    /// <summary>Whether a job, pod or unit of this name was running in the incident or was lost in it.</summary>
-    public static bool Names(Incident incident, string name) =>
-        Casualties.Of(incident) is var lost
-        && (
-            lost?.Listed.Any(one => one.IsCalled(name)) == true
-            || RunningTask.Of(incident)?.WorkloadIn(lost)?.IsCalled(name) == true
-        );
-
-    /// <summary>Whether it may have been lost in the incident although it is not listed there.</summary>
-    public static bool MayOmit(Incident incident, string name) =>
-        Casualties.Of(incident) is { } lost && lost.Count > lost.Listed.Count && !Names(incident, name);
 
     /// <summary>Whether the running workload has this name.</summary>
     public static bool IsRunning(V1.IncidentWorkloads workloads, string name) =>

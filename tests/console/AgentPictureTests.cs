@@ -145,7 +145,7 @@ public sealed class AgentPictureTests(ITestOutputHelper output)
         site.Known.Log(new EntryPayload.AgentsRemoved(KnownSite.Agents(4, 5), Anna));
 
         HistoryPicture
-            .Audit(site.Status())
+            .Audit(site.Status(), site.Status().Book.Audit.Acts.Reverse())
             .Acts.Select(act => act.What)
             .ShouldBe([
                 "removed cn[4-5]",
@@ -177,8 +177,6 @@ public sealed class AgentPictureTests(ITestOutputHelper output)
         // The open incidents that the page is not sent are reached by paging.
         var shown = ClusterPicture.Shown(status).ToList();
         shown.Select(incident => incident.Id.Index.Value).ShouldBe(ids.TakeLast(ClusterPicture.IncidentsMax));
-        var older = ClusterPicture.Older(status, shown[0].Id.Index.Value);
-        IncidentPicture.Summary(status, older[^1], 0).Victim.ShouldBe("cn6000");
     }
 
     private static NodeQuery Query(string text) =>

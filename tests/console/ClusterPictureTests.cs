@@ -120,26 +120,6 @@ public sealed class ClusterPictureTests
     }
 
     [Fact]
-    public void OlderIncidents_AreGivenInPiecesThatLeaveOutNothing()
-    {
-        const int all = ClusterPicture.OlderMax + 20;
-        var known = new Known();
-        for (var at = 0; at < all; at++)
-        {
-            known.Open(2, EventKind.LinkChange, Known.Word(2, 2, EventKind.LinkChange, (ulong)at));
-        }
-
-        var status = known.Status();
-        var closed = status.Book.Incidents.Values.Where(incident => !incident.IsOpen).ToList();
-        closed.Count.ShouldBe(all);
-        var newest = ClusterPicture.Older(status, long.MaxValue);
-        var rest = ClusterPicture.Older(status, newest[0].Id.Index.Value);
-        newest.Count.ShouldBe(ClusterPicture.OlderMax);
-        rest.Concat(newest).ShouldBe(closed);
-        ClusterPicture.Older(status, rest[0].Id.Index.Value).ShouldBeEmpty();
-    }
-
-    [Fact]
     public void NoMaster_IsWorseThanAnythingElse()
     {
         var known = new Known { Master = null };
@@ -277,7 +257,7 @@ public sealed class ClusterPictureTests
         known.Log(new EntryPayload.HandoverAsked(Known.Node(2), new Warrant("ada", "disk swap", 5)));
         known.Log(new EntryPayload.StopPlanned(Known.Node(3), Known.LifeOf(3), false, new Warrant("bob", "a fan", 7)));
 
-        var acts = HistoryPicture.Audit(known.Status()).Acts;
+        var acts = HistoryPicture.Audit(known.Status(), known.Status().Book.Audit.Acts.Reverse()).Acts;
 
         acts.Select(act => act.What).ShouldBe(["requested a drain of n03", "requested a master transfer to n02"]);
         (acts[1].By, acts[1].Why, acts[1].SaidUnixMs).ShouldBe(("ada", "disk swap", 5L));

@@ -143,7 +143,12 @@ public sealed class EventStreamTests
     public async Task FeedThatCannotRead_SaysSoToWhoeverAsks()
     {
         await using var feed = new ConsoleFeed(
-            new ConsoleSource(() => throw new InvalidOperationException("gone"), () => changed.Task, "1"),
+            new ConsoleSource(
+                () => throw new InvalidOperationException("gone"),
+                () => changed.Task,
+                new NoRecord(),
+                "1"
+            ),
             new Moments(TimeProvider.System),
             TimeProvider.System
         );
@@ -197,6 +202,7 @@ public sealed class EventStreamTests
                     return Task.FromResult(known.Status());
                 },
                 () => changed.Task,
+                new NoRecord(),
                 "1"
             ),
             new Moments(TimeProvider.System),

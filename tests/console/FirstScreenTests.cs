@@ -183,6 +183,6 @@ public sealed class FirstScreenTests
     private IncidentView Page(long id, NodeStatus? status = null)
     {
         status ??= known.Status();
-        return IncidentPicture.Whole(status, status.Book.Incidents[Id(id)], new(TimeProvider.System), 0);
+        return IncidentPicture.Whole(status, Views.IncidentContext.Of(status.Book, status.Book.Incidents[Id(id)]));
     }
 }

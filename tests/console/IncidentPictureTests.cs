@@ -185,6 +185,6 @@ public sealed class IncidentPictureTests
     private IncidentView Whole(long id)
     {
         var status = known.Status();
-        return IncidentPicture.Whole(status, status.Book.Incidents[Id(id)], moments, 100_000);
+        return IncidentPicture.Whole(status, Views.IncidentContext.Of(status.Book, status.Book.Incidents[Id(id)]));
     }
 }

@@ -85,6 +85,9 @@ public sealed class WhatMattersTests
     private IncidentView Page(long id)
     {
         var status = sick.Site.Status();
-        return IncidentPicture.Whole(status, status.Book.Incidents[new(new(id))], new(TimeProvider.System), 0);
+        return IncidentPicture.Whole(
+            status,
+            Views.IncidentContext.Of(status.Book, status.Book.Incidents[new(new(id))])
+        );
     }
 }

@@ -115,6 +115,9 @@ internal sealed class FakeService(FakeNode node) : Cluster.ClusterBase
         return Task.FromResult(node.OnDrain(request));
     }
 
+    public override Task<ListCrashesReply> ListCrashes(ListCrashesRequest request, ServerCallContext context) =>
+        Task.FromResult(new ListCrashesReply());
+
     public override Task<ListActsReply> ListActs(ListActsRequest request, ServerCallContext context)
     {
         node.Requests.Add(request);

@@ -114,7 +114,7 @@ public sealed class TransferTests : IAsyncLifetime
             """
         );
         json.Out.ShouldBe(
-            """{"node":"n01","age_ms":12,"acts":[{"log_index":131,"term":3,"act":"transfer","node":"n02","incident":null,"""
+            """{"node":"n01","age_ms":12,"warnings":[],"acts":[{"log_index":131,"term":3,"act":"transfer","node":"n02","incident":null,"""
                 + "\"by\":\"anna\",\"why\":\"new\\nmemory\",\"lost\":[],\"map_version\":null,\"until_unix_ms\":null,\"mute\":null,\"said_unix_ms\":1763640000123},"
                 + """{"log_index":125,"term":2,"act":"close","node":null,"incident":118,"by":"bob","why":null,"lost":[],"map_version":null,"until_unix_ms":null,"mute":null,"said_unix_ms":null}]}"""
                 + "\n"

@@ -18,7 +18,7 @@ public sealed class UsageTests
     [InlineData("drain", "Required argument 'NODE' missing for command: 'drain'")]
     [InlineData("scheduler mark kubernetes --evict", "has been removed. Set \"scheduler\": ")]
     [InlineData("scheduler release slurm", "has been removed. Set \"scheduler\": ")]
-    [InlineData("audit --count 201", "--count takes 1 to 200, not \"201\".")]
+    [InlineData("audit --count 100001", "--count takes 1 to 100000, not \"100001\".")]
     [InlineData("status --address nowhere", "not \"nowhere\"")]
     [InlineData("status --address a:1 --node n01", "--address cannot be combined")]
     [InlineData("status --topology /nowhere/map.json", "unusable: the file cannot be read: there is no such file")]

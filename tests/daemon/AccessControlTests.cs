@@ -18,7 +18,7 @@ public sealed partial class AccessControlTests : IDisposable
         [AccessRole.Node] =
             "Open Bulk StoreText StoreTexts FindConsole RelayRead RelaySysRq RelayAttach RelayPower RelayVouch PrintMarker RelayAnalysis",
         [AccessRole.Viewer] =
-            "Watch GetStatus GetStats GetScheduler ListIncidents GetIncident ConfirmDeath ListMutes ListRefusedJoins ListNodes ListActs GetText GetTopology GetSettings GetMonitorStatus ReadConsole ReadPower CheckNode CheckCluster Check List ServerReflectionInfo",
+            "Watch GetStatus GetStats GetScheduler ListIncidents ListCrashes GetIncident ConfirmDeath ListMutes ListRefusedJoins ListNodes ListActs GetText GetTopology GetSettings GetMonitorStatus ReadConsole ReadPower CheckNode CheckCluster Check List ServerReflectionInfo",
         [AccessRole.Join] = "Join",
         [AccessRole.Reporter] = "Report Subscribe Complete",
         [AccessRole.Operator] =

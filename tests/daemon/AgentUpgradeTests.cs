@@ -154,7 +154,7 @@ public sealed class AgentUpgradeTests : IDisposable
             return null;
         }
 
-        new Storage.History.HistoryFile(cluster[1].Data).Read(); // Also loads SQLite.
+        Storage.LedgerVerifier.Run(cluster[1].Data); // Also loads SQLite.
         using var connection = new SqliteConnection($"Data Source={path};Pooling=false");
         connection.Open();
         using var command = new SqliteCommand(sql, connection);

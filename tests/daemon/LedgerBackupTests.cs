@@ -28,8 +28,9 @@ public sealed class LedgerBackupTests : IDisposable
 
         cluster[1].Kill();
         cluster[2].Kill();
-        await File.WriteAllTextAsync(Path.Combine(cluster[1].Data, "history.db"), new string('x', 8192));
-        await ExpectAsync(1, "the ledger is intact, but history.db is not", "verify", cluster[1].Data);
+        File.Delete(Path.Combine(cluster[1].Data, "archive.db-wal"));
+        await File.WriteAllTextAsync(Path.Combine(cluster[1].Data, "archive.db"), new string('x', 8192));
+        await ExpectAsync(1, "the ledger is intact, but archive.db is not", "verify", cluster[1].Data);
         cluster[2].Data = Path.Combine(cluster.Folder, "other");
         var (_, said) = await Rasd.RunAsync([.. cluster[2].Arguments(), "--restore", backup]);
         said.ShouldContain(line => line.Contains("a backup of n3, not of n2"));
@@ -73,7 +74,7 @@ public sealed class LedgerBackupTests : IDisposable
         }
 
         var whole = Path.Combine(cluster.Folder, "whole.db");
-        await ExpectAsync(0, "with the history and 2 attachment texts", "backup", whole, "--node", "n3");
+        await ExpectAsync(0, "with the archive and 2 attachment texts", "backup", whole, "--node", "n3");
         await ReplaceAsync(cluster[2]);
         Directory.GetFiles(Texts(cluster[2])).ShouldNotBeEmpty("health lets the next server be replaced");
 
@@ -91,7 +92,7 @@ public sealed class LedgerBackupTests : IDisposable
 
         await store.StoreTextsAsync(texts);
         Directory.GetFiles(Texts(cluster[1]), "pack-*").ShouldHaveSingleItem();
-        await ExpectAsync(0, "with the history and 2 attachment texts", "backup", backup, "--force", "--node", "n3");
+        await ExpectAsync(0, "with the archive and 2 attachment texts", "backup", backup, "--force", "--node", "n3");
 
         cluster.Nodes.ToList().ForEach(one => one.Kill());
         Directory.Delete(node.Data, recursive: true);
@@ -112,14 +113,14 @@ public sealed class LedgerBackupTests : IDisposable
     }
 
     [Fact]
-    public async Task Backup_SaysThatTheHistoryHasAProblem()
+    public async Task Backup_FailsIfTheArchiveCannotBeRead()
     {
         var backup = Path.Combine(cluster.Folder, "ras.db");
-        Directory.CreateDirectory(Path.Combine(cluster[1].Data, "history.db"));
+        Directory.CreateDirectory(Path.Combine(cluster[1].Data, "archive.db"));
         await cluster.StartAsync();
-        await cluster.SaidAsync(cluster[1], "history.db");
+        await cluster.SaidAsync(cluster[1], "archive.db");
 
-        await ExpectAsync(0, "the history of n1 may be incomplete: Cannot", "backup", backup, "--node", "n1");
+        await ExpectAsync(1, "n1 cannot read its archive", "backup", backup, "--node", "n1");
         await cluster.UntilAsync(
             "another node's health says so",
             async () =>

@@ -37,17 +37,17 @@ public sealed class StatsTests
         (await StatsAsync(cluster, "synth[1-5]", "--since", "7d")).ShouldContain(" of 5 nodes");
         (await StatsAsync(cluster, "--until", "2001-01-01")).ShouldStartWith("no data");
 
-        var file = Path.Combine(cluster[1].Data, "history.db");
-        await cluster.UntilAsync("the history is saved", () => Task.FromResult(File.Exists(file)));
+        var file = Path.Combine(cluster[1].Data, "archive.db");
         await cluster[1].StopAsync();
         await cluster.StartAsync();
         ShouldMatchPlan(JsonNode.Parse(await StatsAsync(cluster, [.. period, "--json"]))!, site);
 
         // Without the file only the snapshot is left, and the period says so.
         await cluster[1].StopAsync();
+        File.Delete(file + "-wal");
         await File.WriteAllTextAsync(file, new string('x', 8192));
         await cluster.StartAsync();
-        await cluster.SaidAsync(cluster[1], "history.db.damaged");
+        await cluster.SaidAsync(cluster[1], "archive.db.damaged");
         period[^1] = $"{site.TimeOf(SyntheticSite.Minutes):s}";
         var rebuilt = JsonNode.Parse(await StatsAsync(cluster, [.. period, "--json"]))!;
         var from = (int)(((long)rebuilt["from_unix_ms"]! - site.TimeOf(0).ToUnixTimeMilliseconds()) / 60_000);
@@ -78,7 +78,7 @@ public sealed class StatsTests
 
         await cluster.StartAsync(added);
 
-        await cluster.SaidAsync(added, "Copied the history from n1");
+        await cluster.SaidAsync(added, "Copied missing parts of the archive from n1");
         ShouldMatchPlan(JsonNode.Parse(await StatsAsync(cluster, query))!, site);
 
         var saved = await Rasctl.RunAsync(
@@ -115,12 +115,20 @@ public sealed class StatsTests
         cluster[2].NewBoot();
         await cluster.StartAsync(cluster[2]);
 
-        await cluster.SaidAsync(cluster[2], "Copied the history from n1");
+        await cluster.SaidAsync(cluster[2], "Copied missing parts of the archive from n1");
 
         async Task FillLogAsync(int hours)
         {
             var until = (ulong)DateTimeOffset.UtcNow.AddHours(hours).ToUnixTimeMilliseconds();
-            var (client, mute) = (cluster[1].Operator, new Mute { NodeName = "n1", UntilUnixMs = until });
+            var (client, mute) = (
+                cluster[1].Operator,
+                new Mute
+                {
+                    NodeName = "n1",
+                    UntilUnixMs = until,
+                    Why = $"{hours} h",
+                }
+            );
             for (var round = 0; round < 20; round++)
             {
                 var deadline = DateTime.UtcNow + RealCluster.Patience;

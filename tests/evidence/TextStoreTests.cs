@@ -54,43 +54,6 @@ public sealed class TextStoreTests : IDisposable
     }
 
     [Fact]
-    public void Retention_DropsTheTextOfTheOldestIncidents_AndOfExpiredOnes()
-    {
-        var book = IncidentBook.Empty;
-        foreach (var id in new[] { 1, 3, 5 })
-        {
-            var log = new Attachment("kernel-log", "kdump", 0, "") { Sha256 = $"{id}", Size = 10 };
-            book = book.Apply(
-                    new(
-                        new(id),
-                        new(1),
-                        new EntryPayload.Opened(default, default, 0, EventKind.Silent, null, 0, null, [])
-                    ),
-                    default
-                )
-                .Apply(new(new(id + 1), new(1), new EntryPayload.Attached(new(new(id)), log, default)), default);
-        }
-
-        TextPlacement.Retained(book, maxBytes: 25).ShouldBe(["5", "3"], ignoreOrder: true);
-        TextPlacement.Retained(book.Without([new(new(3))])).ShouldBe(["5", "1"], ignoreOrder: true);
-    }
-
-    [Fact]
-    public void Retention_TakesFromTheNodeWithMostText()
-    {
-        var book = IncidentBook.Empty;
-        foreach (var (id, node, size) in new[] { (1, 1, 4), (3, 1, 4), (5, 2, 10), (7, 2, 10), (9, 2, 10) })
-        {
-            var opened = new EntryPayload.Opened(new(node), default, 0, EventKind.Silent, null, 0, null, []);
-            var log = new Attachment("kernel-log", "kdump", 0, "") { Sha256 = $"{id}", Size = size };
-            book = book.Apply(new(new(id), new(1), opened), default)
-                .Apply(new(new(id + 1), new(1), new EntryPayload.Attached(new(new(id)), log, default)), default);
-        }
-
-        TextPlacement.Retained(book, maxBytes: 30).ShouldBe(["1", "3", "7", "9"], ignoreOrder: true);
-    }
-
-    [Fact]
     public void Limits_NeverCutACharacter()
     {
         var euros = new string('€', 100_000);

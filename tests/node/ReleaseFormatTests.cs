@@ -12,7 +12,7 @@ using ClusterRas.Node.Sources.Tests;
 using ClusterRas.Options;
 using ClusterRas.Protocol;
 using ClusterRas.Security;
-using ClusterRas.Storage.History;
+using ClusterRas.Storage.Archive;
 using Microsoft.Extensions.Logging.Abstractions;
 using V1 = ClusterRas.Wire.V1;
 
@@ -127,9 +127,15 @@ public sealed class ReleaseFormatTests
         );
         TarFile.ExtractToDirectory(archive, scratch.Path(""), overwriteFiles: true);
 
-        var history = new HistoryFile(scratch.Path("n1/data")).Read().ShouldNotBeNull();
+        using var file = new ArchiveFile(scratch.Path("n1/data"));
+        file.CatchUp(0);
+        using var reader = new ArchiveReader(scratch.Path("n1/data"));
+        var nodes = reader.History.Since(0).Select(node => node.History).ToList();
+        var history = new NodeHistory();
+        history.Boots.AddRange(nodes.SelectMany(node => node.Boots).OrderBy(row => row.Id));
+        history.Outages.AddRange(nodes.SelectMany(node => node.Outages).OrderBy(row => row.Id));
 
-        (history.Extent.Cluster, history.Extent.Index).ShouldBe((Cluster, 308));
+        (reader.Summary.Cluster, reader.Summary.LogIndex).ShouldBe(($"{Cluster.Value:x32}", 308));
         history.Boots.Select(boot => boot.Id).ShouldBe([11, 13, 14, 24, 33, 35, 37, 56, 304]);
         history.Boots.ShouldAllBe(boot => boot.Details != null);
         history.Boots.Single(boot => boot.RemovedUnixMs is not null).Node.ShouldBe(new(33));

@@ -10,7 +10,6 @@ using ClusterRas.Fabric;
 using ClusterRas.Local.Collectors.Boots;
 using ClusterRas.Local.Conditions;
 using ClusterRas.Node.Sources.Tests;
-using ClusterRas.Node.Stats;
 using ClusterRas.Protocol;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -109,28 +108,6 @@ public sealed class WorkerRestartTests : IEvidenceSink, IAsyncLifetime
             clients.AddRange(conman.Pending() ? [conman.AcceptSocket()] : []);
             return clients.Count;
         }
-    }
-
-    [Fact]
-    public async Task HistoryKeeper_FailsWithItsSave_AndKeepsItsHistory()
-    {
-        using var keeper = new HistoryKeeper(scratch.Path("no\0folder"), NullLogger.Instance);
-        using var first = CancellationTokenSource.CreateLinkedTokenSource(Stop);
-        var running = keeper.RunAsync(first.Token);
-        var entries = new Beds.History.SyntheticSite(10).Log.Entries;
-        keeper.Follow(new Effect.Committed([.. entries], entries[^1].Index));
-
-        await Should.ThrowAsync<ArgumentException>(running.WaitAsync(Eventually.Patience, Stop));
-        await first.CancelAsync();
-        var before = await keeper.UseAsync(all => all, Stop);
-        using var second = CancellationTokenSource.CreateLinkedTokenSource(Stop);
-        running = keeper.RunAsync(second.Token);
-
-        // The last save is tried, because the rows of the failed one are still unsaved.
-        await second.CancelAsync();
-        await Should.ThrowAsync<ArgumentException>(running);
-        (await keeper.UseAsync(all => all, Stop)).ShouldBeSameAs(before);
-        before.Extent.Index.ShouldBe(entries[^1].Index.Value);
     }
 
     [Fact]

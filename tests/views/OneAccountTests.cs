@@ -37,12 +37,16 @@ public sealed partial class OneAccountTests
     public void NodePage_ShowsTheDowntimeOfTheIncident()
     {
         var sample = new SampleIncident("silent-heard-again");
-        var (incident, history) = (sample.Incident, new Node.Stats.NodeHistory());
+        var (incident, history) = (sample.Incident, new Storage.Archive.NodeHistory());
         var (id, node, start) = (incident.Id.Index.Value, incident.Victim, SampleIncident.StartUnixMs);
-        history.Put(new(1, node, incident.Life.Boot, start, null, null));
-        history.Add(new(id, node, 1, false, start + 2880, Storage.History.OutageKind.Interruption, false, "", ""));
+        history.Boots.Add(new(1, node, incident.Life.Boot, start, null, null));
+        history.Outages.Add(
+            new(id, node, 1, false, start + 2880, Storage.Archive.OutageKind.Interruption, false, "", "")
+        );
 
-        var row = Node.Stats.NodePageView.Of(sample.Status, node, history).Incidents.ShouldHaveSingleItem();
+        var row = Node
+            .Stats.NodePageView.Of(sample.Status, node, history, new(sample.Status, null))
+            .Incidents.ShouldHaveSingleItem();
 
         (row.DowntimeMs, sample.Page.Summary.DowntimeMs).ShouldBe((2120L, 2120L));
     }

@@ -82,13 +82,13 @@ internal sealed class SampleIncident
         get
         {
             var message = Api.Of(Incident);
-            EvidenceView.WriteContext(Status.Book, Incident, message, Api);
+            EvidenceView.WriteContext(Status.Book, IncidentContext.Of(Status.Book, Incident), message, Api);
             return V1.Incident.Parser.ParseFrom(Google.Protobuf.MessageExtensions.ToByteArray(message));
         }
     }
 
     /// <summary>The reply of the console's /api/incidents/ID.</summary>
-    public IncidentView Page => IncidentPicture.Whole(Status, Incident, new(TimeProvider.System), Now);
+    public IncidentView Page => IncidentPicture.Whole(Status, IncidentContext.Of(Status.Book, Incident));
 
     private static NodeId Victim => Known.Node(2);
 

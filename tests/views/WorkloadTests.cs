@@ -74,9 +74,9 @@ public sealed class WorkloadTests
         MessageLines
             .Of(message.WithoutKernelLog())
             .ShouldNotContain(line => line.Contains("a.out", StringComparison.Ordinal));
-        var view = WorkloadView.Of(incident, new(known.Status().Book))!;
+        var view = WorkloadView.Of(incident, new RepeatSuspects(known.Status().Book).Of(incident))!;
         (WorkloadView.IsRunning(view, "7"), WorkloadView.IsRunning(view, "8")).ShouldBe((true, false));
-        ((string[])["7", "8", "9", "train", ""]).Where(name => WorkloadView.Names(incident, name)).ShouldBe(["7", "8"]);
+        ((string[])["7", "8", "9", "train", ""]).Where(name => Names(incident, name)).ShouldBe(["7", "8"]);
         JsonLine
             .Of(json => WorkloadJson.Write(json, view))
             .ShouldStartWith(
@@ -114,7 +114,7 @@ public sealed class WorkloadTests
         MessageLines
             .Of(Notified(incident))
             .ShouldContain(line => line.StartsWith($"killed: {killed.Substring(0, 5)}", StringComparison.Ordinal));
-        WorkloadView.Names(incident, name).ShouldBeTrue();
+        Names(incident, name).ShouldBeTrue();
     }
 
     [Theory]
@@ -198,7 +198,7 @@ public sealed class WorkloadTests
         ((Incident[])[task, pod, session, unlisted])
             .Select(one => repeats.Of(one) is { } found ? $"{found.Workload.Id} {found.ProvenJob is not null}" : "")
             .ShouldBe(["20 True", "ml/StatefulSet/db False", "", "99 False"]);
-        (WorkloadView.Names(task, "20"), WorkloadView.Names(pod, "db-1")).ShouldBe((true, true));
+        (Names(task, "20"), Names(pod, "db-1")).ShouldBe((true, true));
     }
 
     [Theory]
@@ -220,9 +220,7 @@ public sealed class WorkloadTests
             Crash(2, null, lost: [Innocent])
         );
 
-        (WorkloadView.MayOmit(cut, "7"), WorkloadView.MayOmit(cut, "8"), WorkloadView.MayOmit(whole, "7")).ShouldBe(
-            (true, false, false)
-        );
+        (MayOmit(cut, "7"), MayOmit(cut, "8"), MayOmit(whole, "7")).ShouldBe((true, false, false));
     }
 
     private string VerdictOn(Incident incident) =>
@@ -264,4 +262,10 @@ public sealed class WorkloadTests
         known.Log(new EntryPayload.Attached(id, mark, default));
         return known.Status().Book.Incidents[id];
     }
+
+    private static bool Names(Incident incident, string job) =>
+        job.Length > 0 && new Storage.Archive.IncidentFilter { Job = job }.Matches(incident);
+
+    private static bool MayOmit(Incident incident, string job) =>
+        new Storage.Archive.IncidentFilter { Job = job, IsJobOmitted = true }.Matches(incident);
 }

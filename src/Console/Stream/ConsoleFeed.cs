@@ -77,18 +77,27 @@ public sealed class ConsoleFeed(ConsoleSource source, Moments moments, TimeProvi
         }
     }
 
-    /// <summary>One incident, as it is now; null: the ledger has none of this number.</summary>
-    public async Task<IncidentView?> FindAsync(long id)
+    /// <summary>One incident, as it is now; null: there is none of this number.</summary>
+    public async Task<IncidentView?> FindAsync(long id, CancellationToken cancel)
     {
         var status = await source.Read().ConfigureAwait(false);
-        return status.Book.Incidents.TryGetValue(new IncidentId(new LogIndex(id)), out var incident)
-            ? IncidentPicture.Whole(status, incident, moments, Now)
+        return await source.Record.FindAsync(status, id, cancel).ConfigureAwait(false) is { } context
+            ? IncidentPicture.Whole(status, context)
             : null;
     }
 
     /// <summary>The first page, as it is now.</summary>
-    public async Task<OverviewView> OverviewAsync() =>
-        ClusterPicture.Overview(await source.Read().ConfigureAwait(false), source.Version, source.AheadOfMs);
+    public async Task<OverviewView> OverviewAsync() => Overview(await source.Read().ConfigureAwait(false));
+
+    /// <summary>A page of the audit log.</summary>
+    public async Task<AuditView> AuditAsync(long? before, CancellationToken cancel)
+    {
+        var status = await source.Read().ConfigureAwait(false);
+        var page = await source
+            .Record.AuditAsync(status, before ?? long.MaxValue, ClusterPicture.OlderMax, cancel)
+            .ConfigureAwait(false);
+        return HistoryPicture.Audit(status, page.Items) with { More = page.HasMore, Warnings = page.Warnings };
+    }
 
     /// <summary>The links of this node, as they are now.</summary>
     public async Task<LinksView> LinksAsync() =>
@@ -96,10 +105,14 @@ public sealed class ConsoleFeed(ConsoleSource source, Moments moments, TimeProvi
 
     /// <summary>The list of incidents, as it is now.</summary>
     /// <param name="before">The ones before this one; null: the newest, and all open ones of servers.</param>
-    public async Task<IReadOnlyList<IncidentSummary>> IncidentsAsync(long? before)
+    public async Task<IReadOnlyList<IncidentSummary>> IncidentsAsync(long? before, CancellationToken cancel)
     {
         var status = await source.Read().ConfigureAwait(false);
-        var found = before is { } id ? ClusterPicture.Older(status, id) : ClusterPicture.Shown(status);
+        var found = before is { } id
+            ? (
+                await source.Record.IncidentsAsync(status, id, ClusterPicture.OlderMax, cancel).ConfigureAwait(false)
+            ).Items.Reverse()
+            : ClusterPicture.Shown(status);
         return [.. found.Select(incident => IncidentPicture.Summary(status, incident, Now))];
     }
 
@@ -148,16 +161,19 @@ public sealed class ConsoleFeed(ConsoleSource source, Moments moments, TimeProvi
         }
     }
 
+    private OverviewView Overview(NodeStatus status) =>
+        ClusterPicture.Overview(status, source.Version, source.AheadOfMs) with
+        {
+            IncidentsHeld = source.Record.IncidentCount(status),
+            IncidentWarnings = source.Record.Warnings(status),
+        };
+
     private void Take(NodeStatus status)
     {
         var now = Now;
-        Put(
-            "overview",
-            ClusterPicture.Overview(status, source.Version, source.AheadOfMs),
-            ConsoleJson.Default.OverviewView
-        );
+        Put("overview", Overview(status), ConsoleJson.Default.OverviewView);
         Put("topology", ClusterPicture.Topology(status), ConsoleJson.Default.TopologyView);
-        Put("audit", HistoryPicture.Audit(status), ConsoleJson.Default.AuditView);
+        Put("audit", HistoryPicture.Audit(status, status.Book.Audit.Acts.Reverse()), ConsoleJson.Default.AuditView);
         PutElections(status, now);
         if (clock.GetTimestamp() is var stamp && Due(stamp))
         {

@@ -3,7 +3,7 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Console.Stream;
 
-/// <summary>Where the console's truth comes from: the core of the node that serves it, and nothing else.</summary>
+/// <summary>Where the console's truth comes from: the node that serves it, and nothing else.</summary>
 /// <param name="Read">The state now, from between two steps.</param>
 /// <param name="Changed">Done when it may look different.</param>
 /// <param name="Version">Of the serving program.</param>
@@ -12,6 +12,7 @@ namespace ClusterRas.Console.Stream;
 public sealed record ConsoleSource(
     Func<Task<NodeStatus>> Read,
     Func<Task> Changed,
+    IRecordSource Record,
     string Version,
     Func<LinkId, string>? TellWire = null,
     Func<NodeId, long?>? AheadOfMs = null

@@ -88,16 +88,6 @@ public static class ClusterPicture
             .OrderBy(incident => incident.Id);
     }
 
-    /// <summary>The next ones before an incident, oldest first, without the open ones of servers.</summary>
-    public static IReadOnlyList<Incident> Older(NodeStatus status, long before) =>
-        [
-            .. status
-                .Book.NewestFirst(before)
-                .Where(incident => !incident.IsOpen || incident.Victim.IsAgent)
-                .Take(OlderMax)
-                .Reverse(),
-        ];
-
     /// <summary>The map.</summary>
     public static TopologyView Topology(NodeStatus status)
     {

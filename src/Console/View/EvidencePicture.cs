@@ -59,10 +59,10 @@ public sealed record BootView(string Kernel, string Taint, string Model, string 
 /// <summary>Builds the parts of an incident's page that come from attachments.</summary>
 internal static class EvidencePicture
 {
-    public static FindingsView Findings(NodeStatus status, Incident incident)
+    public static FindingsView Findings(NodeStatus status, IncidentContext context)
     {
-        var group = CrashGroup.Of(status.Book, incident);
-        var conditions = incident.Condition is { } own ? [own] : EvidenceView.Preceding(status.Book, incident);
+        var (incident, group) = (context.Incident, context.Group);
+        var conditions = incident.Condition is { } own ? [own] : context.Preceding;
         return new(
             Diagnosis.Of(incident),
             group is not null
@@ -83,12 +83,12 @@ internal static class EvidencePicture
             [.. MissingEvidence.Of(incident)]
         )
         {
-            Boot = status.Book.Boots.Of(incident) is { Details: var details } boot
+            Boot = context.Boot is { Details: var details } boot
                 ? new(details.Kernel, details.TaintFlags, details.Model, details.Firmware, boot.UptimeMsAt(incident))
                 : null,
             NextStep = NextStep.Of(status.Book, incident, status.Of(incident.Victim), group),
             Workloads = WorkloadView
-                .Lines(WorkloadView.Of(incident, new(status.Book)), incident.Kind == EventKind.OutOfMemory)
+                .Lines(WorkloadView.Of(incident, context.Repeat), incident.Kind == EventKind.OutOfMemory)
                 .ToDictionary(),
             Conditions = [.. conditions.Select(ConditionRow.Of)],
         };

@@ -12,8 +12,8 @@ public static class HistoryPicture
     private const long NearMs = 15_000;
 
     /// <summary>What operators did.</summary>
-    public static AuditView Audit(NodeStatus status) =>
-        new([.. status.Book.Audit.Acts.Reverse().Select(act => Act(status, act))]);
+    public static AuditView Audit(NodeStatus status, IEnumerable<Entry> newestFirst) =>
+        new([.. newestFirst.Select(act => Act(status, act))]);
 
     /// <summary>The terms that this process saw begin, and what is known of why.</summary>
     public static ElectionsView Elections(NodeStatus status, Moments moments, long nowUnixMs)

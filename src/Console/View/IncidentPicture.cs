@@ -13,9 +13,10 @@ public static class IncidentPicture
     public static IncidentSummary Summary(NodeStatus status, Incident incident, long nowUnixMs) =>
         SummaryOf(incident, AccountOf(status, incident));
 
-    /// <summary>All that the ledger holds of it.</summary>
-    public static IncidentView Whole(NodeStatus status, Incident incident, Moments moments, long nowUnixMs)
+    /// <summary>All that is recorded of it.</summary>
+    public static IncidentView Whole(NodeStatus status, IncidentContext context)
     {
+        var incident = context.Incident;
         var account = AccountOf(status, incident);
         var message = account.Incident;
         EvidenceView.WriteEntries(incident, message);
@@ -34,7 +35,7 @@ public static class IncidentPicture
             [.. incident.Reports.Select(report => Raw(status, report))]
         )
         {
-            Findings = EvidencePicture.Findings(status, incident),
+            Findings = EvidencePicture.Findings(status, context),
         };
     }
 

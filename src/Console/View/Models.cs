@@ -80,10 +80,13 @@ public sealed record OverviewView(
     string? Out,
     int OpenIncidents,
     int IncidentsShown,
-    int IncidentsHeld,
+    long IncidentsHeld,
     IReadOnlyList<string> Addresses
 )
 {
+    /// <summary>Why the list of all incidents may be incomplete.</summary>
+    public IReadOnlyList<string> IncidentWarnings { get; init; } = [];
+
     /// <summary>The health judgement; critical problems first.</summary>
     public IReadOnlyList<ProblemView> Problems { get; init; } = [];
 
@@ -313,7 +316,14 @@ public sealed record TopologyView(
 public sealed record ActView(long Index, long Term, string What, string By, string Why, long? SaidUnixMs);
 
 /// <summary>What operators did, newest first.</summary>
-public sealed record AuditView(IReadOnlyList<ActView> Acts);
+public sealed record AuditView(IReadOnlyList<ActView> Acts)
+{
+    /// <summary>Of a page: there are older ones.</summary>
+    public bool More { get; init; }
+
+    /// <summary>Of a page: why some may be missing from its period.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+}
 
 /// <summary>How old the picture is.</summary>
 /// <param name="UnixMs">When the serving node read it, by its clock.</param>

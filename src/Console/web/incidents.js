@@ -36,7 +36,7 @@ function askOlder() {
     });
 }
 
-// Who looks for something looks through all that the ledger holds, a page of it at a time.
+// Who looks for something looks through all that the archive holds, a page of it at a time.
 function searchOlder() {
   const isSearch = Object.values(currentFilter()).some((value) => value.trim());
   const isMore = state.overview.incidentsHeld > allIncidents().length;
@@ -91,9 +91,10 @@ export function Incidents() {
       { class: "lead", "aria-live": "polite" },
       `${found.length} of ${all.length}`,
       held > all.length
-        ? `; the ledger holds ${held - all.length} older ones, which are ${older.asking ? "being" : "not"} searched`
+        ? `; the archive holds ${held - all.length} older ones, which are ${older.asking ? "being" : "not"} searched`
         : "",
     ),
+    state.overview.incidentWarnings.map((text) => h("p", { class: "lead" }, text)),
     shown.length
       ? table(
           "Incidents, newest first",

@@ -96,7 +96,7 @@ export function Overview() {
       { class: "facts" },
       fact("Master", o.master ?? "none", `term ${o.term}`),
       fact("Quorum", badge(quorum, o.quorum.words), o.quorum.majority ? voters : "any node can be master"),
-      fact("Open incidents", o.openIncidents, `${o.incidentsHeld} in the ledger`),
+      fact("Open incidents", o.openIncidents, `${o.incidentsHeld} in the archive`),
       fact(
         "Ledger",
         o.storageTrouble ? badge("Bad", "cannot write") : `entry ${o.commitIndex}`,

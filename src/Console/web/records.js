@@ -73,29 +73,3 @@ export function Topology() {
     t.former.length > 0 && h("p", { class: "lead" }, `Removed nodes: ${t.former.join(", ")}.`),
   ];
 }
-
-export function Audit() {
-  const acts = state.audit.acts;
-  return [
-    h("h1", null, "Audit"),
-    h("p", { class: "lead" }, "Operator actions recorded in the ledger."),
-    acts.length
-      ? table(
-          "Actions, newest first",
-          ["Entry", "Term", "Time", "Operator", "Action", "Reason"],
-          acts.map((act) =>
-            h(
-              "tr",
-              { key: act.index },
-              h("td", { class: "number" }, act.index),
-              h("td", { class: "number" }, act.term),
-              h("td", { class: "time" }, dateTime(act.saidUnixMs) || "–"),
-              h("td", null, act.by || "–"),
-              h("td", null, act.what),
-              h("td", null, act.why || "–"),
-            ),
-          ),
-        )
-      : empty("No operator actions."),
-  ];
-}

@@ -54,6 +54,14 @@ let stream = null;
 let watchdog = 0;
 let round = 0;
 let openIncidents = 0;
+// The stream has only the working set, which can lack incidents of any age. So paging starts from the newest.
+let pagedFrom = Number.MAX_SAFE_INTEGER;
+
+function forgetOlder() {
+  state.older.clear();
+  pagedFrom = Number.MAX_SAFE_INTEGER;
+  state.incidentsChanged += 1;
+}
 
 /** The stream carries every open incident of a server. All others are paged. */
 const isPaged = (incident) => !incident.open || (state.overview?.agents && !state.overview.members.some((one) => one.name === incident.victim));
@@ -183,8 +191,7 @@ export function connect() {
     "reset",
     mine(() => {
       state.incidents.clear();
-      state.older.clear();
-      state.incidentsChanged += 1;
+      forgetOlder();
     }),
   );
   part("overview", (overview) => {
@@ -192,9 +199,8 @@ export function connect() {
     addresses = [...new Set([home, ...failoverAddresses(overview.addresses), origin])];
     at = addresses.indexOf(origin);
     // The stream would not say that one of the older incidents has closed.
-    if (overview.openIncidents < openIncidents && [...state.older.values()].some((one) => one.open)) {
-      state.older.clear();
-      state.incidentsChanged += 1;
+    if (overview.openIncidents < openIncidents && [...state.older.values()].some((one) => one.open && !state.incidents.has(one.id))) {
+      forgetOlder();
     }
     openIncidents = overview.openIncidents;
   });
@@ -209,6 +215,7 @@ export function connect() {
         for (const [id, old] of state.incidents) {
           if (isPaged(old)) {
             state.incidents.delete(id);
+            if (id >= pagedFrom && state.older.size < olderKept) state.older.set(id, old);
             break;
           }
         }
@@ -255,15 +262,19 @@ export function allIncidents() {
   return sorted;
 }
 
-// The page of incidents before the oldest paged one. True: there are more than before.
+// The next page that has incidents which are not here yet. True: there are more than before.
 export async function fetchOlder() {
-  const before = Math.min(...allIncidents().filter(isPaged).map((one) => one.id));
-  if (!Number.isFinite(before)) return false;
-  const answer = await get(state.source, `incidents?before=${before}`);
-  if (!answer.ok) throw new Error(`${hostOf(state.source)} returned HTTP ${answer.status}`);
-  const found = await answer.json();
   const size = state.older.size;
-  for (const one of found) if (state.older.size < olderKept) state.older.set(one.id, one);
+  while (state.older.size === size && size < olderKept) {
+    const answer = await get(state.source, `incidents?before=${pagedFrom}`);
+    if (!answer.ok) throw new Error(`${hostOf(state.source)} returned HTTP ${answer.status}`);
+    const found = await answer.json();
+    if (found.length === 0) break;
+    pagedFrom = found[0].id;
+    for (const one of found.reverse()) {
+      if (state.older.size < olderKept && !state.incidents.has(one.id)) state.older.set(one.id, one);
+    }
+  }
   state.incidentsChanged += 1;
   changed();
   return state.older.size > size;

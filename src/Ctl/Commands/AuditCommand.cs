@@ -9,19 +9,20 @@ namespace ClusterRas.Ctl.Commands;
 /// <summary><c>rasctl audit</c>.</summary>
 internal static class AuditCommand
 {
-    private const int CountMax = 200;
+    private const int CountDefault = 100;
+    private const int PageCountMax = 1000;
 
     public static Command Create(AskingOptions asking, Surroundings surroundings)
     {
-        var count = WholeNumber.Option("--count", "N", 1, CountMax);
-        count.Description = "Maximum number of entries. Default: 100";
+        var count = WholeNumber.Option("--count", "N", 1, EventsListCommand.CountMax);
+        count.Description = $"Maximum number of entries. Default: {CountDefault}";
         var command = new Command("audit", "List operator actions, newest first.") { count };
         command.SetAction(
             async (parsed, stop) =>
             {
-                var request = new ListActsRequest { Count = (uint)(parsed.GetValue(count) ?? 0) };
                 using var asked = await asking.ConnectToReadAsync(parsed, surroundings, stop);
-                var reply = await asked.ReadAsync(asked.Cluster.ListActsAsync, request, ReachedNode.CheckCluster, stop);
+                var reply = await ListAsync(asked, parsed.GetValue(count) ?? CountDefault, stop);
+                surroundings.Warn(reply.Warnings);
                 if (asking.IsJson(parsed))
                 {
                     await surroundings.Out.WriteLineAsync(AuditJson.Of(asked.Name, reply)).ConfigureAwait(false);
@@ -29,12 +30,35 @@ internal static class AuditCommand
                 else
                 {
                     Page.On(surroundings).Table(Table(reply));
+                    if (reply.More)
+                    {
+                        surroundings.Note($"showing the newest {reply.Acts.Count}; use --count N for more.");
+                    }
                 }
 
                 return ExitCode.Done;
             }
         );
         return command;
+    }
+
+    private static async Task<ListActsReply> ListAsync(ReachedNode asked, int wanted, CancellationToken stop)
+    {
+        var (acts, request) = (new List<Act>(), new ListActsRequest());
+        while (true)
+        {
+            request.Count = (uint)Math.Min(wanted - acts.Count, PageCountMax);
+            var page = await asked.ReadAsync(asked.Cluster.ListActsAsync, request, ReachedNode.CheckCluster, stop);
+            acts.AddRange(page.Acts);
+            if (!page.More || acts.Count >= wanted || page.Acts.Count == 0)
+            {
+                page.Acts.Clear();
+                page.Acts.Add(acts);
+                return page;
+            }
+
+            request.Before = acts[^1].LogIndex;
+        }
     }
 
     private static string NameOf(Act act) =>

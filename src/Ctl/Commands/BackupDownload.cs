@@ -13,11 +13,10 @@ internal sealed class BackupDownload(ReachedNode node, TimeSpan timeout, Cancell
     private const string Advice = "no backup was written; choose another node with --node";
     private const string ExtrasAdvice = Advice + ", or use --ledger-only";
 
-    private readonly List<byte[]> history = [];
     private HistorySummary? summary;
 
-    /// <summary>After <see cref="HistoryAsync"/>: why the history may lack rows; null: there is no reason to think so.</summary>
-    public string? HistoryProblem =>
+    /// <summary>After <see cref="ExtrasAsync"/>: why the archive may lack rows; null: there is no reason to think so.</summary>
+    public string? ArchiveProblem =>
         summary switch
         {
             { Problem.Length: > 0 } => Text.Printable.Of(summary.Problem),
@@ -25,26 +24,22 @@ internal sealed class BackupDownload(ReachedNode node, TimeSpan timeout, Cancell
             _ => null,
         };
 
-    /// <summary>Call it first: after a restore, the history catches up from the ledger.</summary>
-    public Task HistoryAsync() =>
-        ReadAsync(
+    public Task LedgerAsync(Stream output) =>
+        ReadAsync(options => node.Cluster.BackupLedger(new(), options), chunk => output.Write(chunk.Data.Span), Advice);
+
+    /// <summary>Adds the archive and the texts, which are read after the ledger so that they include all that it names.</summary>
+    public async Task ExtrasAsync(BackupExtras extras)
+    {
+        await ReadAsync(
             options => node.Statistics.GetHistory(new(), options),
             part =>
             {
                 summary ??= part.Summary;
-                history.Add(part.ToByteArray());
+                extras.AddHistory(part.ToByteArray());
             },
             ExtrasAdvice
         );
-
-    public Task LedgerAsync(Stream output) =>
-        ReadAsync(options => node.Cluster.BackupLedger(new(), options), chunk => output.Write(chunk.Data.Span), Advice);
-
-    /// <summary>Adds the history and the texts, which are read after the ledger so that they include all that it names.</summary>
-    public Task ExtrasAsync(BackupExtras extras)
-    {
-        history.ForEach(part => extras.AddHistory(part));
-        return ReadAsync(
+        await ReadAsync(
             options => node.Attachments.ExportTexts(new(), options),
             found =>
             {

@@ -28,7 +28,7 @@ internal static class BackupReplacement
         : old.Recoveries == next.Recoveries && old.CommitIndex > next.CommitIndex
             ? $"it has entries up to {old.CommitIndex}, and the new backup only up to {next.CommitIndex}"
         : old.Contents is not null && next.Contents is null
-            ? "it has the history and attachment texts, and the new backup has only the ledger"
+            ? "it has the archive and attachment texts, and the new backup has only the ledger"
         : null;
 
     private static string? Loss(string path, string draft, LedgerVerification next)
@@ -52,17 +52,16 @@ internal static class BackupReplacement
         var held = BackupExtras.Read(path, static extras => extras.Digests(areMissing: false)) ?? [];
         held.IntersectWith(BackupExtras.Read(draft, static extras => extras.Digests(areMissing: true)) ?? []);
 
-        // A full history drops a tenth of its rows at a time.
-        var (before, after) = (BackupExtras.Read(path, HistoryRows), BackupExtras.Read(draft, HistoryRows));
+        // A full archive drops a twentieth of its rows at a time.
+        var (before, after) = (BackupExtras.Read(path, ArchiveRows), BackupExtras.Read(draft, ArchiveRows));
         return held.Count > 0 ? $"it has {held.Count} of the attachment texts that the new backup lacks"
-            : after < before * 0.75
-                ? $"its history has {before} boots and outages, and that of the new backup only {after}"
+            : after < before * 0.75 ? $"its archive has {before} records, and that of the new backup only {after}"
             : null;
     }
 
-    private static int HistoryRows(BackupExtras extras) =>
+    private static int ArchiveRows(BackupExtras extras) =>
         extras
             .History()
             .Select(static bytes => HistoryPart.Parser.ParseFrom(bytes))
-            .Sum(static part => part.Boots.Count + part.Outages.Count);
+            .Sum(static part => part.Boots.Count + part.Outages.Count + part.Incidents.Count + part.Acts.Count);
 }

@@ -8,6 +8,8 @@ namespace ClusterRas.Ctl.Commands;
 /// <summary><c>rasctl events crashes</c>.</summary>
 internal static class EventsCrashesCommand
 {
+    private static readonly TimeSpan Longer = TimeSpan.FromSeconds(15);
+
     public static Command Create(AskingOptions asking, Surroundings surroundings)
     {
         var since = TimeOption.Create("--since", "Only incidents opened at or after this time", surroundings.Clock);
@@ -17,20 +19,29 @@ internal static class EventsCrashesCommand
             {
                 TimeOption.RequireRange(parsed, since, null, surroundings.Clock);
                 using var node = await asking.ConnectToReadAsync(parsed, surroundings, stop);
-                var request = EventsListCommand.Between(parsed.GetValue(since), null);
-                var reply = await EventsListCommand
-                    .ListAsync(node, request, EventsListCommand.CountMax, stop, onlyCrashes: true)
-                    .ConfigureAwait(false);
-                var groups = reply
-                    .Incidents.Where(incident => !incident.Drill)
-                    .GroupBy(incident => incident.Signature)
-                    .Select(OnePerCrash)
-                    .Select(same => (Last: same[0], Group: GroupOf(same)))
-                    .OrderByDescending(crash => crash.Group.Count)
-                    .ToList();
+                var request = new ListCrashesRequest
+                {
+                    SinceUnixMs = EventsListCommand.Between(parsed.GetValue(since), null).SinceUnixMs,
+                };
+                var (crashes, reply) = (new List<Crash>(), new ListCrashesReply { More = true });
+                while (reply.More)
+                {
+                    request.AfterSignature = crashes.LastOrDefault()?.Signature ?? "";
+                    reply = await node.ReadAsync(
+                        node.Cluster.ListCrashesAsync,
+                        request,
+                        ReachedNode.CheckCluster,
+                        stop,
+                        Longer
+                    );
+                    crashes.AddRange(reply.Crashes);
+                }
+
+                surroundings.Warn(reply.Warnings);
+                var groups = crashes.OrderByDescending(crash => (crash.Group.Count, crash.Group.Incidents[0])).ToList();
                 if (asking.IsJson(parsed))
                 {
-                    await surroundings.Out.WriteLineAsync(Json(groups)).ConfigureAwait(false);
+                    await surroundings.Out.WriteLineAsync(Json(groups, reply.Warnings)).ConfigureAwait(false);
                 }
                 else
                 {
@@ -43,47 +54,24 @@ internal static class EventsCrashesCommand
         return command;
     }
 
-    /// <summary>A condition and the crash that ended its boot are one fault.</summary>
-    private static List<Incident> OnePerCrash(IEnumerable<Incident> same)
-    {
-        var crashedBoots = same.Where(incident => incident is { Condition: null, Life.Boot.Length: > 0 })
-            .Select(incident => (incident.Victim, incident.Life.Boot))
-            .ToHashSet();
-        return
-        [
-            .. same.Where(incident =>
-                incident.Condition is null || !crashedBoots.Contains((incident.Victim, incident.Life?.Boot ?? ""))
-            ),
-        ];
-    }
-
-    private static CrashGroup GroupOf(List<Incident> same) =>
-        new()
-        {
-            Count = (uint)same.Count,
-            NodeNames =
-            {
-                same.OrderBy(incident => incident.Victim).Select(incident => incident.VictimNodeName).Distinct(),
-            },
-            Incidents = { same.Select(incident => incident.Id) },
-        };
-
-    private static string Json(List<(Incident Last, CrashGroup Group)> groups) =>
+    private static string Json(List<Crash> groups, IList<string> warnings) =>
         JsonLine.Of(json =>
+        {
+            json.WordList("warnings", warnings);
             json.List(
                 "crashes",
                 groups,
                 static (to, crash) =>
                 {
-                    to.WriteString("signature", crash.Last.Signature);
-                    to.Word("cause", crash.Last.Cause);
-                    to.Word("known_issue", crash.Last.KnownIssue);
+                    to.WriteString("signature", crash.Signature);
+                    to.Word("cause", crash.Cause);
+                    to.Word("known_issue", crash.KnownIssue);
                     EvidenceJson.Write(to, crash.Group);
                 }
-            )
-        );
+            );
+        });
 
-    private static void Write(Page page, List<(Incident Last, CrashGroup Group)> groups)
+    private static void Write(Page page, List<Crash> groups)
     {
         if (groups.Count == 0)
         {
@@ -92,15 +80,15 @@ internal static class EventsCrashesCommand
         }
 
         var sheet = new Sheet("SIGNATURE", "COUNT", "NODES", "LAST ID", "LAST SEEN", "CAUSE");
-        foreach (var (last, group) in groups)
+        foreach (var crash in groups)
         {
             sheet.Add(
-                Printable.Of(last.Signature),
-                $"{group.Count}",
-                Printable.Of(NodeNames.Join(",", group.NodeNames)),
-                $"{last.Id}",
-                last.HasOpenedUnixMs ? Spans.Time(last.OpenedUnixMs) : "",
-                Printable.Of(last.Cause)
+                Printable.Of(crash.Signature),
+                $"{crash.Group.Count}",
+                Printable.Of(NodeNames.Join(",", crash.Group.NodeNames)),
+                $"{crash.Group.Incidents[0]}",
+                crash.HasLastUnixMs ? Spans.Time(crash.LastUnixMs) : "",
+                Printable.Of(crash.Cause)
             );
         }
 

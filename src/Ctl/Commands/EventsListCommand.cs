@@ -119,13 +119,11 @@ internal static class EventsListCommand
         return request;
     }
 
-    /// <param name="onlyCrashes">Leave out incidents without a crash signature.</param>
     public static async Task<ListIncidentsReply> ListAsync(
         ReachedNode asked,
         ListIncidentsRequest request,
         int wanted,
-        CancellationToken stop,
-        bool onlyCrashes = false
+        CancellationToken stop
     )
     {
         var all = new ListIncidentsReply();
@@ -133,7 +131,9 @@ internal static class EventsListCommand
         {
             request.Count = (uint)Math.Min(wanted - all.Incidents.Count, PageCountMax);
             var part = await asked.ReadAsync(asked.Cluster.ListIncidentsAsync, request, ReachedNode.CheckCluster, stop);
-            all.Incidents.AddRange(part.Incidents.Where(incident => !onlyCrashes || incident.Signature.Length > 0));
+            all.Incidents.AddRange(part.Incidents);
+            all.Warnings.Clear();
+            all.Warnings.Add(part.Warnings);
             all.UndatedCount = Math.Max(all.UndatedCount, part.UndatedCount);
             all.PartlyListedCount = Math.Max(all.PartlyListedCount, part.PartlyListedCount);
             all.More = part.More && part.Incidents.Count > 0;
@@ -178,6 +178,7 @@ internal static class EventsListCommand
             surroundings.Note($"the data on {asked.Title} is {age}; newer incidents may be missing.");
         }
 
+        surroundings.Warn(reply.Warnings);
         if (isJson)
         {
             surroundings.Out.WriteLine(IncidentJson.Of(asked.Name, reply, names));

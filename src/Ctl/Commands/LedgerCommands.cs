@@ -2,7 +2,7 @@ using System.CommandLine;
 using ClusterRas.Ctl.Asking;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Storage;
-using ClusterRas.Storage.History;
+using ClusterRas.Storage.Archive;
 using ClusterRas.Wire.V1;
 using Grpc.Core;
 
@@ -14,8 +14,8 @@ internal static class LedgerCommands
     private const string RebuildAdvice =
         "if the other nodes have a quorum, stop rasd on that node, move its data directory away and start it again";
 
-    private const string HistoryAdvice =
-        "restart rasd on that node; it sets the file aside, and rebuilds the history from its ledger and the other servers";
+    private const string ArchiveAdvice =
+        "stop rasd on that node, move archive.db and archive.db-wal away and start it again; it copies the archive from the other servers";
 
     /// <summary>Added to --timeout: the node reads its whole ledger.</summary>
     private static readonly TimeSpan ExtraTime = TimeSpan.FromMinutes(10);
@@ -48,9 +48,9 @@ internal static class LedgerCommands
         };
         var ledgerOnly = new Option<bool>("--ledger-only")
         {
-            Description = "Leave out the history and attachment text",
+            Description = "Leave out the archive and attachment text",
         };
-        var command = new Command("backup", "Save a running node's ledger, its history and all attachment text.")
+        var command = new Command("backup", "Save a running node's ledger, its archive and all attachment text.")
         {
             file,
             force,
@@ -81,18 +81,6 @@ internal static class LedgerCommands
 
                 var download = new BackupDownload(node, asking.Within(parsed) + ExtraTime, stop);
                 var isWhole = !parsed.GetValue(ledgerOnly);
-                if (isWhole)
-                {
-                    await download.HistoryAsync().ConfigureAwait(false);
-                }
-
-                if (download.HistoryProblem is { } problem)
-                {
-                    surroundings.Note(
-                        $"the history of {node.Name} may be incomplete: {problem.TrimEnd('.')}.\n  choose another node with --node"
-                    );
-                }
-
                 try
                 {
                     var saved = await LedgerBackup
@@ -104,6 +92,13 @@ internal static class LedgerCommands
                             (draft, next) => BackupReplacement.Check(path, draft, next)
                         )
                         .ConfigureAwait(false);
+                    if (download.ArchiveProblem is { } problem)
+                    {
+                        surroundings.Note(
+                            $"the archive of {node.Name} may be incomplete: {problem.TrimEnd('.')}.\n  choose another node with --node"
+                        );
+                    }
+
                     if (saved.Contents is { MissingTextCount: > 0 and var missing })
                     {
                         surroundings.Note($"no reachable server has {missing} of the texts; check rasctl status.");
@@ -145,9 +140,9 @@ internal static class LedgerCommands
                 using var node = path is null ? await asking.ConnectAsync(parsed, surroundings, stop) : null;
                 var result = node is null ? VerifyPath(path) : await VerifyNodeAsync(node, stop).ConfigureAwait(false);
                 var advice = File.Exists(path) ? "use another backup" : RebuildAdvice;
-                if (result.Damage is null && Directory.Exists(path) && HistoryDamage(path, surroundings) is { } reason)
+                if (result.Damage is null && Directory.Exists(path) && ArchiveDamage(path, surroundings) is { } reason)
                 {
-                    (result, advice) = (new($"the ledger is intact, but history.db is not: {reason}"), HistoryAdvice);
+                    (result, advice) = (new($"the ledger is intact, but archive.db is not: {reason}"), ArchiveAdvice);
                 }
 
                 var subject = Printable.Of(path ?? $"The ledger of {node?.Name}");
@@ -196,15 +191,15 @@ internal static class LedgerCommands
         }
     }
 
-    private static string? HistoryDamage(string directory, Surroundings surroundings)
+    private static string? ArchiveDamage(string directory, Surroundings surroundings)
     {
         try
         {
-            return new HistoryFile(directory).FindDamage();
+            return ArchiveReader.FindDamage(directory);
         }
         catch (LedgerException error)
         {
-            surroundings.Note(Printable.Of($"the history was not checked. {error.Message}"));
+            surroundings.Note(Printable.Of($"the archive was not checked. {error.Message}"));
             return null;
         }
     }
@@ -240,9 +235,9 @@ internal static class LedgerCommands
         contents switch
         {
             null => "",
-            { MissingTextCount: 0 } => $"; with the history and {contents.TextCount} attachment texts",
+            { MissingTextCount: 0 } => $"; with the archive and {contents.TextCount} attachment texts",
             _ =>
-                $"; with the history and {contents.TextCount} of {contents.TextCount + contents.MissingTextCount} attachment texts",
+                $"; with the archive and {contents.TextCount} of {contents.TextCount + contents.MissingTextCount} attachment texts",
         };
 
     private static string ToJson(LedgerVerification ledger, string? node, string? path) =>

@@ -16,6 +16,7 @@ namespace ClusterRas.Node.Attachments;
 internal sealed class AttachmentTexts(
     NodeOptions options,
     StatusFeed feed,
+    KeptTexts kept,
     PeerChannels peers,
     EvidenceCounters counters,
     ProblemBoard board,
@@ -71,9 +72,8 @@ internal sealed class AttachmentTexts(
     public async Task CountMissingAsync(CancellationToken stop)
     {
         var status = await feed.ReadInSyncAsync(TimeSpan.MaxValue, stop).ConfigureAwait(false);
-        textsToCopy = (
-            await MissingAsync(status, TextPlacement.Retained(status.Book), stop).ConfigureAwait(false)
-        ).Count;
+        var (retained, _) = await kept.ListAsync(status, stop).ConfigureAwait(false);
+        textsToCopy = (await MissingAsync(status, retained, stop).ConfigureAwait(false)).Count;
         board.NoteStarted();
     }
 
@@ -104,7 +104,7 @@ internal sealed class AttachmentTexts(
         }
 
         var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-        return TextPlacement.Retained(status.Book).Contains(digest)
+        return await kept.ContainsAsync(status, digest, stop).ConfigureAwait(false)
             ? await FetchAsync(status, digest, stop).ConfigureAwait(false)
             : null;
     }
@@ -118,8 +118,13 @@ internal sealed class AttachmentTexts(
             return;
         }
 
-        var (retained, earlierError) = (TextPlacement.Retained(status.Book), storeError);
-        await TryAsync(() => store.Expire(retained, DateTime.UtcNow), stop).ConfigureAwait(false);
+        var earlierError = storeError;
+        var (retained, isComplete) = await kept.ListAsync(status, stop).ConfigureAwait(false);
+        if (isComplete)
+        {
+            await TryAsync(() => store.Expire(retained, DateTime.UtcNow), stop).ConfigureAwait(false);
+        }
+
         var missing = await MissingAsync(status, retained, stop).ConfigureAwait(false);
 
         // Shuffled, so that texts that are lost for good do not block the others.

@@ -21,6 +21,7 @@ internal static class AttachmentsRegistration
         var due = Channel.CreateBounded<bool>(1);
         return services
             .AddSingleton<EvidenceCounters>()
+            .AddSingleton<KeptTexts>()
             .AddSingleton<AttachmentTexts>()
             .AddProblemSource(provider => provider.GetRequiredService<AttachmentTexts>().Problems)
             .AddSingleton<TextExport>()

@@ -59,7 +59,10 @@ internal sealed class AttachmentsService(
         var status = await sink.ViewAsync(stop).ConfigureAwait(false);
         if (!status.Book.Incidents.TryGetValue(new(new((long)request.Incident)), out var incident))
         {
-            throw Refused(StatusCode.NotFound, $"no incident {request.Incident}");
+            throw Refused(
+                StatusCode.NotFound,
+                $"no recent incident {request.Incident}; one that is only in the archive takes no new evidence"
+            );
         }
 
         var warrant = ClusterService.Signed(request.By, $"incident {incident.Id}");

@@ -7,7 +7,7 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Attachments;
 
 /// <summary>Streams attachment texts for a backup. Those of peers pass through without being stored, so it needs no disk space.</summary>
-internal sealed class TextExport(AttachmentTexts texts, StatusFeed feed, PeerChannels peers)
+internal sealed class TextExport(AttachmentTexts texts, KeptTexts kept, StatusFeed feed, PeerChannels peers)
 {
     private const int DigestsPerCall = 2048;
 
@@ -26,7 +26,7 @@ internal sealed class TextExport(AttachmentTexts texts, StatusFeed feed, PeerCha
         }
 
         var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-        var wanted = TextPlacement.Retained(status.Book);
+        var wanted = await kept.ListAllAsync(status, stop).ConfigureAwait(false);
         await WriteLocalAsync(wanted, client, stop).ConfigureAwait(false);
         foreach (var peer in status.Map.Topology.Nodes.Select(static node => node.Id).Except([status.Node]))
         {

@@ -5,6 +5,7 @@ using ClusterRas.Master.Notifications;
 using ClusterRas.Options;
 using ClusterRas.Protocol;
 using ClusterRas.Security;
+using ClusterRas.Storage.Archive;
 
 namespace ClusterRas.Node;
 
@@ -45,6 +46,9 @@ internal sealed record NodeOptions : LocalOptions
 
     /// <summary>Where to listen by another map: the ledger's may be newer than the file.</summary>
     public required ListenPlan Listening { get; init; }
+
+    /// <summary>What this server's archive keeps.</summary>
+    public ArchiveLimits ArchiveLimits { get; init; } = new(int.MaxValue, long.MaxValue);
 
     /// <summary>The dump directories to watch.</summary>
     public ImmutableArray<Evidence.Dumps.DumpStoreOptions> DumpStores { get; init; } = [];

@@ -43,6 +43,7 @@ internal static class NodeOptionsReader
             TopologyWarnings = [.. settings.TopologyProblems, .. settings.Warnings],
             TopologyPath = settings.TopologyPath!,
             Node = node,
+            ArchiveLimits = new(values.Get(CoreOptions.ArchiveDays), (long)values.Get(CoreOptions.ArchiveMib) << 20),
             DumpStores = Collectors.Dumps.DumpRegistration.ReadOptions(values),
             DumpAnalysis = Collectors.DumpAnalysis.DumpAnalysisRegistration.ReadOptions(values),
             Listen = listen,

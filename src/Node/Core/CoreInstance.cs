@@ -71,7 +71,7 @@ internal sealed class CoreInstance : IAsyncDisposable
         recording = RunRecording.Begin(options, start, log);
         etcd = EtcdWiring.Create(options, start.Stored.HardState.Cluster, Post);
         var (machine, runner) = (start.NewMachine(), NewRunner(sources));
-        runner.History?.Follow(start.Stored, options.Protocol);
+        runner.Archive?.Follow(start.Stored, options.Protocol);
         var certificates = services.GetService<Security.CertificateWatcher>();
         certificates?.Follow(machine.Revocations);
         var current = services.GetRequiredService<CurrentMap>();
@@ -255,7 +255,7 @@ internal sealed class CoreInstance : IAsyncDisposable
         {
             Post = Post,
             Etcd = etcd,
-            History = Service<Stats.HistoryKeeper>(),
+            Archive = Service<Archive.ArchiveKeeper>(),
             Roster = Service<HandlerRoster>(),
             Clocks = Service<PeerClocks>(),
             Stamp = frame => problems.Stamp(panicReporting.Stamp(frame)),

@@ -32,8 +32,8 @@ internal sealed class EffectRunner(
     /// <summary>Null with the embedded Raft.</summary>
     public EtcdBackend? Etcd { get; init; }
 
-    /// <summary>Gets the committed entries too, for the statistics.</summary>
-    public Stats.HistoryKeeper? History { get; init; }
+    /// <summary>Is told what is committed, and reads it from the ledger.</summary>
+    public Archive.ArchiveKeeper? Archive { get; init; }
 
     /// <summary>Programs and subscribers that react; set once they are there.</summary>
     public required HandlerRoster Roster { get; init; }
@@ -100,10 +100,10 @@ internal sealed class EffectRunner(
                 break;
             case Effect.Committed committed:
                 MustTake(ledger.Enqueue(committed));
-                History?.Follow(committed);
+                Archive?.Follow(committed.Entries[^1].Index);
                 break;
             case Effect.Restored restored:
-                History?.Follow(restored);
+                Archive?.Follow(restored);
                 break;
             case Effect.Release release when IsFresh(release, release.Decision):
                 Release(release);

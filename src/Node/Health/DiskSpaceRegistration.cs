@@ -2,7 +2,7 @@ using ClusterRas.Evidence;
 using ClusterRas.Evidence.Store;
 using ClusterRas.Fabric;
 using ClusterRas.Local;
-using ClusterRas.Node.Stats;
+using ClusterRas.Node.Archive;
 
 namespace ClusterRas.Node;
 
@@ -58,10 +58,10 @@ internal static class DiskSpaceRegistration
                     $"{options.DataFolder} on {node} has under {FreeBytesMin >> 20} MiB free, so its next ledger write may stall",
                     $"free space in the data directory on {node}"
                 ),
-                { TotalSize: > 0, AvailableFreeSpace: < HistoryKeeper.FreeBytesMin and var free } => StoreFailed(
+                { TotalSize: > 0, AvailableFreeSpace: < ArchiveKeeper.FreeBytesMin and var free } => StoreFailed(
                     node,
-                    free < TextStore.ReserveBytes ? "the history or attachment texts" : "the history",
-                    $"{options.DataFolder} has under {HistoryKeeper.FreeBytesMin >> 20} MiB free"
+                    free < TextStore.ReserveBytes ? "the archive or attachment texts" : "the archive",
+                    $"{options.DataFolder} has under {ArchiveKeeper.FreeBytesMin >> 20} MiB free"
                 ),
                 _ => null,
             };

@@ -150,7 +150,7 @@ internal sealed class ApiQueries(ClusterService cluster, NodesService nodes, Sta
         var page = new ListActsRequest
         {
             Before = request.Number("before") ?? 0,
-            Count = (uint)(request.Number("count", Protocol.AuditRecord.ActsMax) ?? 0),
+            Count = (uint)(request.Number("count", Archive.RecordRpcs.CountMax) ?? 0),
         };
         var reply = await cluster.ListActs(page, request.Call).ConfigureAwait(false);
         return AuditJson.Of((await StatusOfAsync(request).ConfigureAwait(false)).NodeName, reply);

@@ -94,6 +94,7 @@ internal static class AccessRules
         {
             "Watch" or "GetStatus" or "ListIncidents" or "GetIncident" or "ListMutes" or "ListActs" or "GetTopology" =>
                 AccessRole.Viewer,
+            "ListCrashes" => AccessRole.Viewer,
             "CloseIncident" or "Drill" or "Transfer" or "Drain" or "Mute" or "Unmute" or "VerifyLedger" =>
                 AccessRole.Operator,
             "ReleaseActions" => AccessRole.Operator,

@@ -19,12 +19,10 @@ internal sealed class ClusterService(
     MuteDoor mutes,
     DeathQuestions deaths,
     LedgerRpcs ledger,
+    Archive.RecordRpcs record,
     WordDesk words
 ) : V1.Cluster.ClusterBase
 {
-    private const int IncidentsDefault = 100;
-    private const int IncidentsMax = 1000;
-    private const int ActsDefault = 100;
     private const int ByCharsMax = 128;
     private static readonly TimeSpan HandoverWithin = TimeSpan.FromSeconds(4);
 
@@ -36,76 +34,18 @@ internal sealed class ClusterService(
         view.Of(await feed.ReadAsync().ConfigureAwait(false));
 
     /// <inheritdoc />
-    public override async Task<V1.ListIncidentsReply> ListIncidents(
+    public override Task<V1.ListIncidentsReply> ListIncidents(
         V1.ListIncidentsRequest request,
         ServerCallContext context
-    )
-    {
-        var status = await feed.ReadAsync().ConfigureAwait(false);
-        var isVictim = request.VictimNodeName.Length == 0 ? null : status.Nodes.Matcher(request.VictimNodeName);
-        var count = request.Count == 0 ? IncidentsDefault : (int)Math.Min(request.Count, IncidentsMax);
-        count = request.Job.Length > 0 ? Math.Min(count, IncidentsDefault) : count;
-        var kinds = request.Kinds.Select(EventsService.AnyKind).ToHashSet();
-        var byTime = request.HasSinceUnixMs || request.HasUntilUnixMs;
-        var until = request.HasUntilUnixMs ? request.UntilUnixMs : ulong.MaxValue;
-        if (request.SinceUnixMs > until)
-        {
-            throw new RpcException(new Status(StatusCode.InvalidArgument, "since_unix_ms is later than until_unix_ms"));
-        }
-
-        if (SignatureFilter.Refusal(request.Signature) is { } refusal)
-        {
-            throw new RpcException(new Status(StatusCode.InvalidArgument, refusal));
-        }
-
-        var candidates = status
-            .Book.NewestFirst(request.Before is 0 or > long.MaxValue ? long.MaxValue : (long)request.Before)
-            .Where(incident =>
-                (!request.HasState || incident.IsOpen == (request.State == V1.IncidentState.Open))
-                && (isVictim is null || isVictim(incident.Victim))
-                && (kinds.Count == 0 || kinds.Contains(incident.Kind))
-                && (request.Signature.Length == 0 || HasSignature(incident, request.Signature))
-            );
-        var matching = candidates.Where(incident =>
-            request.Job.Length == 0 || WorkloadView.Names(incident, request.Job)
-        );
-        var wanted = matching.Where(IsInTime).Take(count + 1).ToList();
-        var reply = new V1.ListIncidentsReply
-        {
-            More = wanted.Count > count,
-            UndatedCount = byTime ? (uint)matching.Count(incident => incident.OpenedUnixMs is null) : 0,
-            PartlyListedCount =
-                request.Job.Length > 0
-                    ? (uint)candidates.Count(one => IsInTime(one) && WorkloadView.MayOmit(one, request.Job))
-                    : 0,
-        };
-        if (status.CopyAge is { } age)
-        {
-            reply.AgeMs = (ulong)Math.Max(0, age.TotalMilliseconds);
-        }
-
-        var repeats = new RepeatSuspects(status.Book);
-        foreach (var incident in wanted.Take(count))
-        {
-            reply.Incidents.Add(view.Of(incident));
-            reply.Incidents[^1].Workloads = request.Job.Length > 0 ? WorkloadView.Of(incident, repeats) : null;
-        }
-
-        return reply;
-
-        bool IsInTime(Incident incident) =>
-            !byTime || (incident.OpenedUnixMs is { } at && (ulong)at >= request.SinceUnixMs && (ulong)at <= until);
-    }
+    ) => record.ListIncidentsAsync(request, context.CancellationToken);
 
     /// <inheritdoc />
-    public override async Task<V1.Incident> GetIncident(V1.GetIncidentRequest request, ServerCallContext context)
-    {
-        var incident = await FindAsync(request.Id).ConfigureAwait(false);
-        var reply = view.Of(incident);
-        var book = (await feed.ReadAsync().ConfigureAwait(false)).Book;
-        EvidenceView.WriteContext(book, incident, reply, view);
-        return reply;
-    }
+    public override Task<V1.Incident> GetIncident(V1.GetIncidentRequest request, ServerCallContext context) =>
+        record.GetIncidentAsync(request.Id, context.CancellationToken);
+
+    /// <inheritdoc />
+    public override Task<V1.ListCrashesReply> ListCrashes(V1.ListCrashesRequest request, ServerCallContext context) =>
+        record.ListCrashesAsync(request, context.CancellationToken);
 
     /// <inheritdoc />
     public override Task<V1.ConfirmDeathReply> ConfirmDeath(
@@ -258,26 +198,8 @@ internal sealed class ClusterService(
     }
 
     /// <inheritdoc />
-    public override async Task<V1.ListActsReply> ListActs(V1.ListActsRequest request, ServerCallContext context)
-    {
-        var status = await feed.ReadAsync().ConfigureAwait(false);
-        var count = request.Count == 0 ? ActsDefault : (int)Math.Min(request.Count, AuditRecord.ActsMax);
-        var reply = new V1.ListActsReply();
-        if (status.CopyAge is { } age)
-        {
-            reply.AgeMs = (ulong)Math.Max(0, age.TotalMilliseconds);
-        }
-
-        var acts = status
-            .Book.Audit.Acts.Reverse()
-            .Select(act => ActView.Of(act, view))
-            .Where(act => request.Before == 0 || act.LogIndex < request.Before)
-            .Take(count + 1)
-            .ToList();
-        reply.Acts.AddRange(acts.Take(count));
-        reply.More = acts.Count > count;
-        return reply;
-    }
+    public override Task<V1.ListActsReply> ListActs(V1.ListActsRequest request, ServerCallContext context) =>
+        record.ListActsAsync(request, context.CancellationToken);
 
     /// <inheritdoc />
     public override Task<V1.Survivor> GetSurvivor(V1.GetSurvivorRequest request, ServerCallContext context) =>
@@ -330,7 +252,7 @@ internal sealed class ClusterService(
         ServerCallContext context
     )
     {
-        var watcher = new Watcher(view, (int)Math.Min(request.ClosedIncidents, IncidentsMax));
+        var watcher = new Watcher(view, (int)Math.Min(request.ClosedIncidents, Archive.RecordRpcs.CountMax));
         var restarts = feed.Restarts;
         await foreach (var status in feed.WatchAsync(context.CancellationToken).ConfigureAwait(false))
         {
@@ -349,9 +271,6 @@ internal sealed class ClusterService(
 
     /// <summary>As the log will have it, for by that a wish is known as granted.</summary>
     internal static Warrant Signed(string by, string why) => new(By(by), FreeText.Clip(why), ClusterTime.UnixMs);
-
-    private static bool HasSignature(Incident incident, string start) =>
-        Diagnosis.Of(incident).Signature.StartsWith(start, StringComparison.OrdinalIgnoreCase);
 
     private static string By(string given) =>
         Security.Caller.AuditName ?? (given.Length is > 0 and <= ByCharsMax ? given : "operator");

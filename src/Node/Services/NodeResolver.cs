@@ -35,11 +35,16 @@ internal static class NodeResolver
     }
 
     /// <summary>Tests for the nodes of a host list, removed ones too. Each name, and a node of each range, must be known.</summary>
-    public static Func<NodeId, bool> Matcher(this SiteDirectory site, string hosts)
+    /// <param name="forgotten">Removed agents that the site no longer knows.</param>
+    public static Func<NodeId, bool> Matcher(
+        this SiteDirectory site,
+        string hosts,
+        Dictionary<NodeId, string>? forgotten = null
+    )
     {
         var (list, known) = (Parse(hosts), site.FindEver(hosts));
-        RequireKnown(site, list, [.. site.Names(), .. site.RemovedNames()]);
-        return node => node == known || list.Contains(site.NameOf(node));
+        RequireKnown(site, list, [.. site.Names(), .. site.RemovedNames(), .. forgotten?.Values.AsEnumerable() ?? []]);
+        return node => node == known || list.Contains(forgotten?.GetValueOrDefault(node) ?? site.NameOf(node));
     }
 
     /// <summary>Fails unless each name of the list is a server or agent, and each range has one. A range may have gaps.</summary>

@@ -1,8 +1,9 @@
 using System.Text.Json.Serialization;
 using ClusterRas.Console.View;
 using ClusterRas.Fabric;
+using ClusterRas.Node.Archive;
 using ClusterRas.Protocol;
-using ClusterRas.Storage.History;
+using ClusterRas.Storage.Archive;
 using ClusterRas.Views;
 
 namespace ClusterRas.Node.Stats;
@@ -22,7 +23,7 @@ internal sealed record NodeBootView(
 /// <param name="What">Kernel, Firmware or Model.</param>
 internal sealed record NodeChangeView(long UnixMs, string What, string From, string To);
 
-/// <param name="Kind">Null: the cluster no longer retains the incident, so it has no page.</param>
+/// <param name="Kind">Null: the archive has dropped the incident, so it has no page.</param>
 /// <param name="Outage">Null: the statistics ignore it.</param>
 /// <param name="DowntimeMs">The incident's own, else the history's time to recover; null: the node stayed up, or has not come back.</param>
 internal sealed record NodeIncidentView(
@@ -53,18 +54,21 @@ internal sealed record NodePageView(
     private const int RowsMax = 200;
     private const int ClearedMax = 10;
 
-    public static NodePageView Of(NodeStatus status, NodeId node, NodeHistory history)
+    public static NodePageView Of(NodeStatus status, NodeId node, NodeHistory history, ClusterRecord record)
     {
-        var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
-        var cleared = status.Book.Conditions.HistoryOf(node).Where(static record => !record.IsActive);
+        var now = ClusterTime.UnixMs;
+        var conditions = new IncidentFilter
+        {
+            Nodes = new HashSet<NodeId> { node },
+            Kinds = [EventKind.Condition],
+        };
+        var cleared = record
+            .Incidents(conditions, RowsMax / 2)
+            .Items.Select(static incident => incident.Condition!)
+            .Where(static one => !one.IsActive);
         return new(
             status.Nodes.Listed(node) is { } found ? NodesPicture.Row(status, found, new(status, now)) : null,
-            [
-                .. cleared
-                    .OrderByDescending(static record => record.ClearedUnixMs)
-                    .Take(ClearedMax)
-                    .Select(ConditionRow.Of),
-            ],
+            [.. cleared.OrderByDescending(static one => one.ClearedUnixMs).Take(ClearedMax).Select(ConditionRow.Of)],
             [.. history.Spans().Take(RowsMax).Select(Boot)],
             [
                 .. ChangesOf(history, "Kernel", static boot => boot.Kernel)
@@ -73,7 +77,7 @@ internal sealed record NodePageView(
                     .OrderByDescending(static change => change.UnixMs)
                     .Take(RowsMax),
             ],
-            [.. IncidentsOf(status, node, history).OrderByDescending(static one => one.Id).Take(RowsMax)]
+            [.. IncidentsOf(status, node, history, record).OrderByDescending(static one => one.Id).Take(RowsMax)]
         );
     }
 
@@ -112,13 +116,17 @@ internal sealed record NodePageView(
         }
     }
 
-    private static IEnumerable<NodeIncidentView> IncidentsOf(NodeStatus status, NodeId node, NodeHistory history)
+    private static IEnumerable<NodeIncidentView> IncidentsOf(
+        NodeStatus status,
+        NodeId node,
+        NodeHistory history,
+        ClusterRecord record
+    )
     {
-        var book = status.Book;
         var outages =
             from span in history.Spans()
             from row in history.Outages.Take(span.Outages).Reverse()
-            let incident = book.Incidents.GetValueOrDefault(new(new(row.Id)))
+            let incident = record.Find(row.Id)
             let downtime = incident is null
                 ? null
                 : IncidentAccount.DowntimeMs(IncidentPicture.AccountOf(status, incident).Incident)
@@ -134,10 +142,9 @@ internal sealed record NodePageView(
             );
 
         // Fewer of these, so that a storm of memory faults does not hide the failures.
-        var others = book
-            .Incidents.Values.Where(incident => incident.Victim == node)
-            .TakeLast(RowsMax / 2)
-            .Select(static incident => new NodeIncidentView(
+        var others = record
+            .Incidents(new() { Nodes = new HashSet<NodeId> { node } }, RowsMax / 2)
+            .Items.Select(static incident => new NodeIncidentView(
                 incident.Id.Index.Value,
                 incident.OpenedUnixMs,
                 EnumNames.ConsoleValue(incident.Kind),

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using ClusterRas.Fabric;
-using ClusterRas.Storage.History;
+using ClusterRas.Storage.Archive;
 using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Node.Stats;
@@ -45,7 +45,7 @@ internal sealed class StatsBuilder
     /// <param name="since">The period begins here, or with the history if that is later.</param>
     /// <param name="top">The most rows of each ranking.</param>
     public static V1.StatsReport Build(
-        SiteHistory history,
+        HistoryReader history,
         long since,
         long until,
         int top,
@@ -53,16 +53,23 @@ internal sealed class StatsBuilder
         Func<NodeId, string> nameOf
     )
     {
-        var start = history.Start;
+        var start = history.Start();
         var builder = new StatsBuilder(Math.Min(until, Math.Max(since, start ?? until)), until);
         builder.report.HistoryFromUnixMs = start ?? 0;
-        foreach (var (id, node) in history.Nodes.Where(node => includes(node.Key)))
+        foreach (var (id, node) in history.Since(builder.from).Where(node => includes(node.Node)))
         {
             builder.Add(id, node);
         }
 
         builder.Summarize();
         builder.Rank(top, nameOf);
+
+        // Also before the period, or an old crash would look new.
+        foreach (var row in builder.report.Signatures)
+        {
+            row.FirstSeenUnixMs = history.FirstSeen(row.Signature, includes) ?? row.LastSeenUnixMs;
+        }
+
         return builder.report;
     }
 
@@ -88,13 +95,12 @@ internal sealed class StatsBuilder
 
             foreach (var outage in CollectionsMarshal.AsSpan(node.Outages)[span.Outages])
             {
-                var isInPeriod = outage.StartUnixMs >= from && outage.StartUnixMs < until;
-                AddSignature(outage, isInPeriod);
-                if (!isInPeriod)
+                if (outage.StartUnixMs < from || outage.StartUnixMs >= until)
                 {
                     continue;
                 }
 
+                AddSignature(outage);
                 report.Panics += outage.Kind == OutageKind.Panic ? 1 : 0;
                 report.Interruptions += outage.Kind == OutageKind.Interruption ? 1 : 0;
 
@@ -147,7 +153,7 @@ internal sealed class StatsBuilder
         return sum;
     }
 
-    private void AddSignature(OutageRow outage, bool isInPeriod)
+    private void AddSignature(OutageRow outage)
     {
         if (!outage.IsFailure || outage.Signature.Length == 0)
         {
@@ -155,20 +161,14 @@ internal sealed class StatsBuilder
         }
 
         ref var known = ref CollectionsMarshal.GetValueRefOrAddDefault(signatures, outage.Signature, out _);
-        var row = known.Row ??= new() { Signature = outage.Signature, FirstSeenUnixMs = long.MaxValue };
-
-        // Also before the period, or an old crash would look new.
-        row.FirstSeenUnixMs = Math.Min(row.FirstSeenUnixMs, outage.StartUnixMs);
-        if (isInPeriod)
+        var row = known.Row ??= new() { Signature = outage.Signature };
+        row.Failures++;
+        row.LostJobs += outage.LostJobs;
+        row.Nodes += known.LastNode == outage.Node ? 0 : 1;
+        known.LastNode = outage.Node;
+        if (outage.StartUnixMs >= row.LastSeenUnixMs)
         {
-            row.Failures++;
-            row.LostJobs += outage.LostJobs;
-            row.Nodes += known.LastNode == outage.Node ? 0 : 1;
-            known.LastNode = outage.Node;
-            if (outage.StartUnixMs >= row.LastSeenUnixMs)
-            {
-                (row.LastSeenUnixMs, row.LastIncident, row.Cause) = (outage.StartUnixMs, outage.Id, outage.Cause);
-            }
+            (row.LastSeenUnixMs, row.LastIncident, row.Cause) = (outage.StartUnixMs, outage.Id, outage.Cause);
         }
     }
 
@@ -230,7 +230,6 @@ internal sealed class StatsBuilder
         report.Signatures.Add(
             signatures
                 .Values.Select(static known => known.Row)
-                .Where(static row => row.Failures > 0)
                 .OrderByDescending(static row => (row.Failures, row.LastIncident))
                 .Take(top)
         );

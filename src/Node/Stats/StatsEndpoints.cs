@@ -1,5 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
+using ClusterRas.Fabric;
+using ClusterRas.Node.Archive;
 using ClusterRas.Wire;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
@@ -7,7 +9,7 @@ using Microsoft.AspNetCore.Http;
 namespace ClusterRas.Node.Stats;
 
 /// <summary>The data of the Trends and node pages.</summary>
-internal sealed class StatsEndpoints(StatusFeed feed, HistoryKeeper keeper, StatsService service)
+internal sealed class StatsEndpoints(StatusFeed feed, ArchiveAccess archive, StatsService service)
 {
     private const int DaysMax = 36_500;
 
@@ -30,7 +32,7 @@ internal sealed class StatsEndpoints(StatusFeed feed, HistoryKeeper keeper, Stat
             };
             if (Number(query, "days", DaysMax) is { } days)
             {
-                request.SinceUnixMs = DateTimeOffset.UtcNow.AddDays(-days).ToUnixTimeMilliseconds();
+                request.SinceUnixMs = ClusterTime.Now.AddDays(-days).ToUnixTimeMilliseconds();
             }
 
             var report = await service.GetAsync(request, http.RequestAborted).ConfigureAwait(false);
@@ -47,6 +49,10 @@ internal sealed class StatsEndpoints(StatusFeed feed, HistoryKeeper keeper, Stat
             json.WriteStartObject();
             StatsTables.WriteMembers(json, report);
             json.WriteEndObject();
+        }
+        catch (RpcException error) when (error.StatusCode == StatusCode.FailedPrecondition)
+        {
+            await FailAsync(http, StatusCodes.Status503ServiceUnavailable, error.Status.Detail).ConfigureAwait(false);
         }
         catch (RpcException error)
         {
@@ -69,8 +75,13 @@ internal sealed class StatsEndpoints(StatusFeed feed, HistoryKeeper keeper, Stat
             return;
         }
 
-        var view = await keeper
-            .UseAsync(all => NodePageView.Of(status, node, all.Of(node)), http.RequestAborted)
+        var (view, _) = await archive
+            .TryReadAsync(
+                status,
+                lag: 0,
+                reader => NodePageView.Of(status, node, reader?.History.Of(node) ?? new(), new(status, reader)),
+                http.RequestAborted
+            )
             .ConfigureAwait(false);
         await http.Response.WriteAsJsonAsync(view, NodePageJson.Default.NodePageView).ConfigureAwait(false);
     }

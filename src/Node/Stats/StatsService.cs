@@ -1,12 +1,16 @@
-using System.Globalization;
+using ClusterRas.Evidence;
+using ClusterRas.Fabric;
+using ClusterRas.Node.Archive;
 using ClusterRas.Node.Services;
+using ClusterRas.Storage.Archive;
 using Grpc.Core;
 using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Node.Stats;
 
-/// <summary>Answers from this server's own history, so it needs no master.</summary>
-internal sealed class StatsService(StatusFeed feed, HistoryKeeper keeper) : V1.Statistics.StatisticsBase
+/// <summary>Answers from this server's own archive, so it needs no master.</summary>
+internal sealed class StatsService(StatusFeed feed, ArchiveKeeper keeper, ArchiveAccess archive)
+    : V1.Statistics.StatisticsBase
 {
     private const int TopDefault = 10;
 
@@ -21,21 +25,37 @@ internal sealed class StatsService(StatusFeed feed, HistoryKeeper keeper) : V1.S
     {
         var stop = context.CancellationToken;
         var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-        var (summary, rows) = await keeper.UseAsync(Read, stop).ConfigureAwait(false);
-        summary.Problem = keeper.Problem ?? "";
-        await responseStream.WriteAsync(new() { Summary = summary }, stop).ConfigureAwait(false);
-        foreach (var part in rows is null ? [] : HistoryWire.Parts(rows))
+        var index = request.Term == 0 ? status.CommitIndex.Value : request.LogIndex;
+        var hasIndex = await keeper.SyncAsync(index, stop).ConfigureAwait(false);
+        var followsMaster = status.Master is not null && (ulong)status.Term.Value == request.Term;
+        if (request.Term != 0 && !(followsMaster && hasIndex && !keeper.IsAheadOfLog))
         {
-            await responseStream.WriteAsync(part, stop).ConfigureAwait(false);
+            throw new RpcException(new(StatusCode.FailedPrecondition, "this server's archive is not current"));
         }
 
-        (V1.HistorySummary, Storage.History.HistoryRows?) Read(SiteHistory all)
+        using var reader = await ReadAsync(() => archive.Open(status)).ConfigureAwait(false);
+        using var parts = await ReadAsync(() => reader.Export(request.AfterIndex, request.LogIndex).GetEnumerator())
+            .ConfigureAwait(false);
+        while (await ReadAsync(parts.MoveNext).ConfigureAwait(false))
         {
-            var followsMaster = status.Master is not null && (ulong)status.Term.Value == request.Term;
-            var isCurrent = followsMaster && all.Extent.Index >= request.LogIndex && !keeper.IsAheadOfLog;
-            return request.Term == 0 || isCurrent
-                ? (HistoryWire.Summary(all, request.LogIndex), request.SummaryOnly ? null : all.ToRows())
-                : throw new RpcException(new(StatusCode.FailedPrecondition, "this server's history is not current"));
+            parts.Current.Summary?.Problem = keeper.Problem ?? "";
+            await responseStream.WriteAsync(parts.Current, stop).ConfigureAwait(false);
+            if (request.SummaryOnly)
+            {
+                return;
+            }
+        }
+
+        async Task<T> ReadAsync<T>(Func<T> read)
+        {
+            try
+            {
+                return await BlockingCall.StartAsync(read).ConfigureAwait(false);
+            }
+            catch (Exception error) when (ArchiveKeeper.IsFileError(error))
+            {
+                throw ArchiveAccess.Unavailable(status, error);
+            }
         }
     }
 
@@ -43,7 +63,7 @@ internal sealed class StatsService(StatusFeed feed, HistoryKeeper keeper) : V1.S
     public async Task<V1.StatsReport> GetAsync(V1.GetStatsRequest request, CancellationToken stop)
     {
         var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-        var (site, now) = (status.Nodes, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        var (site, now) = (status.Nodes, ClusterTime.UnixMs);
         var until = request.HasUntilUnixMs ? Math.Min(request.UntilUnixMs, now) : now;
         var since = request.HasSinceUnixMs ? request.SinceUnixMs : until - (30 * Tally.DayMs);
         var invalid =
@@ -58,45 +78,30 @@ internal sealed class StatsService(StatusFeed feed, HistoryKeeper keeper) : V1.S
 
         var includes = request.Hosts.Length > 0 ? site.Matcher(request.Hosts) : static _ => true;
         var top = request.Top > 0 ? request.Top : TopDefault;
-        var (report, extent, recoveries) = await keeper
-            .UseAsync(
-                all =>
-                    (
-                        StatsBuilder.Build(all, since, until, top, includes, site.NameOf),
-                        all.Extent,
-                        keeper.Recoveries.ToList()
-                    ),
-                stop
-            )
-            .ConfigureAwait(false);
+        var (report, warning) = await archive.ReadAsync(status, Build, stop).ConfigureAwait(false);
         report.Server = site.NameOf(status.Node);
-        foreach (
-            var row in report.Signatures.Where(row => !status.Book.Incidents.ContainsKey(new(new(row.LastIncident))))
-        )
-        {
-            row.LastIncident = 0;
-        }
-
         string?[] warnings =
         [
-            keeper.Problem,
+            warning,
             status.Master is null ? $"{report.Server} knows no master, so the latest failures may be missing." : null,
-            status.IsCatchingUp || keeper.AwaitsCopy
+            status.IsCatchingUp && warning is null
                 ? $"{report.Server} is still catching up, so failures may be missing. Ask another server."
                 : null,
-            extent.GapUntil > report.FromUnixMs && extent.GapFrom < until
-                ? $"{report.Server} missed part of the log, so failures from {Time(extent.GapFrom)} to {Time(extent.GapUntil)} may be missing. Ask another server."
-                : null,
-            .. recoveries
-                .Where(lost => lost.Until > report.FromUnixMs && lost.From < until)
-                .Select(lost =>
-                    $"The cluster was recovered from a backup or a surviving server, so failures from {Time(Math.Max(lost.From, report.FromUnixMs))} to {Time(lost.Until)} may be missing."
-                ),
         ];
         report.Warnings.Add(warnings.OfType<string>());
         return report;
-    }
 
-    private static string Time(long unixMs) =>
-        DateTimeOffset.FromUnixTimeMilliseconds(unixMs).ToString("u", CultureInfo.InvariantCulture);
+        V1.StatsReport Build(ArchiveReader reader)
+        {
+            var record = new ClusterRecord(status, reader);
+            var built = StatsBuilder.Build(reader.History, since, until, top, includes, site.NameOf);
+            foreach (var row in built.Signatures.Where(row => record.Find(row.LastIncident) is null))
+            {
+                row.LastIncident = 0;
+            }
+
+            built.Warnings.Add(record.Warnings(built.FromUnixMs, until).Gaps("failures"));
+            return built;
+        }
+    }
 }

@@ -1,9 +1,7 @@
 using ClusterRas.Evidence.Store;
-using ClusterRas.Node.Stats;
 using ClusterRas.Protocol;
 using ClusterRas.Storage;
-using ClusterRas.Storage.History;
-using Google.Protobuf;
+using ClusterRas.Storage.Archive;
 
 namespace ClusterRas.Node;
 
@@ -26,11 +24,10 @@ internal static class BackupRestore
             (extras, state) =>
             {
                 contents = extras.Count();
-                var history = contents.HasHistory ? ReadHistory(extras) : null;
                 RestoreTexts(extras, new(Path.Combine(folder, Attachments.AttachmentTexts.Directory)));
-                if (history is not null)
+                if (contents.HasHistory)
                 {
-                    RestoreHistory(history, new(folder));
+                    RestoreArchive(extras, folder);
                 }
             }
         );
@@ -62,18 +59,6 @@ internal static class BackupRestore
             );
     }
 
-    private static HistoryRows ReadHistory(BackupExtras extras)
-    {
-        try
-        {
-            return HistoryWire.Read(extras.History().Select(static part => Wire.V1.HistoryPart.Parser.ParseFrom(part)));
-        }
-        catch (Exception error) when (error is InvalidProtocolBufferException or FormatException)
-        {
-            throw new LedgerException($"The backup's history is damaged: {error.Message} Use another backup.", error);
-        }
-    }
-
     private static void RestoreTexts(BackupExtras extras, TextStore store)
     {
         foreach (var texts in extras.Texts().Chunk(PackTextsMax))
@@ -82,13 +67,17 @@ internal static class BackupRestore
         }
     }
 
-    private static void RestoreHistory(HistoryRows history, HistoryFile file)
+    private static void RestoreArchive(BackupExtras extras, string folder)
     {
-        if (File.Exists(file.Path))
+        ArchiveFile.SetAside(folder, "replaced");
+        try
         {
-            File.Move(file.Path, file.Path + ".replaced", overwrite: true);
+            using var archive = new ArchiveFile(folder);
+            archive.Import(extras.History().Select(static part => Wire.V1.HistoryPart.Parser.ParseFrom(part)));
         }
-
-        file.Replace(history);
+        catch (Exception error) when (ArchiveFile.IsDamage(error))
+        {
+            throw new LedgerException($"The backup's archive is damaged: {error.Message} Use another backup.", error);
+        }
     }
 }

@@ -34,6 +34,7 @@ internal static class WebConsoleRegistration
                 var source = new ConsoleSource(
                     feed.ReadAsync,
                     feed.ChangedAsync,
+                    provider.GetRequiredService<IRecordSource>(),
                     RasdHost.Version,
                     provider.GetRequiredService<NodeLinks>().Describe,
                     provider.GetRequiredService<PeerClocks>().AheadOfMs

@@ -97,6 +97,9 @@ public static class AttachmentSources
 
     /// <summary>A file that an operator attached.</summary>
     public const string Operator = "operator";
+
+    /// <summary>The statistics of a release before 0.5.0, for an incident whose evidence it had dropped.</summary>
+    public const string History = "history";
 }
 
 /// <summary>The progress of a dump or an action.</summary>

@@ -2,11 +2,11 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>The retained incidents that have one crash signature. Drills do not count.</summary>
-/// <param name="Newest">At most 20 of them, newest first.</param>
+/// <summary>The incidents that have one crash signature. Drills do not count.</summary>
+/// <param name="Newest">Some of them, newest first.</param>
 public sealed record CrashGroup(int Count, EquatableArray<NodeId> Nodes, EquatableArray<IncidentId> Newest)
 {
-    private const int MaxListed = 20;
+    public const int ListedMax = 20;
 
     /// <summary>The kernel release of all these crashes; empty: there is only one, they differ, or one is not recorded.</summary>
     public string Kernel { get; init; } = "";
@@ -29,7 +29,7 @@ public sealed record CrashGroup(int Count, EquatableArray<NodeId> Nodes, Equatab
                 .Reverse()
         );
         EquatableArray<NodeId> nodes = [.. same.Select(static other => other.Victim).Distinct().Order()];
-        return new(same.Count, nodes, [.. same.Take(MaxListed).Select(static other => other.Id)])
+        return new(same.Count, nodes, [.. same.Take(ListedMax).Select(static other => other.Id)])
         {
             Kernel = same.Count > 1 ? Shared(static boot => boot.Kernel) : "",
             Model = nodes.Count > 1 ? Shared(static boot => boot.Model) : "",

@@ -97,15 +97,18 @@ public sealed partial record Workload(string Kind, string Id)
     }
 
     /// <summary>Whether a user could mean it by this: a job, its array or heterogeneous job, a pod with or without its namespace, a UID or a unit.</summary>
-    public bool IsCalled(string text) =>
-        text.Length > 0
-        && (
-            text == Id
-            || text == Name
-            || text == CgroupId
-            || (Kind == Job && text == Name.Split('_', '+')[0])
-            || (Kind == Pod && text == Name.Split('/')[^1])
-        );
+    public bool IsCalled(string text) => Aliases().Contains(text);
+
+    /// <summary>Every text for which <see cref="IsCalled"/> is true.</summary>
+    public IEnumerable<string> Aliases()
+    {
+        var shortName =
+            Kind == Job ? Name.Split('_', '+')[0]
+            : Kind == Pod ? Name.Split('/')[^1]
+            : "";
+        string[] all = [Id, Name, CgroupId, shortName];
+        return all.Where(static text => text.Length > 0);
+    }
 
     // The cut may split a character.
     private static string Cut(string text, int lengthMax = FreeText.LengthMax) =>

@@ -129,6 +129,16 @@ public sealed record ConditionRecord(
     /// <summary>The operator who cleared it; empty: none did.</summary>
     public string ClearedBy { get; init; } = "";
 
+    /// <summary>It was set earlier in the boot that failed, or was still active when it did.</summary>
+    public bool Precedes(Incident failure) =>
+        !failure.Kind.IsOnlyNoted()
+        && Incident.Index.Value < failure.Id.Index.Value
+        && (
+            IsActive
+            || Index.Value > failure.Id.Index.Value
+            || (Condition.Boot != default && Condition.Boot == failure.Life.Boot)
+        );
+
     internal ConditionRecord After(Entry entry, EntryPayload.ConditionChanged change) =>
         this with
         {

@@ -20,8 +20,6 @@ public sealed class ConditionIndex
     /// <summary>The number of <see cref="Active"/> ones.</summary>
     public int ActiveCount => active.Count;
 
-    internal IEnumerable<LogIndex> Retained => all.Records.Select(static record => record.Index);
-
     /// <summary>A node's active conditions.</summary>
     public IEnumerable<ConditionRecord> ActiveOf(NodeId node) => active.Of(node);
 
@@ -39,18 +37,9 @@ public sealed class ConditionIndex
     /// <summary>The node stays out of service until an operator releases it.</summary>
     public bool IsQuarantined(NodeId node) => Find(node, (Condition.Quarantine, "")) is not null;
 
-    /// <summary>The conditions that were set earlier in the boot that failed, or were still active when it did.</summary>
+    /// <summary>See <see cref="ConditionRecord.Precedes"/>.</summary>
     public IEnumerable<ConditionRecord> Preceding(Incident incident) =>
-        HistoryOf(incident.Victim)
-            .Where(record =>
-                !incident.Kind.IsOnlyNoted()
-                && record.Incident.Index.Value < incident.Id.Index.Value
-                && (
-                    record.IsActive
-                    || record.Index.Value > incident.Id.Index.Value
-                    || (record.Condition.Boot != default && record.Condition.Boot == incident.Life.Boot)
-                )
-            );
+        HistoryOf(incident.Victim).Where(record => record.Precedes(incident));
 
     internal ConditionRecord? LastQuarantineOf(NodeId node) =>
         HistoryOf(node).LastOrDefault(static record => record.Condition.Type == Condition.Quarantine);

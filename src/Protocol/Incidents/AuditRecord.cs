@@ -5,7 +5,7 @@ namespace ClusterRas.Protocol;
 /// <summary>What operators did, as the log has it: the newest acts, oldest first.</summary>
 public sealed record AuditRecord
 {
-    /// <summary>Acts that are kept; older ones are dropped with the next snapshot.</summary>
+    /// <summary>Acts that the core keeps, to recognize a repeated request. The archive has all.</summary>
     public const int ActsMax = 200;
 
     /// <summary>Maps that are kept among them: each is a whole file.</summary>
@@ -49,7 +49,7 @@ public sealed record AuditRecord
         };
     }
 
-    internal static bool IsAct(EntryPayload payload) =>
+    public static bool IsAct(EntryPayload payload) =>
         payload
             is EntryPayload.Founded { Warrant: not null }
                 or EntryPayload.HandoverAsked

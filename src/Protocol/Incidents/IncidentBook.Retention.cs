@@ -24,19 +24,10 @@ public sealed partial record IncidentBook
             retained.UnionWith(others.OfType<LogIndex>());
         }
 
-        // The registration that closed an incident is part of its story, however old it is.
-        retained.UnionWith(
-            book.Incidents.Values.Where(incident => incident.ClosedAt is { } at && at != incident.Id.Index)
-                .Select(incident => incident.ClosedAt!.Value)
-        );
-        retained.UnionWith(book.Incidents.Values.SelectMany(incident => incident.StandsOn));
-        retained.UnionWith(
-            book.Incidents.Values.SelectMany(incident => incident.Attachments, (_, record) => record.Index)
-        );
+        retained.UnionWith(book.Incidents.Values.SelectMany(incident => IncidentStory.Dependencies(this, incident)));
         book = book with { Boots = Boots.RetainedBy(book), Proofs = Proofs.RetainedBy(book) };
         retained.UnionWith(book.Proofs.Retained);
         retained.UnionWith(book.Boots.Retained);
-        retained.UnionWith(book.Conditions.Retained);
         retained.UnionWith(book.FeatureLevelEntries);
         retained.UnionWith(book.Orders.Retained);
         retained.UnionWith(book.Group.Retained);

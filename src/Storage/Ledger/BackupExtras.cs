@@ -7,7 +7,7 @@ namespace ClusterRas.Storage;
 /// <param name="MissingTextCount">Texts that the cluster retained, but no reachable server had.</param>
 public sealed record BackupContents(bool HasHistory, long TextCount, long MissingTextCount);
 
-/// <summary>The history and the attachment texts of a backup. They are tables beside the ledger's, which older releases ignore.</summary>
+/// <summary>The archive and the attachment texts of a backup. They are tables beside the ledger's, which older releases ignore.</summary>
 public sealed class BackupExtras
 {
     private const string CreateTables = """

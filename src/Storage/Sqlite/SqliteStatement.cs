@@ -45,6 +45,31 @@ internal sealed class SqliteStatement(SqliteConnection connection, Ado.SqliteCom
         while (Step()) { }
     }
 
+    /// <summary>Runs lazily, and ends the run when the enumeration ends.</summary>
+    internal IEnumerable<T> Rows<T>(Func<SqliteStatement, T> read)
+    {
+        try
+        {
+            while (Step())
+            {
+                yield return read(this);
+            }
+        }
+        finally
+        {
+            Clear();
+        }
+    }
+
+    /// <summary>Default: there is no row.</summary>
+    internal T? First<T>(Func<SqliteStatement, T> read) => Rows(read).FirstOrDefault();
+
+    /// <summary>The first column of every row.</summary>
+    internal List<long> Numbers() => [.. Rows(static row => row.Long(0))];
+
+    /// <summary>The first column of the first row; null: no row, or NULL.</summary>
+    internal long? Number() => First(static row => row.LongOrNull(0));
+
     internal bool IsNull(int column) => Row.IsDBNull(column);
 
     // A damaged file can have NULL in any column. It reads as empty, and the ledger's checks then reject it.

@@ -15,6 +15,7 @@ public static class AuditJson
                 json.WriteBoolean("more", reply.More);
             }
 
+            json.WordList("warnings", reply.Warnings);
             json.List(
                 "acts",
                 reply.Acts,

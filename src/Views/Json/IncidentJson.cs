@@ -12,6 +12,7 @@ public static class IncidentJson
             json.WriteString("node", node);
             json.Number("age_ms", reply.HasAgeMs ? reply.AgeMs : null);
             json.WriteBoolean("more", reply.More);
+            json.WordList("warnings", reply.Warnings);
             json.List("incidents", reply.Incidents, (to, one) => Write(to, one, names));
         });
 

@@ -7,7 +7,7 @@ namespace ClusterRas.Beds.History;
 /// <summary>Writes a synthetic replicated log with chosen times.</summary>
 public sealed class SyntheticLog
 {
-    private static readonly ClusterId Cluster = new(1);
+    public static readonly ClusterId Cluster = new(1);
 
     private readonly Dictionary<NodeId, Life> lives = [];
     private readonly List<Entry> entries = [];

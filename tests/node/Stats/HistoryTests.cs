@@ -2,13 +2,13 @@ using ClusterRas.Beds.History;
 using ClusterRas.Fabric;
 using ClusterRas.Node.Stats;
 using ClusterRas.Protocol;
-using ClusterRas.Storage.History;
+using ClusterRas.Storage.Archive;
 using StatsReport = ClusterRas.Wire.V1.StatsReport;
 
 namespace ClusterRas.Node.Tests;
 
 /// <summary>Synthetic logs of a node that boots kernel "old" at hour 0. Reports end at hour 100.</summary>
-public sealed class HistoryTests
+public sealed class HistoryTests : IDisposable
 {
     private const long Hour = 3_600_000;
     private const long Zero = 1_700_000_000_000;
@@ -17,9 +17,11 @@ public sealed class HistoryTests
     private static readonly Warrant Operator = new("operator", "", Zero);
 
     private readonly SyntheticLog log = new();
-    private readonly SiteHistory history = new();
+    private readonly ArchivedLedger server = new();
 
     public HistoryTests() => At(0).Boot(Node, "old");
+
+    public void Dispose() => server.Dispose();
 
     [Theory]
     [InlineData(EventKind.Panic, CloseReason.None, 1, 90, 10)]
@@ -45,7 +47,7 @@ public sealed class HistoryTests
     }
 
     [Fact]
-    public void LostJobs_CountOnlyForFailures_AndAreSavedInAnOlderFile()
+    public void LostJobs_CountOnlyForFailures()
     {
         var mark = new Attachment(AttachmentTypes.Action, AttachmentSources.Policy, 0, "")
         {
@@ -55,19 +57,6 @@ public sealed class HistoryTests
         At(20).Boot(Node, "old");
         log.Add(new EntryPayload.Attached(At(30).Open(Node, EventKind.KernelReboot), mark, default));
         Report().LostJobs.ShouldBe(3);
-
-        var folder = Directory.CreateTempSubdirectory();
-        try
-        {
-            var file = new HistoryFile(folder.FullName);
-            File.Copy(Path.Combine(Beds.Core.Programs.Root, "tests/fixtures/history-1.db"), file.Path);
-            file.Update(history.TakeUnsaved()!.Value.Rows);
-            file.Read()!.Outages.Sum(row => row.LostJobs).ShouldBe(6);
-        }
-        finally
-        {
-            folder.Delete(recursive: true);
-        }
     }
 
     [Fact]
@@ -151,60 +140,55 @@ public sealed class HistoryTests
         restored.Boot(Node, "old");
         restored.UnixMs += 60 * Hour;
         restored.Open(Node, EventKind.Silent);
-        new HistoryRecorder(history).Apply(restored.Entries);
-        (Of(history).Kernels.Count, Of(history).Panics, Of(history).DowntimeMs).ShouldBe((1, 0, 40 * Hour));
+        server.LoseLedger();
+        server.Commit(restored.Entries);
+        server.CatchUp();
+        (Of(server).Kernels.Count, Of(server).Panics, Of(server).DowntimeMs).ShouldBe((1, 0, 40 * Hour));
     }
 
     [Fact]
     public void Recovery_MarksTheTimeSinceTheLastEntryThatWasKept()
     {
         At(10).Open(Node, EventKind.Panic);
-        var recovered = new EntryPayload.Recovered(
-            1,
-            new(1),
-            default,
-            [],
-            Operator with
-            {
-                UnixMs = Zero + (30 * Hour),
-            }
-        );
-        var recorder = new HistoryRecorder(history);
+        var warrant = Operator with { UnixMs = Zero + (30 * Hour) };
+        var recovered = new EntryPayload.Recovered(1, new(1), new(new(0), new(1)), [], warrant);
 
-        recorder.Apply([.. log.Entries, new(log.Entries[^1].Index.Next, new(2), recovered)]);
+        server.Commit([.. log.Entries, new(log.Entries[^1].Index.Next, new(2), recovered)]);
+        server.CatchUp();
 
-        recorder.Recoveries.ShouldBe([(Zero + (10 * Hour), Zero + (30 * Hour))]);
+        var gap = server.Archive.Summary.Archive.Gaps.ShouldHaveSingleItem();
+        (gap.FromUnixMs, gap.UntilUnixMs).ShouldBe((Zero + (10 * Hour), Zero + (30 * Hour)));
+        ArchiveGaps.Missed(server.Archive.Summary.Archive).ShouldBeEmpty();
     }
 
     [Theory]
     [InlineData(100, 0)]
-    [InlineData(4, 28)]
+    [InlineData(4, 29)]
     public void Snapshot_IsAGap_OnlyIfItMayHaveDroppedOutages(int closedMax, int gapUntil)
     {
+        using var away = new ArchivedLedger(closedMax);
+        HostPort.TryParse("192.0.2.1:7400", out var address).ShouldBeTrue();
+        log.Add(new EntryPayload.AgentRegistered(Node, "cn1", [address], "1"));
         var silence = At(5).Open(Node, EventKind.Silent);
-        Report().Failures.ShouldBe(1);
+        away.Commit(log.Entries);
+        away.CatchUp();
+        Of(away).Failures.ShouldBe(1);
         log.Close(silence, CloseReason.HeardAgain);
         for (var hour = 10; hour < 30; hour++)
         {
             At(hour).Close(log.Open(Node, EventKind.Silent), CloseReason.HeardAgain);
         }
 
-        var (book, retained) = log
-            .Entries.Aggregate(IncidentBook.Empty, (all, entry) => all.Apply(entry, Instant.Zero))
-            .Retain(closedMax);
-        var kept = log.Entries.Where(entry =>
-            retained.Contains(entry.Index) || book.Incidents.ContainsKey(new(entry.Index))
-        );
-        new HistoryRecorder(history) { ClosedMax = closedMax }.Restore(new(log.Entries[^1].Index, new(1), [.. kept]));
+        away.Compact(log.Entries);
+        away.CatchUp();
 
-        (history.Extent.GapFrom, history.Extent.GapUntil).ShouldBe(
-            gapUntil == 0 ? (0, 0) : (Zero + (5 * Hour), Zero + (gapUntil * Hour))
-        );
-        Of(history).DowntimeMs.ShouldBe(0);
+        var gap = away.Archive.Summary.Archive.Gaps.ShouldHaveSingleItem();
+        (gap.FromUnixMs, gap.UntilUnixMs).ShouldBe((Zero + (5 * Hour), gapUntil == 0 ? 0 : Zero + (gapUntil * Hour)));
+        Of(away).DowntimeMs.ShouldBe(0);
     }
 
     [Fact]
-    public void Trim_ShortensThePeriod_AndKeepsItsFigures()
+    public void AgeLimit_ShortensThePeriod_AndKeepsItsFigures()
     {
         var other = KnownSite.Agent(2);
         log.Boot(other, "old");
@@ -215,100 +199,83 @@ public sealed class HistoryTests
             At(hour + 1).Boot(Node, "old");
         }
 
-        var whole = new SiteHistory();
-        new HistoryRecorder(whole).Apply(log.Entries);
         Report();
-        history.Trim(50);
+        var expected = Of(server, Zero + (52 * Hour));
+        server.Archive.Prune(new(2, long.MaxValue), Zero + (100 * Hour));
 
-        history.Nodes.Values.Sum(node => node.Boots.Count + node.Outages.Count).ShouldBeInRange(40, 50);
-        var expected = Of(whole, history.Start!.Value);
         expected.HistoryFromUnixMs = expected.FromUnixMs;
         Report().ShouldBe(expected);
+        using var reader = server.Read();
+        reader.History.Of(Node).Boots.Count.ShouldBe(25);
     }
 
     [Fact]
-    public void Trim_TakesFromANodeInARebootLoop_AndLeavesTheOthers()
+    public void HistoryFileOfFormat1_IsTakenOver()
     {
-        var looping = KnownSite.Agent(2);
-        At(1).Open(Node, EventKind.Panic);
-        At(2).Boot(Node, "old");
-        Report();
-        var rows = history.Of(Node).Rows;
-        for (var id = 1000; id < 13_000; id++)
-        {
-            history.Put(new BootRow(id, looping, new((UInt128)id), Zero + (3 * Hour) + id, null, null));
-        }
+        var path = Path.Combine(server.Folder, "history.db");
+        File.Copy(Path.Combine(Beds.Core.Programs.Root, "tests/fixtures/history-1.db"), path);
+        server.Commit(log.Entries.Take(1));
 
-        history.Trim(10_000);
+        server.CatchUp();
 
-        (history.Of(Node).Rows, history.Of(looping).Rows, history.Extent.CompleteFrom).ShouldBe((rows, 9000 - rows, 0));
-        history.Of(looping).Boots[^1].Id.ShouldBe(12_999);
+        using var reader = server.Read();
+        var nodes = reader.History.Since(0).Select(node => node.History).ToList();
+        var (boots, outages) = (nodes.SelectMany(node => node.Boots), nodes.SelectMany(node => node.Outages));
+        (reader.Summary.LogIndex, boots.Count(), outages.Count(row => row.IsFailure)).ShouldBe((909, 224, 103));
+        boots
+            .OrderBy(row => row.Id)
+            .ElementAt(^2)
+            .Details.ShouldBe(new("6.8.0-41-synthetic", 0, "Synthetic R100", "2.4.0"));
+        outages.Single(row => row.Id == 183).Signature.ShouldBe("f03377d1e6c4");
+        File.Exists(path).ShouldBeTrue("release 0.4.0 may run again until the feature level is raised");
     }
 
     [Fact]
-    public void SavedAndReloadedAgainAndAgain_EqualsOneRun()
+    public void OutagesThatOnlyTheHistoryFileHas_BecomeIncidents()
     {
-        var (site, folder) = (new SyntheticSite(10), Directory.CreateTempSubdirectory());
-        try
-        {
-            var file = new HistoryFile(folder.FullName);
-            for (var part = 1; part <= 7; part++)
-            {
-                var loaded = new SiteHistory(file.Read());
-                new HistoryRecorder(loaded).Apply(site.Log.Entries.Take(site.Log.Entries.Count * part / 7));
-                var (rows, isAll) = loaded.TakeUnsaved()!.Value;
-                isAll.ShouldBe(part == 1);
-                Action<HistoryRows> write = isAll ? file.Replace : file.Update;
-                write(rows);
-            }
+        var path = Path.Combine(server.Folder, "history.db");
+        File.Copy(Path.Combine(Beds.Core.Programs.Root, "tests/fixtures/history-1.db"), path);
+        server.Compact([.. log.Entries.Take(2), new(new(909), new(1), new EntryPayload.NoOp())]);
 
-            new HistoryRecorder(history).Apply(site.Log.Entries);
-            var (expected, saved) = (history.TakeUnsaved()!.Value.Rows, file.Read()!);
-            saved.Boots.ShouldBe(expected.Boots.OrderBy(row => row.Id));
-            saved.Outages.ShouldBe(expected.Outages.OrderBy(row => row.Id));
-            saved.Extent.ShouldBe(expected.Extent);
-        }
-        finally
-        {
-            folder.Delete(recursive: true);
-        }
-    }
+        server.CatchUp();
 
-    [Fact]
-    public void Format1_IsRead_AndANewerOneIsLeftAlone()
-    {
-        var folder = Directory.CreateTempSubdirectory();
-        try
+        using var reader = server.Read();
+        var outages = reader.History.Since(0).SelectMany(node => node.History.Outages).ToList();
+        outages.Count(row => row.IsFailure).ShouldBe(103);
+        foreach (var outage in outages)
         {
-            var file = new HistoryFile(folder.FullName);
-            var bytes = File.ReadAllBytes(Path.Combine(Beds.Core.Programs.Root, "tests/fixtures/history-1.db"));
-            File.WriteAllBytes(file.Path, bytes);
-            var rows = file.Read()!;
-            (rows.Extent.Index, rows.Boots.Count, rows.Outages.Count(row => row.IsFailure)).ShouldBe((909, 224, 103));
-            rows.Boots[^2].Details.ShouldBe(new("6.8.0-41-synthetic", 0, "Synthetic R100", "2.4.0"));
-            rows.Outages.Single(row => row.Id == 183).Signature.ShouldBe("f03377d1e6c4");
+            var incident = reader.Find(outage.Id)!.Incident;
+            var diagnosis = Diagnosis.Of(incident);
+            (
+                incident.Victim,
+                incident.OpenedUnixMs,
+                incident.IsFailure(false),
+                diagnosis.Cause,
+                diagnosis.Signature
+            ).ShouldBe((outage.Node, outage.StartUnixMs, outage.IsFailure, outage.Cause, outage.Signature));
+        }
 
-            // The last byte of SQLite's user_version.
-            bytes[63] = 99;
-            File.WriteAllBytes(file.Path, bytes);
-            Should.Throw<IOException>(file.Read).Message.ShouldContain("newer release");
-            File.ReadAllBytes(file.Path).ShouldBe(bytes);
-        }
-        finally
-        {
-            folder.Delete(recursive: true);
-        }
+        File.Exists(path).ShouldBeFalse("the feature level rules out a rollback");
     }
 
     [Fact]
     public void SyntheticSite_HasExactlyItsTwoOutliers_AtAnyTimeOfDay()
     {
         var site = new SyntheticSite();
-        new HistoryRecorder(history).Apply(site.Log.Entries);
+        server.Commit(site.Log.Entries);
+        server.CatchUp();
+        using var reader = server.Read();
         for (var minute = 0; minute < SyntheticSite.Day + 60; minute += 10)
         {
             var until = site.TimeOf(SyntheticSite.Minutes + minute).ToUnixTimeMilliseconds();
-            var report = StatsBuilder.Build(history, until - (720 * Hour), until, 10, _ => true, node => $"{node}");
+            var report = StatsBuilder.Build(
+                reader.History,
+                until - (720 * Hour),
+                until,
+                10,
+                _ => true,
+                node => $"{node}"
+            );
             report.Nodes.Where(row => row.Outlier).ShouldHaveSingleItem().Name.ShouldBe($"{KnownSite.Agent(7)}");
             report
                 .Kernels.Concat(report.Models)
@@ -361,8 +328,11 @@ public sealed class HistoryTests
             .Split('\n')[1]
             .ShouldBe($"\"{cell}\",0,0,,0,0,,0,1970-01-01 00:00:00,false");
 
-    private static StatsReport Of(SiteHistory history, long since = 0) =>
-        StatsBuilder.Build(history, since, Zero + (100 * Hour), 10, _ => true, node => $"{node}");
+    private static StatsReport Of(ArchivedLedger archived, long since = 0)
+    {
+        using var reader = archived.Read();
+        return StatsBuilder.Build(reader.History, since, Zero + (100 * Hour), 10, _ => true, node => $"{node}");
+    }
 
     private SyntheticLog At(int hour)
     {
@@ -370,11 +340,11 @@ public sealed class HistoryTests
         return log;
     }
 
-    /// <summary>Replays the whole log each time, as a restart does.</summary>
     private StatsReport Report()
     {
-        new HistoryRecorder(history).Apply(log.Entries);
-        return Of(history);
+        server.Commit(log.Entries);
+        server.CatchUp();
+        return Of(server);
     }
 
     private (int Failures, double UpHours, long DownHours) Totals()

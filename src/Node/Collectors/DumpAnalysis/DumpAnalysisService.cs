@@ -23,7 +23,12 @@ internal sealed class DumpAnalysisService(DumpAnalyzer analyzer, IEvidenceSink s
         var status = await sink.ViewAsync(stop).ConfigureAwait(false);
         if (!status.Book.Incidents.TryGetValue(IdOf(request.Incident), out var incident))
         {
-            throw new RpcException(new(StatusCode.NotFound, $"no incident {request.Incident}"));
+            throw new RpcException(
+                new(
+                    StatusCode.NotFound,
+                    $"no recent incident {request.Incident}; one that is only in the archive takes no new evidence"
+                )
+            );
         }
 
         var target = AnalysisTarget.Of(incident, out var reason) ?? throw Refused(reason);

@@ -1,7 +1,7 @@
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Storage.History;
+namespace ClusterRas.Storage.Archive;
 
 /// <summary>What an incident counts as in the statistics. The numbers are stored.</summary>
 public enum OutageKind
@@ -33,7 +33,11 @@ public readonly record struct BootRow(
     long StartUnixMs,
     long? RemovedUnixMs,
     BootDetails? Details
-);
+)
+{
+    /// <summary>The latest entry that changed it.</summary>
+    public long Changed { get; init; }
+}
 
 /// <summary>A panic, reboot, power-off or heartbeat loss.</summary>
 /// <param name="Id">Of the incident.</param>
@@ -54,26 +58,12 @@ public readonly record struct OutageRow(
     /// <summary>See <see cref="Casualties.NewCount"/>.</summary>
     public int LostJobs { get; init; }
 
+    /// <summary>The latest entry that changed it.</summary>
+    public long Changed { get; init; }
+
     /// <summary>It counts against the node.</summary>
     public bool IsFailure => Kind is OutageKind.Panic or OutageKind.Unresponsive;
 
     /// <summary>The node is down until its next boot.</summary>
     public bool EndsBoot => IsFailure || Kind == OutageKind.Planned;
 }
-
-/// <summary>How much of the log a history holds. Times are Unix milliseconds; zero: none.</summary>
-/// <param name="Index">The last entry.</param>
-/// <param name="Newest">The latest time of any entry.</param>
-/// <param name="CompleteFrom">Earlier rows are missing.</param>
-/// <param name="GapFrom">From here to <paramref name="GapUntil"/> rows may be missing too.</param>
-public readonly record struct HistoryExtent(
-    ClusterId Cluster,
-    long Index,
-    long Newest,
-    long CompleteFrom,
-    long GapFrom,
-    long GapUntil
-);
-
-/// <summary>A whole history, or the rows of it that have changed.</summary>
-public sealed record HistoryRows(HistoryExtent Extent, IReadOnlyList<BootRow> Boots, IReadOnlyList<OutageRow> Outages);

@@ -1,0 +1,266 @@
+using System.Diagnostics;
+using System.Threading.Channels;
+using ClusterRas.Evidence;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+using ClusterRas.Storage;
+using ClusterRas.Storage.Archive;
+using ClusterRas.Storage.Sqlite;
+using Google.Protobuf;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Node.Archive;
+
+/// <summary>Keeps the archive current and within its limits. The core only tells it the commit index, and no failure here stops the daemon.</summary>
+internal sealed partial class ArchiveKeeper(string folder, ArchiveLimits limits, ArchiveProgress progress, ILogger log)
+    : IDisposable
+{
+    /// <summary>The rest of a disk belongs to the ledger.</summary>
+    public const long FreeBytesMin = 128 << 20;
+
+    // Entries are collected for this long, unless a query waits for them.
+    private static readonly TimeSpan WriteAfter = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SyncWithin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryEvery = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CheckSizeEvery = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan CheckAgeEvery = TimeSpan.FromHours(1);
+    private static readonly TimeSpan HungAfter = TimeSpan.FromMinutes(5);
+
+    private readonly Channel<bool> due = Signal();
+    private readonly Channel<bool> urgent = Signal();
+    private readonly Channel<bool> gaps = Signal();
+    private readonly SemaphoreSlim gate = new(1);
+    private ArchiveFile? file;
+    private TaskCompletionSource advanced = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private (long Size, long Age) prunedAt;
+    private long commitIndex;
+    private long restoredIndex;
+    private long busySince;
+    private volatile int closedMax;
+    private volatile V1.HistorySummary? summary;
+    private volatile bool hasNewGap;
+    private volatile string? problem;
+
+    public string Folder => folder;
+
+    /// <summary>What is on disk; null: the archive has not been opened.</summary>
+    public V1.HistorySummary? Summary => summary;
+
+    /// <summary>Why the archive is not updated; null: it is.</summary>
+    public string? Problem =>
+        Volatile.Read(ref busySince) is > 0 and var since && Stopwatch.GetElapsedTime(since) > HungAfter
+            ? $"A write to {ArchiveFile.PathIn(folder)} has taken more than {HungAfter.TotalMinutes} minutes"
+            : problem;
+
+    /// <summary>Has an item when the archive lacks entries that a peer may have.</summary>
+    public ChannelReader<bool> Gaps => gaps.Reader;
+
+    /// <summary>The archive has skipped entries, and the peers have not been asked for them yet.</summary>
+    public bool AwaitsCopy => Index < Volatile.Read(ref restoredIndex) || hasNewGap;
+
+    /// <summary>It has entries that this server's log does not, and that a recovery may have discarded.</summary>
+    public bool IsAheadOfLog => Index > Volatile.Read(ref commitIndex);
+
+    private long Index => summary?.Archive.LogIndex ?? 0;
+
+    public static bool IsFileError(Exception error) =>
+        error is SqliteException or LedgerException or IOException or UnauthorizedAccessException
+        || ArchiveFile.IsDamage(error);
+
+    /// <summary>Takes what a starting core has committed already.</summary>
+    public void Follow(StoredState stored, ProtocolOptions options)
+    {
+        closedMax = options.ClosedIncidentsMax;
+        Volatile.Write(ref restoredIndex, 0);
+        Follow(stored.CommitIndex);
+    }
+
+    public void Follow(Effect.Restored restored)
+    {
+        Volatile.Write(ref restoredIndex, restored.Snapshot.LastIndex.Value);
+        Follow(restored.Snapshot.LastIndex);
+    }
+
+    /// <param name="committed">The ledger has written the entries up to this one.</param>
+    public void Follow(LogIndex committed)
+    {
+        Volatile.Write(ref commitIndex, committed.Value);
+        due.Writer.TryWrite(true);
+    }
+
+    public void NoteAskedPeers() => hasNewGap &= gaps.Reader.Count > 0;
+
+    /// <summary>Waits briefly until the archive has an entry; false: it does not have it.</summary>
+    public async Task<bool> SyncAsync(long index, CancellationToken stop)
+    {
+        Task? timeout = null;
+        while (Volatile.Read(ref advanced).Task is var next && (summary is null || Index < index))
+        {
+            urgent.Writer.TryWrite(true);
+            timeout ??= Task.Delay(SyncWithin, stop);
+            if (Problem is not null || await Task.WhenAny(timeout, next).ConfigureAwait(false) == timeout)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>Lends out the archive. New entries wait in the ledger meanwhile.</summary>
+    /// <returns>False: a file could not be read or written, which <see cref="Problem"/> then says.</returns>
+    public async Task<bool> UseAsync(Func<ArchiveFile, Task> use, CancellationToken stop)
+    {
+        await gate.WaitAsync(stop).ConfigureAwait(false);
+        try
+        {
+            var open = await BlockingCall.StartAsync(Open).ConfigureAwait(false);
+            await use(open).ConfigureAwait(false);
+            problem = null;
+            Publish(open);
+            return true;
+        }
+        catch (Exception error) when (IsFileError(error))
+        {
+            await BlockingCall.StartAsync(() => Recover(error)).ConfigureAwait(false);
+            return false;
+        }
+        finally
+        {
+            gate.Release();
+        }
+    }
+
+    public async Task RunAsync(CancellationToken stop)
+    {
+        using var timer = new Timer(_ => due.Writer.TryWrite(true), null, CheckSizeEvery, CheckSizeEvery);
+        while (true)
+        {
+            due.Reader.TryRead(out _);
+            var hasMore = false;
+            var step = UseAsync(open => BlockingCall.StartAsync(() => hasMore = Step(open)), stop);
+            if (!await step.WaitAsync(stop).ConfigureAwait(false))
+            {
+                await Task.Delay(RetryEvery, stop).ConfigureAwait(false);
+            }
+            else if (!hasMore)
+            {
+                await due.Reader.WaitToReadAsync(stop).ConfigureAwait(false);
+                await CollectAsync(stop).ConfigureAwait(false);
+            }
+        }
+    }
+
+    public void Dispose()
+    {
+        // A write that is still running ends with the process, and the next start repeats it.
+        if (gate.Wait(0))
+        {
+            file?.Dispose();
+        }
+    }
+
+    private static Channel<bool> Signal() => Channel.CreateBounded<bool>(1);
+
+    private static bool IsDue(long last, TimeSpan every) => last == 0 || Stopwatch.GetElapsedTime(last) >= every;
+
+    private async Task CollectAsync(CancellationToken stop)
+    {
+        using var collected = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        collected.CancelAfter(WriteAfter);
+        Task waiting = urgent.Reader.ReadAsync(collected.Token).AsTask();
+        await waiting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private ArchiveFile Open()
+    {
+        if (file is null)
+        {
+            file = new(folder) { Warn = text => LogChanged(log, text) };
+            Publish(file);
+        }
+
+        // ramfs reports no size.
+        return new DriveInfo(Path.GetFullPath(folder)) is { TotalSize: > 0, AvailableFreeSpace: < FreeBytesMin }
+            ? throw new IOException($"under {FreeBytesMin >> 20} MiB are free")
+            : file;
+    }
+
+    /// <returns>True: more entries wait.</returns>
+    private bool Step(ArchiveFile open)
+    {
+        Volatile.Write(ref busySince, Stopwatch.GetTimestamp());
+        try
+        {
+            var committed = Volatile.Read(ref commitIndex);
+            open.ClosedMax = closedMax;
+            if (open.CatchUp(committed) && open.Summary.Archive.LogIndex < committed)
+            {
+                return true;
+            }
+
+            if (open.Summary.Archive.LogIndex > 0 && IsDue(prunedAt.Size, CheckSizeEvery / 2))
+            {
+                var byAge = IsDue(prunedAt.Age, CheckAgeEvery);
+                open.Prune(limits, byAge ? ClusterTime.UnixMs : null);
+                prunedAt = (Stopwatch.GetTimestamp(), byAge ? Stopwatch.GetTimestamp() : prunedAt.Age);
+            }
+
+            return false;
+        }
+        finally
+        {
+            Volatile.Write(ref busySince, 0);
+        }
+    }
+
+    private void Publish(ArchiveFile open)
+    {
+        var known = summary is { } before ? ArchiveGaps.Missed(before.Archive) : [];
+        if (ArchiveGaps.Missed(open.Summary.Archive).Except(known).Any())
+        {
+            gaps.Writer.TryWrite(true);
+            hasNewGap = true;
+        }
+
+        summary = open.Summary;
+        (progress.Index, progress.IsMigrated) = (Index, open.IsMigrated);
+        Interlocked.Exchange(ref advanced, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+    }
+
+    private void Recover(Exception error)
+    {
+        var isUnreadable = file is null && error is InvalidProtocolBufferException;
+        file?.Dispose();
+        file = null;
+        var text = $"Cannot update {ArchiveFile.PathIn(folder)}: {error.Message}";
+        try
+        {
+            if (isUnreadable || (error is SqliteException && ArchiveFile.IsDamage(error)))
+            {
+                (progress.Index, summary) = (0, null);
+                text += $". It is damaged, and is now {ArchiveFile.SetAside(folder, "damaged")}";
+            }
+        }
+        catch (Exception failure) when (IsFileError(failure))
+        {
+            text += $". {failure.Message}";
+        }
+
+        if (Interlocked.Exchange(ref problem, text) != text)
+        {
+            LogFailed(log, text);
+        }
+    }
+
+    /// <summary group="Archive">This server cannot read or update its archive, so lists and statistics may be incomplete. Reports and
+    /// acks are not affected.</summary>
+    /// <remarks>Check the free space and permissions of the data directory. Other servers have their own archive.</remarks>
+    [LoggerMessage(Level = LogLevel.Warning, EventName = "history.failed", Message = "{Problem}")]
+    private static partial void LogFailed(ILogger log, string problem);
+
+    /// <summary group="Archive">This server has set a file aside, or has removed incidents that a quorum recovery discarded.</summary>
+    /// <remarks>Delete the file once you no longer need it.</remarks>
+    [LoggerMessage(Level = LogLevel.Warning, EventName = "history.replaced", Message = "{Change}")]
+    private static partial void LogChanged(ILogger log, string change);
+}

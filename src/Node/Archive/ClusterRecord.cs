@@ -1,0 +1,120 @@
+using System.Collections.Immutable;
+using ClusterRas.Local;
+using ClusterRas.Protocol;
+using ClusterRas.Storage.Archive;
+using ClusterRas.Views;
+
+namespace ClusterRas.Node.Archive;
+
+/// <summary>Reads incidents and audit entries from the archive and the working set together.</summary>
+/// <remarks>The working set's version of an incident wins, so the newest changes show at once, and also while the archive fails.</remarks>
+/// <param name="archive">Null: it cannot be read.</param>
+internal sealed class ClusterRecord(NodeStatus status, ArchiveReader? archive)
+{
+    private readonly IncidentBook book = status.Book;
+
+    /// <summary>The archive may be ahead of this server's log, with entries that a recovery has discarded.</summary>
+    private long End => status.CommitIndex.Value + 1;
+
+    public Incident? Find(long id) =>
+        book.Incidents.GetValueOrDefault(new(new(id))) ?? (id < End ? archive?.Find(id)?.Incident : null);
+
+    /// <summary>The ids, newest first. Lazy.</summary>
+    public IEnumerable<long> Select(IncidentFilter filter)
+    {
+        var current = book.NewestFirst(filter.Before).Where(filter.Matches).Select(static one => one.Id.Index.Value);
+
+        // The working set has every open incident.
+        var archived =
+            archive is null || filter.IsOpen == true
+                ? []
+                : archive
+                    .Select(filter with { Before = Math.Min(filter.Before, End) })
+                    .Where(id => !book.Incidents.ContainsKey(new(new(id))));
+        return Merged(current, archived);
+    }
+
+    public RecordPage<Incident> Incidents(IncidentFilter filter, int count)
+    {
+        var ids = Select(filter).Take(count + 1).ToList();
+        List<Incident> found = [.. ids.Take(count).Select(Find).OfType<Incident>()];
+        var since = (ids.Count > count ? found[^1].OpenedUnixMs : filter.Period.Since) ?? 0;
+        var warnings = Warnings(since, filter.Period.Until ?? long.MaxValue).OfIncidents();
+        return new(found, ids.Count > count, [.. warnings]);
+    }
+
+    public RecordPage<Entry> Audit(long before, int count)
+    {
+        var acts = book
+            .Audit.Acts.Where(act => act.Index.Value < before)
+            .UnionBy(archive?.Acts(Math.Min(before, End)).Take(count + 1) ?? [], static act => act.Index)
+            .OrderByDescending(static act => act.Index.Value)
+            .ToList();
+        var since = acts.Count > count ? acts[count - 1].UnixMs ?? 0 : 0;
+        return new([.. acts.Take(count)], acts.Count > count, [.. Warnings(since, long.MaxValue).OfAudit()]);
+    }
+
+    /// <summary>Null: there is no such incident.</summary>
+    public IncidentContext? ContextOf(long id)
+    {
+        var context =
+            book.Incidents.TryGetValue(new(new(id)), out var current) ? IncidentContext.Of(book, current)
+            : id < End && archive?.Find(id) is { } story ? new(story.Incident) { Boot = story.Boot }
+            : null;
+        if (context is null || archive is null)
+        {
+            return context;
+        }
+
+        var (incident, signature) = (context.Incident, Diagnosis.Of(context.Incident).Signature);
+        var group =
+            incident.IsDrill || signature.Length == 0 ? null : archive.Group(signature, 0, CrashGroup.ListedMax);
+        return context with
+        {
+            Group = context.Group?.Count > (group?.Count ?? 0) ? context.Group : group,
+            Conditions = [.. context.Conditions.UnionBy(archive.Preceding(incident), static one => one.Incident)],
+            Repeat =
+                current is null && group is not null && RunningTask.Of(incident) is not null
+                    ? SuspectsAmong(archive.Neighbours(incident)).Of(incident)
+                    : context.Repeat,
+        };
+    }
+
+    public static RepeatSuspects SuspectsAmong(IEnumerable<Incident> incidents) =>
+        new(
+            IncidentBook.Empty with
+            {
+                Incidents = incidents.ToImmutableSortedDictionary(static one => one.Id, static one => one),
+            }
+        );
+
+    /// <summary>The removed agents whose names only the archive has.</summary>
+    public Dictionary<Fabric.NodeId, string> ForgottenNames() =>
+        archive is null || book.Agents.Former.Count < AgentRegistry.FormerMax
+            ? []
+            : archive
+                .Agents()
+                .Where(agent => book.Agents.Listed(agent.Node) is null && !book.Agents.Former.ContainsKey(agent.Node))
+                .ToDictionary();
+
+    public ArchiveWarnings Warnings(long since, long until) =>
+        new(status.OwnName(), archive?.Summary.Archive, since, until);
+
+    private static IEnumerable<long> Merged(IEnumerable<long> first, IEnumerable<long> second)
+    {
+        using var other = second.GetEnumerator();
+        var hasOther = other.MoveNext();
+        foreach (var id in first.Append(long.MinValue))
+        {
+            for (; hasOther && other.Current > id; hasOther = other.MoveNext())
+            {
+                yield return other.Current;
+            }
+
+            if (id != long.MinValue)
+            {
+                yield return id;
+            }
+        }
+    }
+}

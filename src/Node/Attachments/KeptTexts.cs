@@ -1,0 +1,46 @@
+using ClusterRas.Node.Archive;
+using ClusterRas.Protocol;
+using ClusterRas.Storage.Archive;
+
+namespace ClusterRas.Node.Attachments;
+
+/// <summary>Which attachment texts the cluster keeps: those that the archive lists, and those that it has not seen yet.</summary>
+internal sealed class KeptTexts(ArchiveAccess archive)
+{
+    /// <returns>The digests. Unless they are complete, no text may be deleted for lacking among them.</returns>
+    public async Task<(HashSet<string> Digests, bool IsComplete)> ListAsync(NodeStatus status, CancellationToken stop)
+    {
+        var (digests, warning) = await archive
+            .TryReadAsync(status, ArchiveAccess.OverlapEntries, reader => List(status, reader), stop)
+            .ConfigureAwait(false);
+        return (digests, warning is null);
+    }
+
+    /// <summary>For a backup, which must fail rather than leave texts out.</summary>
+    public async Task<HashSet<string>> ListAllAsync(NodeStatus status, CancellationToken stop) =>
+        (await archive.ReadAsync(status, reader => List(status, reader), stop).ConfigureAwait(false)).Result;
+
+    public async Task<bool> ContainsAsync(NodeStatus status, string digest, CancellationToken stop)
+    {
+        var (isKept, _) = await archive
+            .TryReadAsync(
+                status,
+                ArchiveAccess.OverlapEntries,
+                reader =>
+                    reader?.KeepsText(digest) == true
+                    || After(status, reader?.Summary.Archive.LogIndex ?? 0).Contains(digest),
+                stop
+            )
+            .ConfigureAwait(false);
+        return isKept;
+    }
+
+    private static HashSet<string> List(NodeStatus status, ArchiveReader? reader) =>
+        [.. reader?.Texts() ?? [], .. After(status, reader?.Summary.Archive.LogIndex ?? 0)];
+
+    private static IEnumerable<string> After(NodeStatus status, long index) =>
+        from incident in status.Book.Incidents.Values
+        from record in incident.Attachments
+        where record.Index.Value > index && record.Attachment.Sha256.Length > 0
+        select record.Attachment.Sha256;
+}

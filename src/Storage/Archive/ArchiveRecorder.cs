@@ -1,0 +1,247 @@
+using ClusterRas.Protocol;
+using ClusterRas.Storage.Sqlite;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Storage.Archive;
+
+/// <summary>Turns committed entries into rows, within one transaction. Its only state is in the database.</summary>
+internal sealed class ArchiveRecorder
+{
+    private readonly SqliteConnection database;
+    private readonly V1.HistorySummary summary;
+    private readonly V1.ArchiveExtent extent;
+    private readonly StoryTable stories;
+    private readonly NodeTable nodes;
+    private readonly HistoryRecorder history;
+    private readonly SortedDictionary<long, IncidentStory> unsaved = [];
+
+    // Boots and outages from release 0.4.0 can be ahead of the rest.
+    private long historyIndex;
+
+    public ArchiveRecorder(ArchiveTransaction transaction)
+    {
+        (database, summary, stories) = (transaction.Database, transaction.Summary, transaction.Stories);
+        (extent, historyIndex) = (summary.Archive, summary.LogIndex);
+        nodes = new(database);
+        history = new(new(database), nodes);
+    }
+
+    /// <summary>A recovery is appended without the master's time.</summary>
+    public static long? TimeOf(Entry entry) =>
+        entry.UnixMs ?? (entry.Payload as EntryPayload.Recovered)?.Warrant.UnixMs;
+
+    public static void PutAct(SqliteConnection database, Entry entry) =>
+        database
+            .Statement("INSERT OR REPLACE INTO acts VALUES(?1, ?2, ?3, ?4)")
+            .Bind(1, entry.Index.Value)
+            .Bind(2, entry.Term.Value)
+            .Bind(3, TimeOf(entry))
+            .Bind(4, LedgerCodec.Write(entry))
+            .Run();
+
+    /// <param name="entries">Those that follow the archive's last one.</param>
+    public void Apply(IEnumerable<Entry> entries)
+    {
+        foreach (var entry in entries)
+        {
+            Note(entry);
+            if (!nodes.Apply(entry))
+            {
+                continue;
+            }
+
+            if (entry.Payload is EntryPayload.Opened opened)
+            {
+                var story = unsaved[entry.Index.Value] = IncidentStory.Of([.. nodes.BootsOf(opened.Victim), entry]);
+                RecordOutage(story);
+                continue;
+            }
+
+            foreach (var id in Affected(entry))
+            {
+                if ((unsaved.GetValueOrDefault(id) ?? stories.FindSound(id)) is { } story)
+                {
+                    unsaved[id] = story.After(entry);
+                }
+            }
+        }
+
+        Save();
+    }
+
+    /// <summary>Takes over all that a snapshot holds, and ends the incidents that it no longer has.</summary>
+    /// <returns>The snapshot's state.</returns>
+    public IncidentBook Adopt(Snapshot snapshot)
+    {
+        var (before, book) = (extent.LogIndex, IncidentStory.Replay(snapshot.Entries));
+        nodes.Reset();
+        foreach (var entry in snapshot.Entries)
+        {
+            nodes.Apply(entry);
+            if (entry.Index.Value > before)
+            {
+                Note(entry);
+            }
+        }
+
+        foreach (var story in IncidentStory.AllOf(book, snapshot.Entries))
+        {
+            // One that is older and absent was dropped at a limit.
+            if (story.Changed.Value > before || story.Incident.IsOngoing || Has(story.Incident.Id))
+            {
+                Put(story);
+            }
+        }
+
+        Advance(snapshot.LastIndex, snapshot.LastTerm);
+        foreach (var id in database.Statement("SELECT id FROM incidents WHERE ongoing").Numbers())
+        {
+            if (!book.Incidents.ContainsKey(new(new(id))) && stories.FindSound(id) is { } story)
+            {
+                Put(story.After(new(snapshot.LastIndex, snapshot.LastTerm, Ending(story.Incident, book))));
+            }
+        }
+
+        return book;
+    }
+
+    /// <summary>Undoes this entry and all later ones, which a quorum recovery has discarded.</summary>
+    public void Rewind(long index)
+    {
+        foreach (var id in database.Statement("SELECT id FROM incidents WHERE id >= ?1").Bind(1, index).Numbers())
+        {
+            stories.Delete(id);
+        }
+
+        string[] undo =
+        [
+            "DELETE FROM acts WHERE id >= ?1",
+            "DELETE FROM outages WHERE id >= ?1",
+            "DELETE FROM boots WHERE id >= ?1 OR id <= -?1",
+            "UPDATE boots SET removed_ms = NULL, changed = ?1 - 1 WHERE changed >= ?1",
+            "UPDATE nodes SET changed = ?1 - 1 WHERE changed >= ?1",
+        ];
+        Array.ForEach(undo, sql => database.Statement(sql).Bind(1, index).Run());
+        historyIndex = 0;
+        foreach (var id in database.Statement("SELECT id FROM incidents WHERE changed >= ?1").Bind(1, index).Numbers())
+        {
+            if (stories.FindSound(id) is { } story)
+            {
+                Put(IncidentStory.Of([.. story.Entries.Where(entry => entry.Index.Value < index)]));
+            }
+        }
+
+        var gaps = extent.Gaps.Where(gap => gap.AfterIndex < index - 1).ToList();
+        gaps.ForEach(gap => gap.LastIndex = Math.Min(gap.LastIndex, index - 1));
+        extent.Gaps.Clear();
+        extent.Gaps.Add(gaps);
+        extent.LogIndex = Math.Min(extent.LogIndex, index - 1);
+        historyIndex = summary.LogIndex = index - 1;
+    }
+
+    /// <summary>How an incident most likely ended while this server was away. A peer's copy replaces the guess.</summary>
+    private static EntryPayload Ending(Incident incident, IncidentBook now)
+    {
+        if (incident.Condition is { } record)
+        {
+            return new EntryPayload.ConditionChanged(incident.Id, record.Condition, IsCleared: true, "");
+        }
+
+        var isSameBoot = now.Lives.GetValueOrDefault(incident.Victim)?.Current == incident.Life;
+        return new EntryPayload.Closed(incident.Id, isSameBoot ? CloseReason.HeardAgain : CloseReason.Rebooted, "");
+    }
+
+    /// <summary>Records what an entry means apart from incidents.</summary>
+    private void Note(Entry entry)
+    {
+        if (entry.Payload is EntryPayload.Recovered { Warrant.UnixMs: var recoveredAt })
+        {
+            var (index, lostFrom) = (entry.Index.Value, Math.Min(extent.LastUnixMs, recoveredAt));
+            extent.Gaps.Add(
+                new V1.ArchiveGap
+                {
+                    AfterIndex = index,
+                    LastIndex = index,
+                    FromUnixMs = lostFrom,
+                    UntilUnixMs = recoveredAt,
+                }
+            );
+        }
+        else if (entry.Payload is EntryPayload.FeatureLevelRaised raised)
+        {
+            extent.FeatureLevel = Math.Max(extent.FeatureLevel, raised.Level);
+        }
+
+        if (AuditRecord.IsAct(entry.Payload))
+        {
+            PutAct(database, entry);
+        }
+
+        Advance(entry.Index, entry.Term);
+        summary.NewestUnixMs = Math.Max(summary.NewestUnixMs, TimeOf(entry) ?? 0);
+        extent.LastUnixMs = TimeOf(entry) ?? extent.LastUnixMs;
+        if (entry.Index.Value > historyIndex)
+        {
+            history.Record(entry, summary.NewestUnixMs);
+        }
+    }
+
+    private void Advance(LogIndex index, Term term)
+    {
+        (extent.LogIndex, extent.Term) = (index.Value, term.Value);
+        summary.LogIndex = Math.Max(summary.LogIndex, index.Value);
+    }
+
+    private List<long> Affected(Entry entry)
+    {
+        List<long> ids = [.. IncidentStory.NamedBy(entry).Select(static id => id.Index.Value)];
+        foreach (var node in IncidentStory.NodesAffectedBy(entry))
+        {
+            Save();
+            var open = database.Statement(
+                "SELECT id FROM incidents INDEXED BY incidents_ongoing WHERE ongoing AND open AND node = ?1"
+            );
+            ids.AddRange(open.Bind(1, node.Value).Numbers());
+        }
+
+        if (entry.Payload is EntryPayload.BootDescribed described)
+        {
+            Save();
+            var ofBoot = database
+                .Statement("SELECT id FROM incidents WHERE node = ?1 AND id > ?2 AND boot = ?3")
+                .Bind(1, described.Node.Value)
+                .Bind(2, nodes.BootsOf(described.Node) is [var first, _, _, ..] ? first.Index.Value : 0)
+                .Bind(3, StoryTable.KeyOf(described.Boot));
+            ids.AddRange(ofBoot.Numbers());
+        }
+
+        return ids;
+    }
+
+    private bool Has(IncidentId id) =>
+        database.Statement("SELECT id FROM incidents WHERE id = ?1").Bind(1, id.Index.Value).Number() is not null;
+
+    private void Save()
+    {
+        foreach (var story in unsaved.Values)
+        {
+            Put(story);
+        }
+
+        unsaved.Clear();
+    }
+
+    private void Put(IncidentStory story)
+    {
+        stories.Put(story);
+        RecordOutage(story);
+    }
+
+    private void RecordOutage(IncidentStory story)
+    {
+        if (story.Changed.Value > historyIndex)
+        {
+            history.Record(story, summary.NewestUnixMs);
+        }
+    }
+}

@@ -1,0 +1,47 @@
+using ClusterRas.Storage.Sqlite;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Storage.Archive;
+
+/// <summary>One change of the archive, with its summary. Disposing it without a commit rolls it back.</summary>
+internal sealed class ArchiveTransaction : IDisposable
+{
+    private bool isCommitted;
+
+    public ArchiveTransaction(SqliteConnection database)
+    {
+        (Database, Stories, Summary) = (database, new(database), ArchiveSchema.ReadSummary(database));
+        database.Execute("BEGIN IMMEDIATE");
+    }
+
+    public SqliteConnection Database { get; }
+
+    public StoryTable Stories { get; }
+
+    /// <summary>The caller changes it, and the commit stores it.</summary>
+    public V1.HistorySummary Summary { get; }
+
+    public V1.HistorySummary Commit()
+    {
+        Summary.Archive.IncidentCount += Stories.CountChange;
+        ArchiveSchema.WriteSummary(Database, Summary);
+        Database.Execute("COMMIT");
+        isCommitted = true;
+        return Summary;
+    }
+
+    public void Dispose()
+    {
+        try
+        {
+            if (!isCommitted)
+            {
+                Database.Execute("ROLLBACK");
+            }
+        }
+        catch (SqliteException)
+        {
+            // After some errors SQLite has rolled back by itself.
+        }
+    }
+}

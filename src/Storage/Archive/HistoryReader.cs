@@ -1,0 +1,86 @@
+using ClusterRas.Fabric;
+using ClusterRas.Storage.Sqlite;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Storage.Archive;
+
+/// <summary>Queries the boots and outages of an archive.</summary>
+public sealed class HistoryReader
+{
+    private readonly SqliteConnection database;
+    private readonly V1.HistorySummary summary;
+
+    internal HistoryReader(SqliteConnection database, V1.HistorySummary summary) =>
+        (this.database, this.summary) = (database, summary);
+
+    /// <summary>Where the statistics can begin; null: there are no rows.</summary>
+    public long? Start() =>
+        database.Number("SELECT min(start_ms) FROM boots") is { } oldest
+            ? Math.Max(oldest, summary.CompleteFromUnixMs)
+            : null;
+
+    /// <summary>Each node's rows from the boot that was running at a time. Lazy: only one node's are in memory.</summary>
+    public IEnumerable<(NodeId Node, NodeHistory History)> Since(long unixMs)
+    {
+        // An outage that was found at the next boot can be dated a little after that boot began.
+        var from = unixMs - TimeSpan.MillisecondsPerDay;
+        using var outages = Query("outages", "boot_row", "boot_row, outages.id")
+            .Rows(HistoryTables.ReadOutage)
+            .GetEnumerator();
+        var (hasOutage, history) = (outages.MoveNext(), new NodeHistory());
+        foreach (var boot in Query("boots", "id", "boots.id").Rows(HistoryTables.ReadBoot))
+        {
+            if (history.Boots is [var first, ..] && first.Node != boot.Node)
+            {
+                yield return Completed();
+                history = new();
+            }
+
+            history.Boots.Add(boot);
+        }
+
+        if (history.Boots.Count > 0)
+        {
+            yield return Completed();
+        }
+
+        SqliteStatement Query(string table, string bootColumn, string order) =>
+            database
+                .Statement(
+                    $"{HistoryTables.RunningAt} SELECT {table}.* FROM running CROSS JOIN {table} USING(node) "
+                        + $"WHERE {table}.{bootColumn} >= running.id ORDER BY node, {order}"
+                )
+                .Bind(1, from);
+
+        (NodeId, NodeHistory) Completed()
+        {
+            var node = history.Boots[0].Node;
+            for (; hasOutage && outages.Current.Node == node; hasOutage = outages.MoveNext())
+            {
+                history.Outages.Add(outages.Current);
+            }
+
+            return (node, history);
+        }
+    }
+
+    public NodeHistory Of(NodeId node)
+    {
+        var history = new NodeHistory();
+        var boots = database.Statement("SELECT * FROM boots WHERE node = ?1 ORDER BY id");
+        history.Boots.AddRange(boots.Bind(1, node.Value).Rows(HistoryTables.ReadBoot));
+        var outages = database.Statement("SELECT * FROM outages WHERE node = ?1 ORDER BY boot_row, id");
+        history.Outages.AddRange(outages.Bind(1, node.Value).Rows(HistoryTables.ReadOutage));
+        return history;
+    }
+
+    /// <summary>When one of these nodes first failed with a signature; null: none has.</summary>
+    public long? FirstSeen(string signature, Func<NodeId, bool> includes) =>
+        database
+            .Statement("SELECT * FROM outages WHERE signature <> '' AND signature = ?1 ORDER BY start_ms")
+            .Bind(1, signature)
+            .Rows(HistoryTables.ReadOutage)
+            .Where(outage => outage.IsFailure && includes(outage.Node))
+            .Select(static outage => (long?)outage.StartUnixMs)
+            .FirstOrDefault();
+}
