@@ -21,7 +21,7 @@ public sealed class FullDiskTests : IDisposable
             "health says that the disk is too small for more than the ledger",
             async () =>
                 (await poor.StatusAsync())?.Health.Problems.Any(one =>
-                    one.Message.StartsWith("n3 cannot store the history or attachment texts", StringComparison.Ordinal)
+                    one.Message.StartsWith("n3 cannot store the archive or attachment texts", StringComparison.Ordinal)
                 ) == true
         );
 

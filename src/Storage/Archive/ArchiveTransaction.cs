@@ -24,7 +24,13 @@ internal sealed class ArchiveTransaction : IDisposable
     public V1.HistorySummary Commit()
     {
         Summary.Archive.IncidentCount += Stories.CountChange;
-        ArchiveSchema.WriteSummary(Database, Summary);
+
+        // A transaction that changes nothing costs no sync.
+        if (!Summary.Equals(ArchiveSchema.ReadSummary(Database)))
+        {
+            ArchiveSchema.WriteSummary(Database, Summary);
+        }
+
         Database.Execute("COMMIT");
         isCommitted = true;
         return Summary;
