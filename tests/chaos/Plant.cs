@@ -1,6 +1,7 @@
 using System.Globalization;
 using ClusterRas.Protocol;
 using ClusterRas.Storage;
+using ClusterRas.Storage.Archive;
 using ClusterRas.Storage.Sqlite;
 
 namespace ClusterRas.Chaos;
@@ -38,6 +39,16 @@ internal sealed record Plant(string Kind, Machine Machine, LifeName Life)
                 : $"INSERT INTO snapshot_entries SELECT log_index + 1000000, term, kind, payload FROM entries {where} "
                     + $"UNION ALL SELECT log_index + 1000000, term, kind, payload FROM snapshot_entries {where}"
         );
+        if (kind == LoseOne)
+        {
+            using var archive = SqliteConnection.Open(
+                ArchiveFile.PathIn(plant.Machine.DataPath),
+                create: false,
+                TimeSpan.FromSeconds(5)
+            );
+            new StoryTable(archive).Delete(id);
+        }
+
         return plant;
     }
 

@@ -194,11 +194,11 @@ internal sealed class Disk(Cluster cluster, Host host, DiskId id, Prng chance)
         return opening.State;
     }
 
-    /// <summary>At the end of a life: a real ledger says what its node knows.</summary>
+    /// <summary>At the end of a life: the archive of a real ledger says what its node knows.</summary>
     public void CompareIncidents(NodeStatus status)
     {
         _ = WriteLedger();
-        if (ledger is not null && StoredStory.Difference(ledger.Replay(), status.Book) is { } difference)
+        if (ledger is not null && StoredStory.Difference(ledger.Archived(), status.Book) is { } difference)
         {
             cluster.See(new Sighting.Broke(cluster.Now, host.Node, difference));
         }

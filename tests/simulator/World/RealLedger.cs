@@ -1,6 +1,7 @@
 using System.Globalization;
 using ClusterRas.Protocol;
 using ClusterRas.Storage;
+using ClusterRas.Storage.Archive;
 using ClusterRas.Storage.Sqlite;
 
 namespace ClusterRas.Simulator.World;
@@ -16,6 +17,7 @@ internal sealed class RealLedger(string parent, string name) : IDisposable
 
     private int generation;
     private Ledger? ledger;
+    private ArchiveProgress progress = new();
 
     /// <summary>What the running process writes to.</summary>
     /// <exception cref="InvalidOperationException">It is not open.</exception>
@@ -29,15 +31,18 @@ internal sealed class RealLedger(string parent, string name) : IDisposable
     public LedgerOpening Start(DiskId disk)
     {
         Close();
+        progress = new();
         var opening = Ledger.Open(
             new LedgerOptions
             {
                 Folder = Folder,
                 CheckpointPages = CheckpointPages,
                 NewDisk = () => disk,
+                Archive = progress,
             }
         );
         ledger = opening.Ledger;
+        CatchUp(opening.State.CommitIndex);
         return opening;
     }
 
@@ -55,14 +60,16 @@ internal sealed class RealLedger(string parent, string name) : IDisposable
         return told;
     }
 
-    /// <summary>The book of the snapshot and the entries that the files call committed.</summary>
-    public IncidentBook Replay()
+    /// <summary>The incidents of a real archive that has followed the ledger up to its stored commit index.</summary>
+    public Dictionary<IncidentId, Incident> Archived()
     {
-        using var database = SqliteConnection.OpenForReading(new LedgerFiles(Folder).Database, TimeSpan.Zero);
-        var stored = ((LedgerFinding.Sound)new LedgerExam(database).Run(null)).State;
-        return (stored.Snapshot?.Entries ?? [])
-            .Concat(stored.Entries.TakeWhile(entry => entry.Index.Value <= stored.CommitIndex.Value))
-            .Aggregate(IncidentBook.Empty, static (book, entry) => book.Apply(entry, Instant.Zero));
+        using (var database = SqliteConnection.OpenForReading(new LedgerFiles(Folder).Database, TimeSpan.Zero))
+        {
+            CatchUp(new(database.Number("SELECT shown_index FROM meta") ?? 0));
+        }
+
+        using var archive = new ArchiveReader(Folder);
+        return archive.Select(new()).Select(id => archive.Find(id)!.Incident).ToDictionary(incident => incident.Id);
     }
 
     /// <summary>The process is gone: the files stay as they are, with whatever is in the write-ahead log.</summary>
@@ -80,6 +87,15 @@ internal sealed class RealLedger(string parent, string name) : IDisposable
     }
 
     public void Dispose() => Close();
+
+    /// <summary>The archive follows only at a start and at the end, so snapshots in between must keep entries for it.</summary>
+    private void CatchUp(LogIndex committed)
+    {
+        using var archive = new ArchiveFile(Folder);
+        while (archive.CatchUp(committed.Value)) { }
+
+        progress.Index = archive.Summary.Archive.LogIndex;
+    }
 
     private void Close()
     {

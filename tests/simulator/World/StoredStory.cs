@@ -2,25 +2,25 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.World;
 
-/// <summary>Holds the incidents in a node's files against its book, which oracles hold against the log.</summary>
+/// <summary>Holds the incidents in a node's archive against its book, which oracles hold against the log.</summary>
 internal static class StoredStory
 {
     /// <summary>What differs; null: nothing.</summary>
-    public static string? Difference(IncidentBook stored, IncidentBook book)
+    public static string? Difference(IReadOnlyDictionary<IncidentId, Incident> stored, IncidentBook book)
     {
         foreach (var (id, incident) in book.Incidents)
         {
-            var (shown, known) = (stored.Incidents.GetValueOrDefault(id) is { } file ? Of(file) : null, Of(incident));
+            var (shown, known) = (stored.GetValueOrDefault(id) is { } file ? Of(file) : null, Of(incident));
             if (shown != known)
             {
-                return $"incident {id} is {shown?.ToString() ?? "not"} on disk, and {known} in the book";
+                return $"incident {id} is {shown?.ToString() ?? "not"} in the archive, and {known} in the book";
             }
         }
 
-        // The disk keeps more, but only of what is over.
+        // The archive keeps more, but only of what is over.
         return stored
-            .Incidents.Values.Where(row => row.IsOpen && !book.Incidents.ContainsKey(row.Id))
-            .Select(row => $"incident {row.Id} is open on disk, and not in the book")
+            .Values.Where(row => row.IsOpen && !book.Incidents.ContainsKey(row.Id))
+            .Select(row => $"incident {row.Id} is open in the archive, and not in the book")
             .FirstOrDefault();
     }
 
