@@ -76,13 +76,13 @@ public sealed class ManyIncidentsTests(Browser browser, ITestOutputHelper output
 
             var wanted = Math.Min(raised + AtOnceMax, to);
             await nodes.UntilAsync(
-                $"the ledger holds {wanted}",
+                $"the archive holds {wanted}",
                 async () =>
                     (await http.GetFromJsonAsync<JsonElement>(overview)).GetProperty("incidentsHeld").GetInt32()
                     == wanted
             );
         }
 
-        await tab.ShowsAsync($"; the ledger holds {to - Told} older ones, which are not searched");
+        await tab.ShowsAsync($"; the archive holds {to - Told} older ones, which are not searched");
     }
 }

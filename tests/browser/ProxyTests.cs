@@ -46,7 +46,7 @@ public sealed class ProxyTests(Browser browser) : PageBed(browser)
         // Without peers the stream is so thin that a buffering proxy stalls it, and the page reconnects.
         await tab.ShowsAsync("from n1;");
         await nodes[1].Programs.ReportAsync(new ReportRequest { Kind = EventKind.MemoryFault });
-        await tab.ShowsAsync("1 in the ledger");
+        await tab.ShowsAsync("1 in the archive");
 
         (await tab.Page.EvaluateAsync<string>("async () => (await fetch('metrics')).text()")).ShouldContain(
             "clusterras_is_master"

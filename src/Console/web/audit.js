@@ -18,7 +18,7 @@ const row = (act) =>
   );
 
 /** The stream has the newest actions. The archive has all, a page at a time. */
-export class Audit extends Component {
+class AuditLog extends Component {
   /** @type {Map<number, Act>} */
   acts = new Map();
   /** @type {string[]} */
@@ -48,7 +48,7 @@ export class Audit extends Component {
   }
 
   render() {
-    for (const act of state.audit.acts) this.acts.set(act.index, act);
+    for (const act of state.audit?.acts ?? []) this.acts.set(act.index, act);
     const acts = [...this.acts.values()].sort((left, right) => right.index - left.index);
     return [
       h("h1", null, "Audit"),
@@ -60,3 +60,5 @@ export class Audit extends Component {
     ];
   }
 }
+
+export const Audit = () => h(AuditLog, null);

@@ -16,6 +16,7 @@ export const state = {
   links: null,
   elections: null,
   topology: null,
+  /** @type {{ acts: import("./audit.js").Act[] } | null} */
   audit: null,
   incidents: new Map(),
   older: new Map(), // from before those; never updated
