@@ -101,7 +101,7 @@ public static class IncidentTimeline
             );
         }
 
-        if (incident is { Reports.Count: 0, FoundAtBoot: false, Kind: not EventKind.Condition })
+        if (incident is { Reports.Count: 0, FoundAtBoot: false, Kind: EventKind.Silent })
         {
             yield return At(
                 incident.Id,

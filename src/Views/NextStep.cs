@@ -21,6 +21,9 @@ public sealed record NextStep(string Text, string Command = "")
                 $"The condition is active. Repair {node}, and clear the condition if it remains.",
                 $"rasctl nodes clear {node} --type {condition.Type}"
             ),
+            { Kind: EventKind.Condition } => new(
+                "None: this condition has ended, and its release did not keep the details."
+            ),
             { Kind: EventKind.OutOfMemory } => new($"Check which workload exhausted the memory of {node}."),
             { Kind: EventKind.MemoryFault } => new($"Have the memory of {node} checked if this recurs."),
             { Kind: EventKind.LinkChange } => new("Check the cable and switch port if the change was not planned."),

@@ -64,7 +64,8 @@ internal sealed record NodePageView(
         };
         var cleared = record
             .Incidents(conditions, RowsMax / 2)
-            .Items.Select(static incident => incident.Condition!)
+            .Items.Select(static incident => incident.Condition)
+            .OfType<ConditionRecord>()
             .Where(static one => !one.IsActive);
         return new(
             status.Nodes.Listed(node) is { } found ? NodesPicture.Row(status, found, new(status, now)) : null,

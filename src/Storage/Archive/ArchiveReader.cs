@@ -141,7 +141,8 @@ public sealed class ArchiveReader : IDisposable
                     .Bind(3, incident.Id.Index.Value)
                     .Bind(4, StoryTable.KeyOf(incident.Life.Boot))
             )
-            .Select(static one => one.Condition!)
+            .Select(static one => one.Condition)
+            .OfType<ConditionRecord>()
             .Where(record => record.Precedes(incident));
 
     /// <summary>The incidents with the same signature that are nearest to one, itself included.</summary>

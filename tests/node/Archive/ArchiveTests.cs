@@ -138,6 +138,23 @@ public sealed class ArchiveTests
     }
 
     [Fact]
+    public void ConditionThatAnEarlierReleaseKeptWithoutDetails_BreaksNoPage()
+    {
+        var (site, log) = (new Known(), new SyntheticLog { UnixMs = 1_700_000_000_000 });
+        var node = new NodeId(1);
+        log.Boot(node, "k");
+        var (condition, panic) = (log.Open(node, EventKind.Condition), log.Open(node, EventKind.Panic));
+        using var server = Whole(log.Entries);
+        using var reader = server.Read();
+        var status = site.Status() with { CommitIndex = panic.Index };
+        var record = new Archive.ClusterRecord(status, reader);
+
+        record.ContextOf(panic.Index.Value)!.Preceding.ShouldBeEmpty();
+        NextStep.Of(status.Book, record.Find(condition.Index.Value)!, "n2", null).Text.ShouldContain("did not keep");
+        Stats.NodePageView.Of(status, node, reader.History.Of(node), record).Incidents.Count.ShouldBe(2);
+    }
+
+    [Fact]
     public void Backup_RestoresTheSameArchive()
     {
         using ArchivedLedger server = Whole(RandomLog.Of(1, 200)),
