@@ -256,7 +256,9 @@ public sealed class ConsoleHost : IAsyncDisposable
         if (found is null)
         {
             context.Response.StatusCode = StatusCodes.Status404NotFound;
-            await context.Response.WriteAsync("No incident has this id.\n").ConfigureAwait(false);
+            var reasons = source.Record.Warnings(await source.Read().ConfigureAwait(false));
+            var text = string.Join(' ', reasons.Prepend("No incident has this id."));
+            await context.Response.WriteAsync(text + "\n").ConfigureAwait(false);
             return;
         }
 

@@ -101,6 +101,44 @@ public sealed class ArchiveTests : IDisposable
         );
     }
 
+    [Fact]
+    public async Task DamageThatAQueryFinds_IsRepairedFromAPeer_AndABackupWithAGapReplacesNoWholeOne()
+    {
+        await cluster.StartAsync();
+        await FloodAsync(cluster[1], 400);
+        await SameAsync("incidents", "events", "list");
+        var backup = Path.Combine(cluster.Folder, "ras.db");
+        await RasctlAsync("ledger", "backup", backup, "--node=n3");
+        (await RasctlAsync("events", "close", $"{acked.Min()}")).ShouldContain("closed");
+
+        await cluster[3].StopAsync();
+        await cluster.StartAsync(cluster[3]);
+        await using (
+            var file = new FileStream(
+                Path.Combine(cluster[3].Data, "archive.db"),
+                FileMode.Open,
+                FileAccess.Write,
+                FileShare.ReadWrite
+            )
+        )
+        {
+            file.Position = file.Length / 2;
+            await file.WriteAsync(new byte[file.Length - file.Position], TestContext.Current.CancellationToken);
+        }
+
+        (await SameAsync("incidents", "events", "list")).Count.ShouldBeGreaterThanOrEqualTo(400);
+        Directory.GetFiles(cluster[3].Data, "archive.db.damaged-*").ShouldNotBeEmpty();
+
+        cluster[1].Kill();
+        cluster[2].Kill();
+        await cluster[3].StopAsync();
+        Array.ForEach(Directory.GetFiles(cluster[3].Data, "archive.db*"), File.Delete);
+        cluster[3].Start();
+        await cluster.UntilAsync("n3 answers", cluster[3].StatusAsync);
+        var again = await Rasctl.RunAsync(cluster.TopologyPath, "ledger", "backup", backup, "--force", "--node=n3");
+        again.Error.ShouldContain("a period that the new backup lacks");
+    }
+
     [Theory(Explicit = true)]
     [InlineData("0.2.0")]
     [InlineData(Release.Last)]

@@ -34,7 +34,7 @@ public sealed class OperatorActionTests
         var unknown = await BothAsync("close", "id=999999", "incidents/999999/close", "");
 
         unknown.Console.ShouldBe(HttpStatusCode.NotFound);
-        ((string)unknown.Api["message"]!).ShouldContain("already closed or unknown");
+        ((string)unknown.Api["message"]!).ShouldContain("no incident 999999");
         var acts = (await cluster[1].Operator.ListActsAsync(new(), RealNode.Soon)).Acts.Reverse();
         acts.Select(act => $"{act.Kind} {act.Detail}".Trim())
             .ShouldBe(["NodeAction start", "NodeAction release", "Close", "Maintenance", "Unmute"]);

@@ -33,7 +33,7 @@ async function refresh(held) {
   held.isLoading = true;
   try {
     const whole = await fetchIncident(held.id);
-    Object.assign(held, { whole, version, commitIndex, loadedAt: performance.now(), trouble: whole ? "" : "No incident has this ID. It may have expired." });
+    Object.assign(held, { whole, version, commitIndex, loadedAt: performance.now(), trouble: whole ? "" : ["No incident has this ID.", ...(state.overview?.incidentWarnings ?? [])].join(" ") });
   } catch (error) {
     held.trouble = `Cannot load the incident: ${error instanceof Error ? error.message : error}`;
     await new Promise((retry) => setTimeout(retry, retryMs));

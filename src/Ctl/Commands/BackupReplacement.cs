@@ -1,5 +1,6 @@
 using ClusterRas.Ctl.Text;
 using ClusterRas.Storage;
+using ClusterRas.Storage.Archive;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Commands;
@@ -55,9 +56,20 @@ internal static class BackupReplacement
         // A full archive drops a twentieth of its rows at a time.
         var (before, after) = (BackupExtras.Read(path, ArchiveRows), BackupExtras.Read(draft, ArchiveRows));
         return held.Count > 0 ? $"it has {held.Count} of the attachment texts that the new backup lacks"
+            : HasNewGap(path, draft) ? "its archive has a period that the new backup lacks"
             : after < before * 0.75 ? $"its archive has {before} records, and that of the new backup only {after}"
             : null;
     }
+
+    private static bool HasNewGap(string path, string draft) =>
+        BackupExtras.Read(path, ExtentOf) is { } old
+        && BackupExtras.Read(draft, ExtentOf) is { } next
+        && ArchiveGaps
+            .Missed(next)
+            .Any(gap => gap.UntilUnixMs > 0 && gap.AfterIndex < old.LogIndex && !old.Gaps.Contains(gap));
+
+    private static ArchiveExtent? ExtentOf(BackupExtras extras) =>
+        extras.History().Select(static bytes => HistoryPart.Parser.ParseFrom(bytes).Summary?.Archive).FirstOrDefault();
 
     private static int ArchiveRows(BackupExtras extras) =>
         extras

@@ -13,7 +13,13 @@ internal static class EventsCrashesCommand
     public static Command Create(AskingOptions asking, Surroundings surroundings)
     {
         var since = TimeOption.Create("--since", "Only incidents opened at or after this time", surroundings.Clock);
-        var command = new Command("crashes", "Group incidents by crash signature, most frequent first.") { since };
+        var command = new Command(
+            "crashes",
+            "Group incidents by crash signature, most frequent first. Drills do not count."
+        )
+        {
+            since,
+        };
         command.SetAction(
             async (parsed, stop) =>
             {

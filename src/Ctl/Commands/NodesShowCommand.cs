@@ -43,6 +43,7 @@ internal static class NodesShowCommand
                 var incidents = await EventsListCommand
                     .ListAsync(asked, new() { VictimNodeName = node.Name }, IncidentsShown, stop)
                     .ConfigureAwait(false);
+                surroundings.Warn(incidents.Warnings);
                 Write(Page.On(surroundings), new NodeNames(asked.Status), node, incidents);
                 return ExitCode.Done;
             }

@@ -60,7 +60,7 @@ internal sealed class ArchiveAccess(ArchiveKeeper keeper) : IDisposable
         }
     }
 
-    public static RpcException Unavailable(NodeStatus status, Exception error) =>
+    public RpcException Unavailable(NodeStatus status, Exception error) =>
         new(new(StatusCode.FailedPrecondition, Unreadable(status, error)));
 
     /// <summary>Null: nothing suggests that the archive is behind.</summary>
@@ -88,8 +88,9 @@ internal sealed class ArchiveAccess(ArchiveKeeper keeper) : IDisposable
 
     public void Dispose() => readers.Dispose();
 
-    private static string Unreadable(NodeStatus status, Exception error)
+    private string Unreadable(NodeStatus status, Exception error)
     {
+        keeper.NoteFailedRead(error);
         var reason = error is TimeoutException ? "it is busy, or its disk is slow" : error.Message.TrimEnd('.');
         return $"{status.OwnName()} cannot read its archive ({reason}), so older records are missing. Ask another server.";
     }

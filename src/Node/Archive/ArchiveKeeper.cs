@@ -12,8 +12,13 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Archive;
 
 /// <summary>Keeps the archive current and within its limits. The core only tells it the commit index, and no failure here stops the daemon.</summary>
-internal sealed partial class ArchiveKeeper(string folder, ArchiveLimits limits, ArchiveProgress progress, ILogger log)
-    : IDisposable
+internal sealed partial class ArchiveKeeper(
+    string folder,
+    ArchiveLimits limits,
+    ArchiveProgress progress,
+    CurrentMap core,
+    ILogger log
+) : IDisposable
 {
     /// <summary>The rest of a disk belongs to the ledger.</summary>
     public const long FreeBytesMin = 128 << 20;
@@ -39,6 +44,7 @@ internal sealed partial class ArchiveKeeper(string folder, ArchiveLimits limits,
     private volatile int closedMax;
     private volatile V1.HistorySummary? summary;
     private volatile bool hasNewGap;
+    private volatile bool isSuspect;
     private volatile string? problem;
 
     public string Folder => folder;
@@ -86,6 +92,16 @@ internal sealed partial class ArchiveKeeper(string folder, ArchiveLimits limits,
     {
         Volatile.Write(ref commitIndex, committed.Value);
         due.Writer.TryWrite(true);
+    }
+
+    /// <summary>A query has failed. The writer may never read the damaged page, so it checks the whole file.</summary>
+    public void NoteFailedRead(Exception error)
+    {
+        if (error is SqliteException && ArchiveFile.IsDamage(error))
+        {
+            isSuspect = true;
+            due.Writer.TryWrite(true);
+        }
     }
 
     public void NoteAskedPeers() => hasNewGap &= gaps.Reader.Count > 0;
@@ -192,6 +208,12 @@ internal sealed partial class ArchiveKeeper(string folder, ArchiveLimits limits,
         Volatile.Write(ref busySince, Stopwatch.GetTimestamp());
         try
         {
+            if (isSuspect)
+            {
+                isSuspect = false;
+                open.Verify();
+            }
+
             var committed = Volatile.Read(ref commitIndex);
             open.ClosedMax = closedMax;
             if (open.CatchUp(committed) && open.Summary.Archive.LogIndex < committed)
@@ -199,10 +221,14 @@ internal sealed partial class ArchiveKeeper(string folder, ArchiveLimits limits,
                 return true;
             }
 
-            if (open.Summary.Archive.LogIndex > 0 && IsDue(prunedAt.Size, CheckSizeEvery / 2))
+            if (
+                open.Summary.Archive.LogIndex > 0
+                && core.Book.Founding is not null
+                && IsDue(prunedAt.Size, CheckSizeEvery / 2)
+            )
             {
                 var byAge = IsDue(prunedAt.Age, CheckAgeEvery);
-                open.Prune(limits, byAge ? ClusterTime.UnixMs : null);
+                open.Prune(limits, byAge ? ClusterTime.UnixMs : null, core.Book.Incidents.Keys);
                 prunedAt = (Stopwatch.GetTimestamp(), byAge ? Stopwatch.GetTimestamp() : prunedAt.Age);
             }
 

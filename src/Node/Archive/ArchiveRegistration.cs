@@ -16,6 +16,7 @@ internal static class ArchiveRegistration
                 options.DataFolder,
                 options.ArchiveLimits,
                 provider.GetRequiredService<ArchiveProgress>(),
+                provider.GetRequiredService<CurrentMap>(),
                 provider.Logger("rasd")
             ))
             .AddSingleton<ArchiveAccess>()

@@ -17,7 +17,11 @@ internal sealed class ConsoleRecord(ArchiveKeeper keeper, ArchiveAccess archive)
     }
 
     public IReadOnlyList<string> Warnings(NodeStatus status) =>
-        [.. new ArchiveWarnings(status.OwnName(), keeper.Summary?.Archive, 0, long.MaxValue).OfIncidents()];
+        [
+            .. new ArchiveWarnings(status.OwnName(), keeper.Summary?.Archive, 0, long.MaxValue)
+                .OfIncidents()
+                .Concat(keeper.Problem is { } problem ? [problem] : []),
+        ];
 
     public async Task<IncidentContext?> FindAsync(NodeStatus status, long id, CancellationToken stop)
     {

@@ -54,7 +54,8 @@ internal sealed class RecordRpcs(StatusFeed feed, ArchiveAccess archive)
             var record = new ClusterRecord(status, reader);
             if (record.ContextOf(number) is not { } context)
             {
-                return (null, number > status.CommitIndex.Value ? [] : record.Warnings(0, long.MaxValue).OfIncidents());
+                var missing = record.Warnings(0, long.MaxValue);
+                return (null, number > status.CommitIndex.Value ? missing.Gaps("incidents") : missing.OfIncidents());
             }
 
             var names = Names(status, record.ForgottenNames());

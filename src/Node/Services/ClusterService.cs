@@ -62,7 +62,10 @@ internal sealed class ClusterService(
         var (incident, isChange) = await new IncidentClosing(feed, cluster)
             .CloseAsync(request.Id, Signed(request.By, request.Why), context.CancellationToken)
             .ConfigureAwait(false);
-        return new V1.CloseIncidentReply { Incident = view.Of(incident), Unchanged = !isChange };
+        var shown = incident is null
+            ? await record.GetIncidentAsync(request.Id, context.CancellationToken).ConfigureAwait(false)
+            : view.Of(incident);
+        return new V1.CloseIncidentReply { Incident = shown, Unchanged = !isChange };
     }
 
     /// <inheritdoc />

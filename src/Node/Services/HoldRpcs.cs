@@ -41,7 +41,7 @@ internal sealed class HoldRpcs(StatusFeed feed, ClusterClient cluster)
     private static IncidentId Releasable(IncidentBook book, ulong id) =>
         book.Incidents.GetValueOrDefault(new IncidentId(new LogIndex((long)Math.Min(id, long.MaxValue)))) switch
         {
-            null => throw Refused(StatusCode.NotFound, $"no incident {id} on this node"),
+            null => throw Refused(StatusCode.NotFound, $"incident {id} is closed or unknown, so nothing was released"),
             { IsHeld: false, Hold.LiftedAt: null } => throw Refused(
                 StatusCode.FailedPrecondition,
                 $"incident {id} is not held, so nothing was released; rasctl events list shows which are"

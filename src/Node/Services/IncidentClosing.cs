@@ -7,13 +7,13 @@ namespace ClusterRas.Node.Services;
 /// <summary>Has the master close an incident. It appends the entry only while the incident is open.</summary>
 internal sealed class IncidentClosing(StatusFeed feed, ClusterClient cluster)
 {
-    /// <returns>The incident afterwards, and whether this call has closed it.</returns>
-    /// <exception cref="RpcException">The core does not have the incident, or the master refuses.</exception>
-    public async Task<(Incident Incident, bool IsChange)> CloseAsync(ulong id, Warrant warrant, CancellationToken stop)
+    /// <returns>The incident afterwards, and whether this call has closed it. Null: the core, which drops only closed ones, lacks it.</returns>
+    /// <exception cref="RpcException">The master refuses.</exception>
+    public async Task<(Incident? Incident, bool IsChange)> CloseAsync(ulong id, Warrant warrant, CancellationToken stop)
     {
         var book = (await feed.ReadCurrentAsync(cluster, stop).ConfigureAwait(false)).Book;
         var incident = Find(book, id);
-        if (!incident.IsOpen)
+        if (incident is not { IsOpen: true })
         {
             return (incident, false);
         }
@@ -32,10 +32,6 @@ internal sealed class IncidentClosing(StatusFeed feed, ClusterClient cluster)
         return (Find(book, id), book.Audit.Find(entry) is not null);
     }
 
-    // The core drops only closed incidents.
-    private static Incident Find(IncidentBook book, ulong id) =>
-        book.Incidents.GetValueOrDefault(new(new LogIndex((long)Math.Min(id, long.MaxValue))))
-        ?? throw new RpcException(
-            new(StatusCode.NotFound, $"incident {id} is already closed or unknown; see rasctl events show {id}")
-        );
+    private static Incident? Find(IncidentBook book, ulong id) =>
+        book.Incidents.GetValueOrDefault(new(new LogIndex((long)Math.Min(id, long.MaxValue))));
 }

@@ -54,7 +54,7 @@ internal sealed class StatsService(StatusFeed feed, ArchiveKeeper keeper, Archiv
             }
             catch (Exception error) when (ArchiveKeeper.IsFileError(error))
             {
-                throw ArchiveAccess.Unavailable(status, error);
+                throw archive.Unavailable(status, error);
             }
         }
     }

@@ -105,11 +105,13 @@ public sealed class ArchiveFile : IDisposable
     }
 
     /// <param name="nowUnixMs">Null: only the size is checked.</param>
-    public void Prune(ArchiveLimits limits, long? nowUnixMs)
+    /// <param name="workingSet">The incidents that the core still has.</param>
+    public void Prune(ArchiveLimits limits, long? nowUnixMs, IEnumerable<IncidentId>? workingSet = null)
     {
         Change(transaction =>
         {
             var pruner = new ArchivePruner(transaction, limits);
+            pruner.Keep(workingSet?.Select(static id => id.Index.Value) ?? []);
             if (nowUnixMs is { } now)
             {
                 pruner.DropOld(now);
@@ -120,6 +122,15 @@ public sealed class ArchiveFile : IDisposable
         if (database.Number("PRAGMA page_count") * LedgerFiles.PageBytes > limits.Bytes * 1.1)
         {
             database.Execute("PRAGMA incremental_vacuum");
+        }
+    }
+
+    /// <exception cref="SqliteException">The file is damaged.</exception>
+    public void Verify()
+    {
+        if (ArchiveReader.FindDamage(folder) is { } damage)
+        {
+            throw new SqliteException(SqliteCode.Corrupt, 0, damage);
         }
     }
 
@@ -158,7 +169,9 @@ public sealed class ArchiveFile : IDisposable
         var database = SqliteConnection.Open(PathIn(folder), create: true, BusyTimeout);
         try
         {
-            database.Execute("PRAGMA trusted_schema=OFF; PRAGMA synchronous=FULL; PRAGMA journal_size_limit=16777216");
+            database.Execute(
+                "PRAGMA trusted_schema=OFF; PRAGMA synchronous=FULL; PRAGMA temp_store=MEMORY; PRAGMA journal_size_limit=16777216"
+            );
             ArchiveSchema.Ensure(database);
             return (database, ArchiveSchema.ReadSummary(database));
         }

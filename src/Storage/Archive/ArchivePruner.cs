@@ -3,7 +3,7 @@ using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Storage.Archive;
 
-/// <summary>Drops what is beyond the archive's limits, and notes that in its summary. Ongoing incidents stay.</summary>
+/// <summary>Drops what is beyond the archive's limits, and notes that in its summary. Incidents of the working set stay.</summary>
 internal sealed class ArchivePruner(ArchiveTransaction transaction, ArchiveLimits limits)
 {
     /// <summary>Of each family, the first incident and so many of the newest are no repeats.</summary>
@@ -12,7 +12,12 @@ internal sealed class ArchivePruner(ArchiveTransaction transaction, ArchiveLimit
     /// <summary>One round drops this part of the rows.</summary>
     private const int RoundDivisor = 20;
 
-    private const string Closed = "NOT ongoing";
+    /// <summary>With its other rows and indexes, an incident takes about this multiple of its entries.</summary>
+    private const int StoryOverhead = 2;
+
+    private const string KeptStoryBytes =
+        "SELECT sum(length(entries)) FROM temp.working_set CROSS JOIN stories USING(id)";
+    private const string Closed = "NOT ongoing AND id NOT IN (SELECT id FROM temp.working_set)";
     private const string WithText = "id IN (SELECT incident FROM texts)";
 
     private readonly SqliteConnection database = transaction.Database;
@@ -34,6 +39,18 @@ internal sealed class ArchivePruner(ArchiveTransaction transaction, ArchiveLimit
         extent.DroppedCount += count;
     }
 
+    /// <summary>Call it first. These incidents are still listed and can get new evidence, so the archive must keep up with them.</summary>
+    public void Keep(IEnumerable<long> workingSet)
+    {
+        database.Execute(
+            "CREATE TEMP TABLE IF NOT EXISTS working_set(id INTEGER PRIMARY KEY); DELETE FROM temp.working_set"
+        );
+        database
+            .Statement("INSERT INTO temp.working_set SELECT value FROM json_each(?1)")
+            .Bind(1, $"[{string.Join(',', workingSet)}]")
+            .Run();
+    }
+
     /// <summary>Call it about once an hour. A clock that has jumped ahead then erases a day's worth each time, not everything.</summary>
     public void DropOld(long nowUnixMs)
     {
@@ -48,7 +65,9 @@ internal sealed class ArchivePruner(ArchiveTransaction transaction, ArchiveLimit
 
     public void DropSurplus()
     {
-        while (Bytes > limits.Bytes && (DropRepeats() || DropOldest())) { }
+        // What cannot be dropped does not count, or it would push out everything else.
+        var keptBytes = Bytes > limits.Bytes ? StoryOverhead * database.Number(KeptStoryBytes) ?? 0 : 0;
+        while (Bytes - keptBytes > limits.Bytes && (DropRepeats() || DropOldest())) { }
 
         while (HasTooMuchText)
         {
@@ -120,8 +139,8 @@ internal sealed class ArchivePruner(ArchiveTransaction transaction, ArchiveLimit
 
     private bool DropOldest()
     {
-        const string Times = """
-            (SELECT ifnull(opened_ms, 0) AS at FROM incidents WHERE NOT ongoing UNION ALL SELECT ifnull(unix_ms, 0) FROM acts
+        const string Times = $"""
+            (SELECT ifnull(opened_ms, 0) AS at FROM incidents WHERE {Closed} UNION ALL SELECT ifnull(unix_ms, 0) FROM acts
                 UNION ALL SELECT start_ms FROM boots) WHERE at >= ?1
             """;
         var from = extent.KeptFromUnixMs;
@@ -144,14 +163,14 @@ internal sealed class ArchivePruner(ArchiveTransaction transaction, ArchiveLimit
     private void DropBefore(long unixMs)
     {
         var changes = database.Number("SELECT total_changes()");
-        var dated = database.Statement("SELECT id FROM incidents WHERE opened_ms < ?1 AND NOT ongoing");
+        var dated = database.Statement($"SELECT id FROM incidents WHERE opened_ms < ?1 AND {Closed}");
         var old = dated.Bind(1, unixMs).Numbers();
         old.ForEach(transaction.Stories.Delete);
 
         // Those of release 0.1.0 have no time, and are older than all that have one.
         if (old.Count > 0 || unixMs == 1)
         {
-            var undated = database.Statement("SELECT id FROM incidents WHERE opened_ms IS NULL AND NOT ongoing");
+            var undated = database.Statement($"SELECT id FROM incidents WHERE opened_ms IS NULL AND {Closed}");
             undated.Numbers().ForEach(transaction.Stories.Delete);
             database.Execute("DELETE FROM acts WHERE unix_ms IS NULL");
         }

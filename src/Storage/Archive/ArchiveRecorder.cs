@@ -86,11 +86,7 @@ internal sealed class ArchiveRecorder
 
         foreach (var story in IncidentStory.AllOf(book, snapshot.Entries))
         {
-            // One that is older and absent was dropped at a limit.
-            if (story.Changed.Value > before || story.Incident.IsOngoing || Has(story.Incident.Id))
-            {
-                Put(story);
-            }
+            Put(story);
         }
 
         Advance(snapshot.LastIndex, snapshot.LastTerm);
@@ -217,9 +213,6 @@ internal sealed class ArchiveRecorder
 
         return ids;
     }
-
-    private bool Has(IncidentId id) =>
-        database.Statement("SELECT id FROM incidents WHERE id = ?1").Bind(1, id.Index.Value).Number() is not null;
 
     private void Save()
     {

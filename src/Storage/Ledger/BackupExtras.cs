@@ -100,11 +100,5 @@ public sealed class BackupExtras
         return digests;
     }
 
-    private IEnumerable<byte[]> Blobs(string query)
-    {
-        for (var row = database.Statement(query); row.Step(); )
-        {
-            yield return row.Blob(0);
-        }
-    }
+    private IEnumerable<byte[]> Blobs(string query) => database.Statement(query).Rows(static row => row.Blob(0));
 }

@@ -52,6 +52,21 @@ public sealed class ArchiveLimitTests : IDisposable
             .ShouldStartWith("The archive no longer has the incidents before 2023-");
     }
 
+    [Fact]
+    public void WorkingSet_OutlastsEveryLimit_AndPushesNothingOut()
+    {
+        List<long> all = [.. Enumerable.Range(0, 1000).Select(at => Crash(at % 50, "5707"))];
+        log.Add(new EntryPayload.Audited("sysrq", KnownSite.Agent(1), "t", new("ana", "", log.UnixMs)));
+        Prune(None);
+        var workingSet = all.ConvertAll(id => new IncidentId(new(id)));
+
+        server.Archive.Prune(None with { Bytes = 1 << 20 }, null, workingSet);
+        server.Archive.Summary.Archive.KeptFromUnixMs.ShouldBe(0);
+        server.Archive.Prune(None with { Days = 0 }, log.UnixMs + Day, workingSet);
+
+        Ids().ShouldBe(all, ignoreOrder: true);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
