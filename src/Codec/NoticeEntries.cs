@@ -54,6 +54,16 @@ internal static class NoticeEntries
         return wire;
     }
 
+    public static EntryPayload.Unmuted Read(V1.Unmuted wire, Warrant warrant, ref FieldCheck check)
+    {
+        if (wire.Nodes.Where((node, at) => at > 0 && node <= wire.Nodes[at - 1]).Any())
+        {
+            check.Refuse("the nodes for which a mute ends do not ascend");
+        }
+
+        return new(check.Index(wire.Mute, "mute"), warrant) { Nodes = AgentEntries.Nodes(wire.Nodes, ref check) };
+    }
+
     public static EntryPayload.Muted Read(V1.Muted wire, Warrant warrant, ref FieldCheck check)
     {
         if (

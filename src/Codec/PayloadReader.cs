@@ -195,9 +195,10 @@ internal static class PayloadReader
                 MoreNodes = AgentEntries.Nodes(wire.Audited.MoreNodes, ref check),
             },
             V1.EntryPayload.PayloadOneofCase.Revoked => RevocationEntries.Read(wire.Revoked, ref check),
-            V1.EntryPayload.PayloadOneofCase.Unmuted => new EntryPayload.Unmuted(
-                check.Index(wire.Unmuted.Mute, "mute"),
-                Warrant(wire.Unmuted.Warrant, ref check)
+            V1.EntryPayload.PayloadOneofCase.Unmuted => NoticeEntries.Read(
+                wire.Unmuted,
+                Warrant(wire.Unmuted.Warrant, ref check),
+                ref check
             ),
             _ => null,
         };

@@ -151,7 +151,12 @@ internal static class PayloadWriter
             },
             EntryPayload.Unmuted unmuted => new()
             {
-                Unmuted = new V1.Unmuted { Mute = (ulong)unmuted.Mute.Value, Warrant = Write(unmuted.Warrant) },
+                Unmuted = new V1.Unmuted
+                {
+                    Mute = (ulong)unmuted.Mute.Value,
+                    Warrant = Write(unmuted.Warrant),
+                    Nodes = { unmuted.Nodes.Select(static node => (uint)node.Value) },
+                },
             },
             _ => throw new UnreachableException(payload.GetType().Name),
         };

@@ -238,7 +238,14 @@ public abstract record EntryPayload
 
     /// <summary>A mute ends before its time.</summary>
     /// <param name="Mute">Its entry.</param>
-    public sealed record Unmuted(LogIndex Mute, Warrant Warrant) : EntryPayload;
+    public sealed record Unmuted(LogIndex Mute, Warrant Warrant) : EntryPayload
+    {
+        /// <summary>From feature level 9: the nodes for which it ends, ascending; empty: all. It continues for the others.</summary>
+        public EquatableArray<NodeId> Nodes { get; init; }
+
+        /// <summary>It names this node, or none.</summary>
+        public bool Includes(NodeId node) => Nodes.Count == 0 || Nodes.AsSpan().BinarySearch(node) >= 0;
+    }
 
     /// <summary>Every node supports this feature level; once this is committed, its formats may be written.</summary>
     public sealed record FeatureLevelRaised(int Level) : EntryPayload;

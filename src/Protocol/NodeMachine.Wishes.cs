@@ -262,7 +262,7 @@ public sealed partial class NodeMachine
             // Whose book ends before the mute has not read it yet.
             EntryPayload.Unmuted unmuted => raft.Leader is not null
                 && unmuted.Mute.CompareTo(raft.CommitIndex) <= 0
-                && !Book.NoticeRules.Mutes.ContainsKey(unmuted.Mute),
+                && MuteRules.HasEnded(Book.NoticeRules, unmuted),
             _ => false,
         };
 

@@ -59,6 +59,7 @@ public static class ActNodes
         act switch
         {
             EntryPayload.Muted muted => muted.AllNodes,
+            EntryPayload.Unmuted unmuted => unmuted.Nodes,
             EntryPayload.Audited audited => [audited.Node, .. audited.MoreNodes],
             EntryPayload.Ordered ordered => ordered.Order.Nodes,
             EntryPayload.AgentsRemoved removed => removed.Nodes,

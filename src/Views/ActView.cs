@@ -63,6 +63,7 @@ public static class ActView
             case EntryPayload.Unmuted unmuted:
                 shown.Kind = V1.ActKind.Unmute;
                 shown.Mute = (ulong)unmuted.Mute.Value;
+                shown.NodeName = ActNodes.Of(unmuted, view.Name);
                 Sign(shown, unmuted.Warrant);
                 break;
             case EntryPayload.Audited audited:

@@ -36,6 +36,9 @@ public sealed class ActionTests(Browser browser) : PageBed(browser)
         await tab.ShootAsync("actions");
         await ActAsync("Release", "new fan");
         await ActAsync("Quarantine", "still hot");
+        await files.RunAsync("maintenance", "n[2-3]", "--for", "1h", "--credentials", files.Admin);
+        await ActAsync("End for this node", "cooled");
+        (await files.RunAsync("mute", "list", "--credentials", files.Admin)).ShouldContain("n2 (maintenance)");
         await ActAsync("Start maintenance", SampleCrash.Markup);
         await tab.ShowsAsync($"(ada: {SampleCrash.Markup})");
         await ActAsync("Close incident", "scrapped");
@@ -54,6 +57,7 @@ public sealed class ActionTests(Browser browser) : PageBed(browser)
             "done",
             "scrapped",
             SampleCrash.Markup,
+            "cooled",
             "still hot",
             "new fan",
         ]);

@@ -102,6 +102,32 @@ public sealed class MuteTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData(true, "", "cn1")]
+    [InlineData(false, "cn2", "")]
+    public async Task MaintenanceEnd_ForPartOfAWindow_NamesHostsOnlyToAClusterThatSupportsIt(
+        bool isSupported,
+        string remainder,
+        string hosts
+    )
+    {
+        node.Mutes.CanEndForHosts = isSupported;
+        node.Mutes.Mutes.Add(
+            new Mute
+            {
+                Id = 1,
+                NodeName = "cn[1-2]",
+                By = "ana",
+                Maintenance = true,
+            }
+        );
+
+        (await AskAsync("maintenance", "cn1", "--end", "--by", "ana")).ExitCode.ShouldBe(0);
+
+        string.Concat(node.Requests.OfType<MuteRequest>().Select(request => request.Mute.NodeName)).ShouldBe(remainder);
+        node.Requests.OfType<UnmuteRequest>().ShouldHaveSingleItem().Hosts.ShouldBe(hosts);
+    }
+
+    [Theory]
     [InlineData("30")]
     [InlineData("m")]
     [InlineData("0s")]

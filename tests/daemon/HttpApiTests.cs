@@ -253,7 +253,12 @@ public sealed partial class HttpApiTests
         var all = await CallAsync(ops, "/mutes", """{"all": true, "kinds": ["oom"], "for": "1h"}""");
         (all["node"], all["kinds"]!.ToJsonString()).ShouldBe((null, """["oom"]"""));
         await CallAsync(ops, $"/mutes/{all["id"]}/end", "{}");
-        await CallAsync(ops, "/maintenance", """{"hosts": "n[1-2]", "for": "2h", "why": "fans"}""");
+        var window = await CallAsync(ops, "/maintenance", """{"hosts": "n[1-3]", "for": "2h", "why": "fans"}""");
+        var end = $"/mutes/{window["id"]}/end";
+        await RefusedAsync(ops, end, """{"hosts": ""}""", 400, "hosts is empty");
+        var part = await CallAsync(ops, end, """{"hosts": "n3"}""");
+        $"{part["hosts"]} {part["remaining"]}".ShouldBe("n3 n[1-2]");
+        await RefusedAsync(ops, end, """{"hosts": "n3"}""", 404, "does not cover n3");
         var mute = (await CallAsync(ops, "/mutes"))["mutes"]!.AsArray().ShouldHaveSingleItem()!;
         $"{mute["node"]} {mute["maintenance"]} {mute["by"]} {mute["why"]}".ShouldBe("n[1-2] true otto fans");
 

@@ -81,6 +81,39 @@ public sealed class NodesTests : IDisposable
         await cluster.SaidAsync(cluster[1], "removed the agents cn[9-10]");
     }
 
+    [Fact]
+    public async Task MaintenanceEnd_ForTwoNodesOfOneWindowAtOnce_EndsBoth_AndStartsNoWindow()
+    {
+        files = await TlsFiles.StartAsync(cluster);
+        await SaysAsync("nodes add cn[1-4]", 0);
+        await SaysAsync("maintenance cn[1-4] --for 1h", 0);
+        var server = cluster[1].Operator;
+        var window = (await server.ListMutesAsync(new(), RealNode.Soon)).Mutes.ShouldHaveSingleItem();
+
+        await Task.WhenAll(
+            SaysAsync("maintenance cn1 --end", 0, "ended the maintenance of cn1,"),
+            SaysAsync("maintenance cn2 --end", 0, "ended the maintenance of cn2,")
+        );
+
+        var rest = (await server.ListMutesAsync(new(), RealNode.Soon)).Mutes.ShouldHaveSingleItem();
+        (rest.Id, rest.NodeName).ShouldBe((window.Id, "cn[3-4]"));
+        var acts = (await server.ListActsAsync(new(), RealNode.Soon)).Acts.Where(act => act.LogIndex > window.Id);
+        acts.Select(act => $"{act.Kind} {act.NodeName}").Order().ShouldBe(["Unmute cn1", "Unmute cn2"]);
+        await SaysAsync("audit", 0, $"mute {window.Id} for cn1");
+
+        // What the rasctl of release 0.4.0 sends to end it for cn3.
+        await server.MuteAsync(
+            new()
+            {
+                Mute = new(rest) { NodeName = "cn4" },
+                RemainderOf = rest.Id,
+            },
+            RealNode.Soon
+        );
+        await server.UnmuteAsync(new() { Id = rest.Id }, RealNode.Soon);
+        (await server.ListMutesAsync(new(), RealNode.Soon)).Mutes.ShouldHaveSingleItem().NodeName.ShouldBe("cn4");
+    }
+
     private async Task SaysAsync(string line, int exitCode, params string[] texts)
     {
         string[] login = line.Contains("--credentials", StringComparison.Ordinal) ? [] : ["--credentials", files.Admin];

@@ -25,19 +25,21 @@ public sealed class OperatorActionTests
         await OneChangesAsync("close", $"id={incident}", $"incidents/{incident}/close", "");
         var started = await BothAsync(
             "maintenance",
-            "node=n2&minutes=600",
+            "node=n[2-3]&minutes=600",
             "maintenance",
-            """ "hosts": "n2", "for": "10h", """
+            """ "hosts": "n[2-3]", "for": "10h", """
         );
         started.Console.ShouldBe(HttpStatusCode.NoContent);
-        await OneChangesAsync("end-maintenance", $"id={started.Api["id"]}", $"mutes/{started.Api["id"]}/end", "");
+        var window = started.Api["id"];
+        await OneChangesAsync("end-maintenance", $"id={window}&node=n3", $"mutes/{window}/end", """ "hosts": "n3", """);
+        await OneChangesAsync("end-maintenance", $"id={window}", $"mutes/{window}/end", "");
         var unknown = await BothAsync("close", "id=999999", "incidents/999999/close", "");
 
         unknown.Console.ShouldBe(HttpStatusCode.NotFound);
         ((string)unknown.Api["message"]!).ShouldContain("no incident 999999");
         var acts = (await cluster[1].Operator.ListActsAsync(new(), RealNode.Soon)).Acts.Reverse();
         acts.Select(act => $"{act.Kind} {act.Detail}".Trim())
-            .ShouldBe(["NodeAction start", "NodeAction release", "Close", "Maintenance", "Unmute"]);
+            .ShouldBe(["NodeAction start", "NodeAction release", "Close", "Maintenance", "Unmute", "Unmute"]);
 
         async Task OneChangesAsync(string action, string form, string path, string members)
         {

@@ -49,11 +49,11 @@ public sealed class LineLogTests
                 new Fabric.LinkId(new Fabric.NodeId(3), default, Fabric.TransportKind.Grpc),
                 "too long"
             );
-            logger.UnmuteAsked("ann", 7, "ticket #3", 9);
+            logger.UnmuteAsked("ann", 7, "n1", "ticket #3", 9);
         }
 
         output.ToString().ShouldContain("A frame on db3/die0/grpc was dropped");
-        output.ToString().ShouldContain("ann ended mute 7: ticket #3 (entry 9)");
+        output.ToString().ShouldContain("ann ended mute 7 for n1: ticket #3 (entry 9)");
     }
 
     [Fact]

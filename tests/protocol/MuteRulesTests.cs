@@ -7,6 +7,7 @@ public sealed class MuteRulesTests
     private const long Now = 1_800_000_000_000;
     private const long Hour = 3_600_000;
 
+    private readonly List<Entry> log = [];
     private IncidentBook book = IncidentBook.Empty with { FeatureLevel = FeatureLevels.Supported };
     private long index;
 
@@ -102,6 +103,77 @@ public sealed class MuteRulesTests
     }
 
     [Fact]
+    public void EndForSomeNodes_NamesOnlyThoseStillCovered_AndTheLastEndsTheWindow()
+    {
+        Ask(Window(1, Hour) with { MoreNodes = [new(2), new(3)] });
+
+        End(1, 1).ShouldBe("");
+        End(1, 1, 2, 9).ShouldBe("");
+        End(1, 2).ShouldBe("");
+
+        book.Audit.Acts.Skip(1)
+            .Select(act => ((EntryPayload.Unmuted)act.Payload).Nodes.Single().Value)
+            .ShouldBe([1, 2]);
+        Rules.Mutes[new(1)].ShouldBe(Window(3, Hour));
+        Rules.IsInMaintenance(new(1), Now).ShouldBeFalse();
+        End(1, 3).ShouldBe("");
+        Rules.Retained.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void EndForSomeNodes_IsRefused_ForTheWholeCluster_AndWhileAMemberRunsTheLastRelease()
+    {
+        Ask(Window(1, Hour) with { Node = null });
+        Ask(Window(1, Hour) with { MoreNodes = [new(2)] });
+        End(1, 1).ShouldContain("cannot end for single nodes");
+
+        book = book with { FeatureLevel = FeatureLevels.LastRelease };
+        End(2, 1).ShouldContain("feature level");
+        End(2).ShouldBe("");
+
+        Rules.Mutes.Keys.ShouldBe([new LogIndex(1)]);
+    }
+
+    [Fact]
+    public void Snapshot_KeepsAnEndForSomeNodes_ThatTheAuditRecordHasDropped()
+    {
+        Ask(Window(1, Hour) with { MoreNodes = [new(2), new(3)] });
+        End(1, 2);
+        for (var count = 0; count < AuditRecord.ActsMax; count++)
+        {
+            Ask(Window(5, Hour));
+            End(index);
+        }
+
+        var retained = book.Retain(10).Retained;
+        var replayed = IncidentStory.Replay(log.Where(entry => retained.Contains(entry.Index)));
+
+        replayed.NoticeRules.Mutes.ShouldHaveSingleItem().Value.AllNodes.ShouldBe([new(1), new(3)]);
+        replayed.NoticeRules.Retained.ShouldBe(Rules.Retained);
+    }
+
+    [Fact]
+    public void EndedNodes_CountTowardsTheLimit_UntilTheirWindowEnds()
+    {
+        var others = Enumerable.Range(1, 19_999).ToArray();
+        for (var count = 0; count < 20; count++)
+        {
+            Ask(Wide()).ShouldBe("");
+            End(index, others).ShouldBe("");
+        }
+
+        Ask(Wide()).ShouldStartWith("at most");
+        End(1, 0);
+        Ask(Wide()).ShouldBe("");
+
+        EntryPayload.Muted Wide() =>
+            Window(0, Hour, by: $"{index}") with
+            {
+                MoreNodes = [.. others.Select(number => new NodeId(number))],
+            };
+    }
+
+    [Fact]
     public void Lookups_AgreeWithAScanOfAllMutes()
     {
         var random = new Random(1);
@@ -144,9 +216,19 @@ public sealed class MuteRulesTests
 
     private string Ask(EntryPayload.Muted request) => MuteRules.Decide(book, request, entry => Append(entry)).Refusal;
 
+    private string End(long mute, params int[] nodes)
+    {
+        var request = new EntryPayload.Unmuted(new(mute), new("ana", "", Now))
+        {
+            Nodes = [.. nodes.Select(number => new NodeId(number))],
+        };
+        return MuteRules.Decide(book, request, entry => Append(entry)).Refusal;
+    }
+
     private string Append(EntryPayload payload)
     {
-        book = book.Apply(new Entry(new(++index), new(1), payload), default);
+        log.Add(new Entry(new(++index), new(1), payload));
+        book = book.Apply(log[^1], default);
         return "";
     }
 }

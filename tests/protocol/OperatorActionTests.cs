@@ -84,7 +84,7 @@ public sealed class OperatorActionTests
             [.. chosen.Where(node => book.Agents.Listed(node) is not null)],
             warrant
         );
-        return random.Next(10) switch
+        return random.Next(13) switch
         {
             0 => Ordering(order with { Kind = OrderKind.Quarantine, Reason = "fans" }),
             1 => Ordering(order with { Kind = OrderKind.Release }),
@@ -110,7 +110,17 @@ public sealed class OperatorActionTests
                 book.NoticeRules.Mutes.Keys.First(),
                 warrant
             ),
-            6 or 7 or 8 => new EntryPayload.Muted(agents[^random.Next(1, 3)], [], Far, true, warrant),
+            9 or 10 or 11 when !book.NoticeRules.Mutes.IsEmpty => new EntryPayload.Unmuted(
+                book.NoticeRules.Mutes.Keys.First(),
+                warrant
+            )
+            {
+                Nodes = [.. agents.GetRange(agents.Count - random.Next(2, 7), random.Next(1, 3))],
+            },
+            >= 6 and <= 11 => new EntryPayload.Muted(agents[^random.Next(5, 7)], [], Far, true, warrant)
+            {
+                MoreNodes = [.. agents[^3..]],
+            },
             _ => new EntryPayload.NoOp(),
         };
 
@@ -216,42 +226,52 @@ public sealed class OperatorActionTests
 
     private void CheckMaintenance()
     {
-        var windows = new Dictionary<LogIndex, (NodeId?, string)>();
+        var windows = new Dictionary<LogIndex, EntryPayload.Muted>();
+        var changedAt = new Dictionary<LogIndex, long>();
         foreach (var act in site.Book.Audit.Acts)
         {
             if (act.Payload is EntryPayload.Muted muted)
             {
-                windows.Values.ShouldNotContain(Key(muted), "a repeated request makes one window");
-                windows[act.Index] = Key(muted);
+                windows.Values.Select(Key).ShouldNotContain(Key(muted), "a repeated request makes one window");
+                sent.Values.ShouldContain(muted, "an operator started every window");
+                windows[act.Index] = muted;
             }
             else if (act.Payload is EntryPayload.Unmuted end)
             {
-                windows.Remove(end.Mute).ShouldBeTrue("a window ends once");
+                windows.Remove(end.Mute, out var window).ShouldBeTrue("a window ends once");
+                end.Nodes.All(window!.Includes).ShouldBeTrue("it ends once for each node");
+                changedAt.TryAdd(end.Mute, act.Index.Value);
+                if (end.Nodes.Count > 0 && window.AllNodes.Except(end.Nodes).ToList() is [var first, .. var more])
+                {
+                    windows[end.Mute] = window with { Node = first, MoreNodes = [.. more] };
+                }
             }
         }
 
-        Cluster.Machines.ForEach(one => one.Book.NoticeRules.Mutes.Keys.ShouldBe(windows.Keys, ignoreOrder: true));
+        Cluster.Machines.ForEach(one => one.Book.NoticeRules.Mutes.ShouldBe(windows, ignoreOrder: true));
         foreach (var (id, seen) in granted)
         {
             if (sent[id] is EntryPayload.Muted muted)
             {
-                // The window that answers the request was not one that had ended before.
+                // The window that answers the request was not one that had ended before, for any of its nodes.
                 site.Book.Audit.Acts.Where(act => act.Payload is EntryPayload.Muted known && Key(known) == Key(muted))
-                    .ShouldContain(act => EndOf(act.Index) > committedBefore[id]);
+                    .ShouldContain(act => changedAt.GetValueOrDefault(act.Index, long.MaxValue) > committedBefore[id]);
             }
             else if (sent[id] is EntryPayload.Unmuted end)
             {
-                windows.ShouldNotContainKey(end.Mute);
-                (seen.Book.Audit.Find(end) is not null).ShouldBe(Acts.Contains(end));
+                (windows.GetValueOrDefault(end.Mute)?.AllNodes ?? []).Where(end.Includes).ShouldBeEmpty();
+                MuteRules.EntryOf(seen.Book, end).ShouldBe(MuteRules.EntryOf(site.Book, end));
             }
         }
 
-        static (NodeId?, string) Key(EntryPayload.Muted muted) => (muted.Node, muted.Warrant.By);
-    }
+        foreach (var end in Acts.OfType<EntryPayload.Unmuted>())
+        {
+            var request = (EntryPayload.Unmuted)sent[(ulong)end.Warrant.UnixMs];
+            MuteRules.EntryOf(site.Book, request).ShouldBe(end, "a request makes one entry, for its own nodes");
+        }
 
-    private long EndOf(LogIndex mute) =>
-        site.Book.Audit.Acts.Find(act => (act.Payload as EntryPayload.Unmuted)?.Mute == mute)?.Index.Value
-        ?? long.MaxValue;
+        static (EquatableArray<NodeId>, string) Key(EntryPayload.Muted muted) => (muted.AllNodes, muted.Warrant.By);
+    }
 
     private void Run(double seconds) =>
         Cluster.RunUntil(

@@ -308,6 +308,7 @@ public static class Samples
             AwaitsHoldDecision = true,
         },
         new EntryPayload.Unmuted(new LogIndex(300), new Warrant("anna", "", 1)),
+        new EntryPayload.Unmuted(new LogIndex(300), new Warrant("anna", "", 1)) { Nodes = [new(0), new(4)] },
         new EntryPayload.GroupChanged(
             [new Voter(new NodeId(0), Disk)],
             new Voter(new NodeId(4), Disk),

@@ -97,6 +97,10 @@ public static class HistoryPicture
                 $"released the actions of incident {string.Join(", ", release.Incidents)}",
                 release.Warrant
             ),
+            EntryPayload.Unmuted { Nodes.Count: > 0 } part => (
+                $"ended mute {part.Mute} for {ActNodes.Of(part, status.Of)}",
+                part.Warrant
+            ),
             EntryPayload.Unmuted unmuted => ($"ended mute {unmuted.Mute}", unmuted.Warrant),
             EntryPayload.Closed closed => ($"closed incident {closed.Incident}", new Warrant(closed.By, closed.Why, 0)),
             _ => (entry.Payload.GetType().Name, (Warrant?)null),

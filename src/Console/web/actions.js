@@ -98,6 +98,16 @@ const maintenanceAction = (node, maintenance) =>
         fields: () => [reason(), period()],
       };
 
+/** @type {(node: string, id: number) => Action} */
+const leaveMaintenanceAction = (node, id) => ({
+  action: "end-maintenance",
+  button: "End for this node",
+  title: `End the maintenance of ${node}`,
+  effect: "Notifications and automatic recovery resume. The window's other nodes stay in maintenance.",
+  values: { id, node },
+  fields: reason,
+});
+
 /** @type {(node: string, quarantined: boolean) => Action} */
 const quarantineAction = (node, quarantined) => ({
   values: { node },
@@ -125,6 +135,7 @@ class NodeButtons extends Polled {
     const node = this.state.data?.nodes[0];
     const quarantined = node?.quarantined ?? this.props.quarantined ?? false;
     const maintenance = node?.maintenance;
+    const shared = maintenance?.hosts && maintenance.hosts !== name ? maintenance : null;
     return h(
       "div",
       { class: "node-actions" },
@@ -139,7 +150,11 @@ class NodeButtons extends Polled {
             "div",
             { class: "actions" },
             children,
-            node && [h(ActionButton, maintenanceAction(name, maintenance)), h(ActionButton, quarantineAction(name, quarantined))],
+            node && [
+              h(ActionButton, maintenanceAction(name, maintenance)),
+              shared && h(ActionButton, leaveMaintenanceAction(name, shared.id)),
+              h(ActionButton, quarantineAction(name, quarantined)),
+            ],
           )
         : h("p", { class: "note" }, session() ? "Read-only: actions need the operator role." : "Read-only: actions need TLS and a login."),
     );

@@ -20,8 +20,11 @@ internal static class MuteCalls
         return reply.Mute;
     }
 
-    public static Task UnmuteAsync(this ReachedNode asked, UnmuteRequest request, CancellationToken stop) =>
-        asked.ChangeAsync(asked.Cluster.UnmuteAsync, request, Advice, stop);
+    public static Task<UnmuteReply> UnmuteAsync(
+        this ReachedNode asked,
+        UnmuteRequest request,
+        CancellationToken stop
+    ) => asked.ChangeAsync(asked.Cluster.UnmuteAsync, request, Advice, stop);
 
     public static Task<ListMutesReply> ListMutesAsync(this ReachedNode asked, CancellationToken stop) =>
         asked.ReadAsync(asked.Cluster.ListMutesAsync, new ListMutesRequest(), ReachedNode.CheckCluster, stop);

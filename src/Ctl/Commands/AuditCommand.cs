@@ -67,7 +67,7 @@ internal static class AuditCommand
     private static string About(Act act) =>
         act.HasIncident ? $"incident {act.Incident}"
         : act.MapVersion > 0 ? $"version {act.MapVersion}"
-        : act.Mute > 0 ? $"mute {act.Mute}"
+        : act.Mute > 0 ? $"mute {act.Mute}{(act.NodeName.Length > 0 ? $" for {Printable.Of(act.NodeName)}" : "")}"
         : act.UntilUnixMs > 0
             ? $"{(act.NodeName.Length > 0 ? Printable.Of(act.NodeName) : "any node")} until {Spans.Time(act.UntilUnixMs)}"
         : act.LostNodeNames.Count > 0

@@ -101,23 +101,33 @@ internal sealed class MaintenanceCommand(AskingOptions asking, Surroundings surr
         var (page, isJson, kept) = (Page.On(surroundings), asking.IsJson(parsed), new List<Mute>());
         foreach (var (window, named, others) in ending)
         {
-            // The other nodes get their new window first, so an interruption leaves none of them without one.
-            if (others.Count > 0)
-            {
-                var rest = new Mute(window) { NodeName = HostList.Compress(others) };
-                kept.Add(await asked.MuteAsync(rest, stop).ConfigureAwait(false));
-            }
-
             var request = new UnmuteRequest
             {
                 Id = window.Id,
                 By = signing.By(parsed),
                 Why = signing.Why(parsed),
             };
-            await asked.UnmuteAsync(request, stop).ConfigureAwait(false);
+            if (others.Count > 0 && listed.CanEndForHosts)
+            {
+                request.Hosts = named;
+            }
+            else if (others.Count > 0)
+            {
+                // The other nodes get a new window first, so an interruption leaves none of them without one.
+                var remainder = new Mute(window) { NodeName = HostList.Compress(others) };
+                kept.Add(await asked.MuteAsync(remainder, stop).ConfigureAwait(false));
+            }
+
+            var reply = await asked.UnmuteAsync(request, stop).ConfigureAwait(false);
+            if (reply.Rest is not null)
+            {
+                kept.Add(reply.Rest);
+            }
+
             if (!isJson)
             {
-                page.Line($"ended the maintenance of {Printable.Of(named)}, {MuteText.Origin(window)}");
+                var ended = reply.Hosts.Length > 0 ? reply.Hosts : named;
+                page.Line($"ended the maintenance of {Printable.Of(ended)}, {MuteText.Origin(window)}");
             }
         }
 
@@ -208,7 +218,14 @@ internal sealed class MaintenanceCommand(AskingOptions asking, Surroundings surr
             {
                 var reply = await asked.ListNodesAsync(new() { Hosts = window.NodeName }, int.MaxValue, stop);
                 var covered = reply.Nodes.Select(static one => one.Name).ToList();
-                found.Add(new(window, HostList.Compress(covered.Where(named.Contains)), [.. covered.Except(named)]));
+
+                // An empty host list would end the whole window.
+                if (covered.Exists(named.Contains))
+                {
+                    found.Add(
+                        new(window, HostList.Compress(covered.Where(named.Contains)), [.. covered.Except(named)])
+                    );
+                }
             }
         }
 

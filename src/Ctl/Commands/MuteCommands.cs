@@ -113,10 +113,12 @@ internal static class MuteCommands
                     Why = signing.Why(parsed),
                 };
                 using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
-                await asked.UnmuteAsync(request, stop).ConfigureAwait(false);
+                var reply = await asked.UnmuteAsync(request, stop).ConfigureAwait(false);
                 if (asking.IsJson(parsed))
                 {
-                    await surroundings.Out.WriteLineAsync(ActionJson.MuteEnded(request.Id)).ConfigureAwait(false);
+                    await surroundings
+                        .Out.WriteLineAsync(ActionJson.MuteEnded(request.Id, reply))
+                        .ConfigureAwait(false);
                 }
                 else
                 {

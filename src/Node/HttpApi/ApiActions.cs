@@ -15,7 +15,7 @@ internal sealed class ApiActions(ClusterService cluster, NodesService nodes, Api
             Post("/incidents/release", "Cluster/ReleaseActions", "incidents all why", ReleaseActionsAsync),
             Post("/mutes", "Cluster/Mute", "hosts all kinds for why", MuteAsync),
             Post("/maintenance", "Cluster/Mute", "hosts for why", MaintenanceAsync),
-            Post("/mutes/{id}/end", "Cluster/Unmute", "why", EndMuteAsync),
+            Post("/mutes/{id}/end", "Cluster/Unmute", "hosts why", EndMuteAsync),
             Post("/nodes/label", "Nodes/LabelNodes", "hosts set remove why", LabelAsync),
             Post(
                 "/nodes/quarantine",
@@ -101,8 +101,13 @@ internal sealed class ApiActions(ClusterService cluster, NodesService nodes, Api
 
     private async Task<string> EndMuteAsync(ApiRequest request)
     {
-        await cluster.Unmute(new() { Id = request.Id, Why = request.Text("why") }, request.Call).ConfigureAwait(false);
-        return ActionJson.MuteEnded(request.Id);
+        var end = new UnmuteRequest
+        {
+            Id = request.Id,
+            Hosts = request.Text("hosts"),
+            Why = request.Text("why"),
+        };
+        return ActionJson.MuteEnded(request.Id, await cluster.Unmute(end, request.Call).ConfigureAwait(false));
     }
 
     private async Task<string> LabelAsync(ApiRequest request)

@@ -316,7 +316,8 @@ internal sealed class FactLog(ILogger log, CurrentMap map)
                 log.ActionsReleased(warrant.By, string.Join(", ", release.Incidents), warrant.Why, entry.Index.Value);
                 break;
             case EntryPayload.Unmuted unmuted:
-                log.UnmuteAsked(unmuted.Warrant.By, unmuted.Mute.Value, unmuted.Warrant.Why, entry.Index.Value);
+                var ended = unmuted.Nodes.Count == 0 ? "all its nodes" : ActNodes.Of(unmuted, Name);
+                log.UnmuteAsked(unmuted.Warrant.By, unmuted.Mute.Value, ended, unmuted.Warrant.Why, entry.Index.Value);
                 break;
             default:
                 break;

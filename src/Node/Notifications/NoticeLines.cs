@@ -108,9 +108,16 @@ internal static partial class NoticeLines
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "operator.unmute",
-        Message = "{By} ended mute {Mute}: {Why} (entry {Index})"
+        Message = "{By} ended mute {Mute} for {Nodes}: {Why} (entry {Index})"
     )]
-    public static partial void UnmuteAsked(this ILogger log, string by, long mute, string why, long index);
+    public static partial void UnmuteAsked(
+        this ILogger log,
+        string by,
+        long mute,
+        string nodes,
+        string why,
+        long index
+    );
 
     /// <summary group="Notifications">Gives the result of rasctl notify test on this node.</summary>
     [LoggerMessage(

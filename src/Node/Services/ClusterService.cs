@@ -169,7 +169,7 @@ internal sealed class ClusterService(
 
     /// <inheritdoc />
     public override Task<V1.UnmuteReply> Unmute(V1.UnmuteRequest request, ServerCallContext context) =>
-        mutes.UnmuteAsync(request.Id, Signed(request.By, request.Why), context.CancellationToken);
+        mutes.UnmuteAsync(request.Id, request.Hosts, Signed(request.By, request.Why), context.CancellationToken);
 
     /// <inheritdoc />
     public override Task<V1.ListMutesReply> ListMutes(V1.ListMutesRequest request, ServerCallContext context) =>

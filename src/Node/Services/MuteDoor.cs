@@ -40,6 +40,7 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, ClusterClient c
     }
 
     /// <summary>Repeats a mute for some of its nodes, in its author's name. It covers nothing that the author had not muted.</summary>
+    /// <remarks>This is how rasctl ends part of a window below feature level 9, and how that of release 0.4.0 always does.</remarks>
     public async Task<V1.MuteReply> KeepAsync(ulong id, string hosts, CancellationToken stop)
     {
         var status = await feed.ReadCurrentAsync(cluster, stop).ConfigureAwait(false);
@@ -61,7 +62,8 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, ClusterClient c
             .ConfigureAwait(false);
     }
 
-    public async Task<V1.UnmuteReply> UnmuteAsync(ulong id, Warrant warrant, CancellationToken stop)
+    /// <param name="hosts">The nodes for which it ends; empty: all.</param>
+    public async Task<V1.UnmuteReply> UnmuteAsync(ulong id, string hosts, Warrant warrant, CancellationToken stop)
     {
         var index = new LogIndex((long)Math.Min(id, long.MaxValue));
         var status = await feed.ReadCurrentAsync(cluster, stop).ConfigureAwait(false);
@@ -70,19 +72,48 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, ClusterClient c
             throw NotActive(id);
         }
 
-        var entry = new EntryPayload.Unmuted(index, warrant);
+        var entry = new EntryPayload.Unmuted(index, warrant)
+        {
+            Nodes = hosts.Length == 0 ? [] : status.Nodes.All(hosts),
+        };
+        if (entry.Nodes.Count > 0)
+        {
+            // A master of release 0.4.0 would ignore the nodes.
+            NodeOrders.RequireLevel(status);
+        }
+
         await cluster.CommitOrThrowAsync(entry, stop).ConfigureAwait(false);
 
         // The master appends nothing if another operator was first.
         var book = (await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false)).Book;
-        return book.Audit.Find(entry) is not null ? new V1.UnmuteReply() : throw NotActive(id);
+        var rest = book.NoticeRules.Mutes.GetValueOrDefault(index);
+        if (MuteRules.EntryOf(book, entry) is not { } ended)
+        {
+            throw rest is null
+                ? NotActive(id)
+                : Refused(
+                    StatusCode.NotFound,
+                    $"mute {id} does not cover {NodeResolver.Shown(entry.Nodes.Select(view.Name))}, or has already ended there"
+                );
+        }
+
+        return new()
+        {
+            Hosts = HostList.Compress(ended.Nodes.Select(view.Name)),
+            Rest = rest is null ? null : Of(index, rest),
+        };
     }
 
     public async Task<V1.ListMutesReply> ListAsync(CancellationToken stop)
     {
         var (status, isCurrent) = await feed.TryReadCurrentAsync(cluster, stop).ConfigureAwait(false);
         var now = ClusterTime.UnixMs;
-        var reply = new V1.ListMutesReply { Caller = Security.Caller.AuditName ?? "", Unconfirmed = !isCurrent };
+        var reply = new V1.ListMutesReply
+        {
+            Caller = Security.Caller.AuditName ?? "",
+            Unconfirmed = !isCurrent,
+            CanEndForHosts = status.Book.FeatureLevel > FeatureLevels.LastRelease,
+        };
         reply.Mutes.AddRange(status.Book.NoticeRules.Active(now).Reverse().Select(one => Of(one.Index, one.Mute)));
         reply.Channels.AddRange(status.Book.NoticeRules.Channels.Keys);
         if (status.CopyAge is { } age)

@@ -201,7 +201,8 @@ internal sealed class NodeOrders(StatusFeed feed, ClusterClient cluster, Conditi
         };
     }
 
-    private static void RequireLevel(NodeStatus status)
+    /// <summary>Fails, naming the members that hold the feature level back, until it is raised.</summary>
+    public static void RequireLevel(NodeStatus status)
     {
         var level = status.Book.FeatureLevel;
         if (level < FeatureLevels.Supported)

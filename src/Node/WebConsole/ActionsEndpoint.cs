@@ -80,7 +80,18 @@ internal sealed class ActionsEndpoint(ClusterService cluster, NodesService nodes
                 await cluster.Mute(new() { Mute = Maintenance() }, call).ConfigureAwait(false);
                 return true;
             case "end-maintenance":
-                await cluster.Unmute(new() { Id = Number("id"), Why = Text("why") }, call).ConfigureAwait(false);
+                var hosts = form.ContainsKey("node") ? Text("node") : "";
+                await cluster
+                    .Unmute(
+                        new()
+                        {
+                            Id = Number("id"),
+                            Hosts = hosts,
+                            Why = Text("why"),
+                        },
+                        call
+                    )
+                    .ConfigureAwait(false);
                 return true;
             default:
                 return (await OrderAsync().ConfigureAwait(false)).Count > 0;

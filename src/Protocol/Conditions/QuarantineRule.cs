@@ -63,7 +63,9 @@ internal static class QuarantineRule
             || earlier.Exists(act =>
                 act.Payload is EntryPayload.Muted mute
                 && Covers(mute)
-                && !earlier.Exists(end => (end.Payload as EntryPayload.Unmuted)?.Mute == act.Index)
+                && !earlier.Exists(later =>
+                    later.Payload is EntryPayload.Unmuted end && end.Mute == act.Index && end.Includes(incident.Victim)
+                )
             );
 
         bool Covers(EntryPayload.Muted mute) =>

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>The master's decision on a request for a mute or a maintenance window (docs/guides/notifications.md).</summary>
+/// <summary>The master's decision on a request to start or end a mute or a maintenance window (docs/guides/notifications.md).</summary>
 public static class MuteRules
 {
     // A request whose end is later by at most this part of its length is a retry, not an extension.
@@ -14,6 +14,52 @@ public static class MuteRules
         var slack = Math.Max(0, request.UntilUnixMs - request.Warrant.UnixMs) / RetryDivisor;
         var found = Alike(rules, request).Where(one => one.Mute.UntilUnixMs >= request.UntilUnixMs - slack).ToList();
         return found.Count == 0 ? null : found.MaxBy(static one => one.Mute.UntilUnixMs).Index;
+    }
+
+    /// <summary>The entry that the master made of this request; null: none, so it has changed nothing.</summary>
+    public static EntryPayload.Unmuted? EntryOf(IncidentBook book, EntryPayload.Unmuted request) =>
+        book
+            .Audit.Acts.Select(static act => act.Payload)
+            .OfType<EntryPayload.Unmuted>()
+            .LastOrDefault(end =>
+                (end.Mute, end.Warrant, end.Nodes.Count == 0)
+                    == (request.Mute, request.Warrant, request.Nodes.Count == 0)
+                && end.Nodes.All(request.Includes)
+            );
+
+    /// <summary>The mute covers none of the nodes for which it is to end.</summary>
+    internal static bool HasEnded(NoticeRules rules, EntryPayload.Unmuted request) =>
+        !rules.Mutes.TryGetValue(request.Mute, out var mute)
+        || (request.Nodes.Count > 0 && !request.Nodes.Any(mute.Includes));
+
+    /// <summary>The entry names only the nodes that the mute still covers.</summary>
+    /// <returns>Why the request is refused; empty: it is appended, or needs no entry.</returns>
+    internal static MasterReply Decide(
+        IncidentBook appended,
+        EntryPayload.Unmuted request,
+        Func<EntryPayload, MasterReply> append
+    )
+    {
+        if (HasEnded(appended.NoticeRules, request))
+        {
+            return "";
+        }
+
+        if (request.Nodes.Count == 0)
+        {
+            return append(request);
+        }
+
+        // A member of release 0.4.0 would ignore the nodes, and end the whole mute.
+        if (appended.FeatureLevel <= FeatureLevels.LastRelease)
+        {
+            return "this needs a higher feature level; upgrade the members that rasctl status names";
+        }
+
+        var mute = appended.NoticeRules.Mutes[request.Mute];
+        return mute.Node is null
+            ? $"mute {request.Mute} covers the whole cluster, and cannot end for single nodes"
+            : append(request with { Nodes = [.. request.Nodes.Where(mute.Includes)] });
     }
 
     /// <returns>Why the request is refused; empty: it is appended, or needs no entry.</returns>

@@ -22,6 +22,7 @@ public sealed record NoticeRules
     public static readonly NoticeRules Empty = new();
 
     /// <summary>The mutes that nobody has taken back, by their entries; also those whose end has passed.</summary>
+    /// <remarks>Each names only the nodes for which it has not been ended.</remarks>
     public ImmutableSortedDictionary<LogIndex, EntryPayload.Muted> Mutes { get; private init; } =
         ImmutableSortedDictionary<LogIndex, EntryPayload.Muted>.Empty;
 
@@ -30,9 +31,11 @@ public sealed record NoticeRules
         ImmutableSortedDictionary.Create<string, LogIndex>(StringComparer.Ordinal);
 
     /// <summary>The entries that a snapshot must keep.</summary>
-    public IEnumerable<LogIndex> Retained => Mutes.Keys.Concat(Channels.Values);
+    public IEnumerable<LogIndex> Retained => Mutes.Keys.Concat(Ends.Retained).Concat(Channels.Values);
 
     private MuteIndex Index { get; init; } = MuteIndex.Empty;
+
+    private PartialEnds Ends { get; init; } = PartialEnds.Empty;
 
     /// <summary>The mutes that end after this time, the one that ends last at the front.</summary>
     public IEnumerable<(LogIndex Index, EntryPayload.Muted Mute)> Active(long unixMs) =>
@@ -74,7 +77,8 @@ public sealed record NoticeRules
         entry.Payload switch
         {
             EntryPayload.Muted muted => With(entry.Index, muted, level),
-            EntryPayload.Unmuted unmuted => Without(unmuted.Mute),
+            EntryPayload.Unmuted { Nodes.Count: 0 } unmuted => Without(unmuted.Mute),
+            EntryPayload.Unmuted unmuted => WithoutNodes(entry.Index, unmuted),
             EntryPayload.ChannelDeclared declared => Channels.ContainsKey(declared.Name)
                 ? this
                 : this with
@@ -89,7 +93,10 @@ public sealed record NoticeRules
     {
         var (countMax, nodesMax) =
             level < LargerFromLevel ? (LastReleaseMutesMax, int.MaxValue) : (MutesMax, MutedNodesMax);
-        var (count, nodes) = (Mutes.Count + 1, Index.NodeCount + mute.AllNodes.Count);
+
+        // The limits bound a snapshot, which has each mute as it began, and its partial ends.
+        var count = Mutes.Count + Ends.Total.Entries + 1;
+        var nodes = Index.NodeCount + Ends.Total.Nodes + mute.AllNodes.Count;
         foreach (var index in Index.ByEnd())
         {
             if (count <= countMax && nodes <= nodesMax)
@@ -98,7 +105,9 @@ public sealed record NoticeRules
             }
 
             yield return index;
-            (count, nodes) = (count - 1, nodes - Mutes[index].AllNodes.Count);
+            var ended = Ends.Of(index);
+            count -= 1 + ended.Entries;
+            nodes -= Mutes[index].AllNodes.Count + ended.Nodes;
         }
     }
 
@@ -116,12 +125,36 @@ public sealed record NoticeRules
         return rest with { Mutes = rest.Mutes.SetItem(index, mute), Index = rest.Index.With(index, mute) };
     }
 
+    private NoticeRules WithoutNodes(LogIndex entry, EntryPayload.Unmuted end)
+    {
+        if (!Mutes.TryGetValue(end.Mute, out var mute) || mute.Node is null)
+        {
+            return this;
+        }
+
+        var before = mute.AllNodes;
+        var left = before.Where(node => !end.Includes(node)).ToArray();
+        if (left.Length == 0)
+        {
+            return Without(end.Mute);
+        }
+
+        var rest = mute with { Node = left[0], MoreNodes = [.. left.AsSpan(1)] };
+        return this with
+        {
+            Mutes = Mutes.SetItem(end.Mute, rest),
+            Index = Index.Without(end.Mute, mute).With(end.Mute, rest),
+            Ends = Ends.With(end.Mute, entry, before.Count - left.Length),
+        };
+    }
+
     private NoticeRules Without(LogIndex index) =>
         Mutes.TryGetValue(index, out var mute)
             ? this with
             {
                 Mutes = Mutes.Remove(index),
                 Index = Index.Without(index, mute),
+                Ends = Ends.Without(index),
             }
             : this;
 }

@@ -23,7 +23,6 @@ internal sealed partial class MasterMachine
     /// <summary>Records of notices, and what operators want no notices of. Whoever comes first in the log has a notice.</summary>
     private MasterReply OnNoticeWish(EntryPayload wish)
     {
-        var rules = Appended.NoticeRules;
         switch (wish)
         {
             case EntryPayload.Notified notified:
@@ -58,9 +57,9 @@ internal sealed partial class MasterMachine
             case EntryPayload.Muted muted:
                 return MuteRules.Decide(Appended, muted, Take);
             case EntryPayload.Unmuted unmuted:
-                return rules.Mutes.ContainsKey(unmuted.Mute) ? Take(unmuted)
-                    : unmuted.Mute.CompareTo(raft.LastIndex) > 0 ? $"no mute {unmuted.Mute}"
-                    : "";
+                return unmuted.Mute.CompareTo(raft.LastIndex) > 0
+                    ? $"no mute {unmuted.Mute}"
+                    : MuteRules.Decide(Appended, unmuted, Take);
             default:
                 throw new System.Diagnostics.UnreachableException(wish.GetType().Name);
         }

@@ -38,6 +38,7 @@ public static class EntrySize
             EntryPayload.JoinRefused refused => refused.Refusal.Reason.Length * CharacterBytes,
             EntryPayload.HoldDecided hold => hold.Incidents.Count * NumberBytes,
             EntryPayload.Muted muted => muted.MoreNodes.Count * NumberBytes,
+            EntryPayload.Unmuted unmuted => unmuted.Nodes.Count * NumberBytes,
             EntryPayload.AgentsRemoved removed => removed.Nodes.Count * NumberBytes,
             EntryPayload.NodesLabelled labelled => (labelled.Nodes.Count * NumberBytes)
                 + (labelled.Labels.Count * 2 * ItemBytes),

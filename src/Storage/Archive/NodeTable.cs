@@ -66,7 +66,18 @@ internal sealed class NodeTable(SqliteConnection database)
 
     public void ApplyMaintenance(Entry entry)
     {
-        if (entry.Payload is EntryPayload.Unmuted unmuted)
+        if (entry.Payload is EntryPayload.Unmuted { Nodes.Count: > 0 } part)
+        {
+            foreach (var node in part.Nodes)
+            {
+                database
+                    .Statement("DELETE FROM maintenance WHERE node = ?1 AND mute = ?2")
+                    .Bind(1, node.Value)
+                    .Bind(2, part.Mute.Value)
+                    .Run();
+            }
+        }
+        else if (entry.Payload is EntryPayload.Unmuted unmuted)
         {
             database.Statement("DELETE FROM maintenance WHERE mute = ?1").Bind(1, unmuted.Mute.Value).Run();
         }

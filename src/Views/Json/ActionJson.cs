@@ -5,7 +5,16 @@ namespace ClusterRas.Views.Json;
 /// <summary>The results of an operator's actions for programs.</summary>
 public static class ActionJson
 {
-    public static string MuteEnded(ulong id) => JsonLine.Of(json => json.WriteNumber("ended", id));
+    public static string MuteEnded(ulong id, UnmuteReply reply) =>
+        JsonLine.Of(json =>
+        {
+            json.WriteNumber("ended", id);
+            if (reply.Hosts.Length > 0)
+            {
+                json.Word("hosts", reply.Hosts);
+                json.Word("remaining", reply.Rest?.NodeName);
+            }
+        });
 
     public static string Of(ReleaseActionsReply reply) =>
         JsonLine.Of(json =>

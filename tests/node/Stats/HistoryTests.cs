@@ -86,6 +86,19 @@ public sealed class HistoryTests : IDisposable
         Report().Failures.ShouldBe(failures);
     }
 
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(2, 0)]
+    public void Maintenance_ThatEndedForOneNode_ExcusesOnlyTheOther(int ended, int failures)
+    {
+        var window = new EntryPayload.Muted(Node, [], Zero + (15 * Hour), true, Operator);
+        var mute = log.Add(window with { MoreNodes = [KnownSite.Agent(2)] });
+        log.Add(new EntryPayload.Unmuted(mute.Index, Operator) { Nodes = [KnownSite.Agent(ended)] });
+        At(10).Open(Node, EventKind.Silent);
+        At(20).Boot(Node, "new");
+        Report().Failures.ShouldBe(failures);
+    }
+
     [Fact]
     public void Removal_EndsTheDowntime_ButIsNoRecovery()
     {
