@@ -11,6 +11,7 @@ public sealed class SyntheticLog
 
     private readonly Dictionary<NodeId, Life> lives = [];
     private readonly List<Entry> entries = [];
+    private long taken;
 
     public SyntheticLog()
     {
@@ -23,30 +24,35 @@ public sealed class SyntheticLog
     /// <summary>The time of the next entries.</summary>
     public long UnixMs { get; set; }
 
+    private long Count => taken + entries.Count;
+
     public Life LifeOf(NodeId node) => lives[node];
 
     public IncidentId Add(EntryPayload payload)
     {
-        entries.Add(new(new(entries.Count + 1), new(1), payload) { UnixMs = UnixMs });
+        entries.Add(new(new(Count + 1), new(1), payload) { UnixMs = UnixMs });
         return new(entries[^1].Index);
+    }
+
+    /// <summary>Removes the entries so far, so that a long log need not be in memory. The next ones follow them.</summary>
+    public List<Entry> Take()
+    {
+        List<Entry> batch = [.. entries];
+        taken += batch.Count;
+        entries.Clear();
+        return batch;
     }
 
     public void Boot(NodeId node, string kernel, string model = "", string firmware = "")
     {
-        var life = lives[node] = new(new((UInt128)entries.Count), lives.GetValueOrDefault(node).Tag + 1);
+        var life = lives[node] = new(new((UInt128)Count), lives.GetValueOrDefault(node).Tag + 1);
         Add(new EntryPayload.Joined(node, life, new(1)));
         Add(new EntryPayload.BootDescribed(node, life.Boot, new(kernel, 0, model, firmware), 0));
     }
 
     public IncidentId Open(NodeId node, EventKind kind, string text = "", bool isDrill = false, Life? life = null)
     {
-        var id = ReportId.ForNonce(
-            new(0),
-            new(1),
-            isDrill ? ReportDoor.Drill : ReportDoor.Said,
-            kind,
-            (UInt128)entries.Count
-        );
+        var id = ReportId.ForNonce(new(0), new(1), isDrill ? ReportDoor.Drill : ReportDoor.Said, kind, (UInt128)Count);
         var report = new Words(
             id,
             null,

@@ -1,7 +1,7 @@
-namespace ClusterRas.GrowthBench;
+namespace ClusterRas.Beds.Benchmarks;
 
 /// <summary>A Markdown table with one column per configuration or period.</summary>
-internal sealed class Table
+public sealed class Table
 {
     private readonly OrderedDictionary<string, List<string>> rows = [];
 
