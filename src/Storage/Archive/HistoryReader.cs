@@ -24,53 +24,22 @@ public sealed class HistoryReader
     {
         // An outage that was found at the next boot can be dated a little after that boot began.
         var from = unixMs - TimeSpan.MillisecondsPerDay;
-        using var outages = Query("outages", "boot_row", "boot_row, outages.id")
-            .Rows(HistoryTables.ReadOutage)
-            .GetEnumerator();
-        var (hasOutage, history) = (outages.MoveNext(), new NodeHistory());
-        foreach (var boot in Query("boots", "id", "boots.id").Rows(HistoryTables.ReadBoot))
-        {
-            if (history.Boots is [var first, ..] && first.Node != boot.Node)
-            {
-                yield return Completed();
-                history = new();
-            }
-
-            history.Boots.Add(boot);
-        }
-
-        if (history.Boots.Count > 0)
-        {
-            yield return Completed();
-        }
-
-        SqliteStatement Query(string table, string bootColumn, string order) =>
-            database
-                .Statement(
-                    $"{HistoryTables.RunningAt} SELECT {table}.* FROM running CROSS JOIN {table} USING(node) "
-                        + $"WHERE {table}.{bootColumn} >= running.id ORDER BY node, {order}"
-                )
-                .Bind(1, from);
-
-        (NodeId, NodeHistory) Completed()
-        {
-            var node = history.Boots[0].Node;
-            for (; hasOutage && outages.Current.Node == node; hasOutage = outages.MoveNext())
-            {
-                history.Outages.Add(outages.Current);
-            }
-
-            return (node, history);
-        }
+        var running = database
+            .Statement($"{HistoryTables.RunningAt} SELECT node, id FROM running ORDER BY node")
+            .Bind(1, from)
+            .Rows(static row => (Node: new NodeId((int)row.Long(0)), Boot: row.Long(1)));
+        return running.Select(one => (one.Node, Of(one.Node, one.Boot)));
     }
 
-    public NodeHistory Of(NodeId node)
+    public NodeHistory Of(NodeId node, long firstBoot = long.MinValue)
     {
         var history = new NodeHistory();
-        var boots = database.Statement("SELECT * FROM boots WHERE node = ?1 ORDER BY id");
-        history.Boots.AddRange(boots.Bind(1, node.Value).Rows(HistoryTables.ReadBoot));
-        var outages = database.Statement("SELECT * FROM outages WHERE node = ?1 ORDER BY boot_row, id");
-        history.Outages.AddRange(outages.Bind(1, node.Value).Rows(HistoryTables.ReadOutage));
+        var boots = database.Statement("SELECT * FROM boots WHERE node = ?1 AND id >= ?2 ORDER BY id");
+        history.Boots.AddRange(boots.Bind(1, node.Value).Bind(2, firstBoot).Rows(HistoryTables.ReadBoot));
+        var outages = database.Statement(
+            "SELECT * FROM outages WHERE node = ?1 AND boot_row >= ?2 ORDER BY boot_row, id"
+        );
+        history.Outages.AddRange(outages.Bind(1, node.Value).Bind(2, firstBoot).Rows(HistoryTables.ReadOutage));
         return history;
     }
 

@@ -10,6 +10,9 @@ public sealed record IncidentFilter
     // With more, sorting their incidents takes longer than reading the newest.
     private const int IndexedNodesMax = 64;
 
+    // With more incidents in a period, looking up its ids takes longer than it can save.
+    private const int BoundedPeriodMax = 100_000;
+
     public long Before { get; init; } = long.MaxValue;
 
     public bool? IsOpen { get; init; }
@@ -64,9 +67,14 @@ public sealed record IncidentFilter
         var prefix = Signature.ToLowerInvariant();
         var (first, last) = IdRange(database);
         var only = prefix.Length > 0 ? OnlySignature(database, prefix) : null;
+        var isByJob = Job.Length > 0 && !IsJobOmitted && !IsUndated;
+        var (source, key) = isByJob
+            ? ("jobs INDEXED BY jobs_name CROSS JOIN incidents NOT INDEXED ON id = incident", "incident")
+            : ($"incidents {IndexFor(isOneSignature: only is not null)}", "id");
+        const string HasJob = "EXISTS(SELECT 1 FROM jobs WHERE incident = id AND name = ?5)";
         (bool Applies, string Sql)[] conditions =
         [
-            (true, "id BETWEEN ?1 AND ?2"),
+            (true, $"{key} BETWEEN ?1 AND ?2"),
             (IsOpen is not null, IsOpen == true ? "ongoing AND open" : "NOT open"),
             (Nodes is not null, $"node IN ({string.Join(',', Nodes?.Select(static node => node.Value) ?? [])})"),
             (Kinds.Count > 0, $"kind IN ({string.Join(',', Kinds.Select(static kind => (int)kind))})"),
@@ -74,16 +82,15 @@ public sealed record IncidentFilter
             (Period.Until is not null, "opened_ms <= ?4"),
             (IsUndated, "opened_ms IS NULL"),
             (IsJobOmitted, "partly_listed"),
-            (Job.Length > 0, $"id {(IsJobOmitted ? "NOT" : "")} IN (SELECT incident FROM jobs WHERE name = ?5)"),
+            (isByJob, "name = ?5"),
+            (!isByJob && Job.Length > 0, IsJobOmitted ? $"NOT {HasJob}" : HasJob),
             (only is not null, "signature <> '' AND signature = ?6"),
             (only is null && prefix.Length > 0, "signature BETWEEN ?6 AND ?6 || 'z'"),
         ];
         var where = string.Join(" AND ", conditions.Where(static one => one.Applies).Select(static one => one.Sql));
-        var index = IndexFor(isOneSignature: only is not null);
-        var source = index is null ? "NOT INDEXED" : $"INDEXED BY incidents_{index}";
         return database
             .Statement(
-                $"WITH unused AS (SELECT ?3, ?4, ?5, ?6) SELECT id FROM incidents {source} WHERE {where} ORDER BY id DESC"
+                $"WITH unused AS (SELECT ?3, ?4, ?5, ?6) SELECT id FROM {source} WHERE {where} ORDER BY {key} DESC"
             )
             .Bind(1, first)
             .Bind(2, last)
@@ -104,29 +111,35 @@ public sealed record IncidentFilter
             .First(row => row.Text(0) == row.Text(1) ? row.TextOrNull(0) ?? prefix : null);
     }
 
-    /// <summary>Null: by id, which for a job follows the job's own index.</summary>
-    private string? IndexFor(bool isOneSignature) =>
+    private string IndexFor(bool isOneSignature) =>
         this switch
         {
-            { IsJobOmitted: true } => "partly_listed",
-            { IsUndated: true } => "time",
-            { Job.Length: > 0 } => null,
-            { IsOpen: true } => "ongoing",
-            { Nodes.Count: > 0 and <= IndexedNodesMax } => "node",
-            _ when isOneSignature => "signature",
-            { Kinds.Count: 1 } => "kind",
-            _ => null,
+            { IsJobOmitted: true } => "INDEXED BY incidents_partly_listed",
+            { IsUndated: true } => "INDEXED BY incidents_time",
+            { IsOpen: true } => "INDEXED BY incidents_ongoing",
+            { Nodes.Count: > 0 and <= IndexedNodesMax } => "INDEXED BY incidents_node",
+            _ when isOneSignature => "INDEXED BY incidents_signature",
+            { Kinds.Count: 1 } => "INDEXED BY incidents_kind",
+            _ => "NOT INDEXED",
         };
 
     /// <summary>Times are only roughly in the order of the ids, so the period's lowest and highest id are looked up.</summary>
-    private (long First, long Last) IdRange(SqliteConnection database) =>
-        Period is (null, null)
-            ? (0, Before - 1)
-            : database
-                .Statement(
-                    "SELECT min(id), max(id) FROM incidents INDEXED BY incidents_time WHERE opened_ms BETWEEN ?1 AND ?2"
-                )
-                .Bind(1, Period.Since ?? 0)
-                .Bind(2, Period.Until ?? long.MaxValue)
-                .First(row => (row.Long(0), Math.Min(row.Long(1), Before - 1)));
+    private (long First, long Last) IdRange(SqliteConnection database)
+    {
+        var all = (0L, Before - 1);
+        if (Period is (null, null))
+        {
+            return all;
+        }
+
+        return database
+            .Statement(
+                "SELECT min(id), max(id), count(*) FROM "
+                    + "(SELECT id FROM incidents INDEXED BY incidents_time WHERE opened_ms BETWEEN ?1 AND ?2 LIMIT ?3)"
+            )
+            .Bind(1, Period.Since ?? 0)
+            .Bind(2, Period.Until ?? long.MaxValue)
+            .Bind(3, BoundedPeriodMax)
+            .First(row => row.Long(2) < BoundedPeriodMax ? (row.Long(0), Math.Min(row.Long(1), Before - 1)) : all);
+    }
 }
