@@ -112,7 +112,7 @@ public sealed class HeatMapTests(Browser browser, ITestOutputHelper output) : IC
     {
         var (status, unchanged) = (Task.FromResult(site.Status()), new TaskCompletionSource());
         return new(
-            new(() => status, () => unchanged.Task, new Console.Tests.NoRecord(), "1"),
+            new(() => status, () => unchanged.Task, new Console.Tests.NoArchive(), "1"),
             new(TimeProvider.System),
             () => new HashSet<string>(),
             TimeProvider.System,

@@ -146,7 +146,7 @@ public sealed class EventStreamTests
             new ConsoleSource(
                 () => throw new InvalidOperationException("gone"),
                 () => changed.Task,
-                new NoRecord(),
+                new NoArchive(),
                 "1"
             ),
             new Moments(TimeProvider.System),
@@ -202,7 +202,7 @@ public sealed class EventStreamTests
                     return Task.FromResult(known.Status());
                 },
                 () => changed.Task,
-                new NoRecord(),
+                new NoArchive(),
                 "1"
             ),
             new Moments(TimeProvider.System),

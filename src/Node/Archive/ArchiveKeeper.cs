@@ -36,6 +36,9 @@ internal sealed partial class ArchiveKeeper(
     private readonly Channel<bool> gaps = Signal();
     private readonly SemaphoreSlim gate = new(1);
     private ArchiveFile? file;
+
+    // If the new file fails in the same way, the disk is at fault, and more copies would only fill it.
+    private bool wasSetAside;
     private TaskCompletionSource advanced = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private (long Size, long Age) prunedAt;
     private long commitIndex;
@@ -132,7 +135,7 @@ internal sealed partial class ArchiveKeeper(
         {
             var open = await BlockingCall.StartAsync(Open).ConfigureAwait(false);
             await use(open).ConfigureAwait(false);
-            problem = null;
+            (problem, wasSetAside) = (null, false);
             Publish(open);
             return true;
         }
@@ -157,7 +160,7 @@ internal sealed partial class ArchiveKeeper(
             var step = UseAsync(open => BlockingCall.StartAsync(() => hasMore = Step(open)), stop);
             if (!await step.WaitAsync(stop).ConfigureAwait(false))
             {
-                await Task.Delay(RetryEvery, stop).ConfigureAwait(false);
+                await Task.Delay(problem is null ? TimeSpan.Zero : RetryEvery, stop).ConfigureAwait(false);
             }
             else if (!hasMore)
             {
@@ -254,18 +257,23 @@ internal sealed partial class ArchiveKeeper(
         Interlocked.Exchange(ref advanced, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
     }
 
+    /// <summary>Closes the archive after an error. A damaged one is set aside, and the next use starts a new one.</summary>
     private void Recover(Exception error)
     {
-        var isUnreadable = file is null && error is InvalidProtocolBufferException;
+        var isDamaged = (file is null || error is SqliteException) && ArchiveFile.IsDamage(error);
         file?.Dispose();
         file = null;
         var text = $"Cannot update {ArchiveFile.PathIn(folder)}: {error.Message}";
         try
         {
-            if (isUnreadable || (error is SqliteException && ArchiveFile.IsDamage(error)))
+            if (isDamaged && !wasSetAside)
             {
-                (progress.Index, summary) = (0, null);
-                text += $". It is damaged, and is now {ArchiveFile.SetAside(folder, "damaged")}";
+                (progress.Index, summary, wasSetAside) = (0, null, true);
+                LogChanged(
+                    log,
+                    $"The archive is damaged, and is now {ArchiveFile.SetAside(folder, "damaged")}: {error.Message}"
+                );
+                return;
             }
         }
         catch (Exception failure) when (IsFileError(failure))

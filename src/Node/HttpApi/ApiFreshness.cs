@@ -23,7 +23,13 @@ internal sealed class ApiFreshness(StatusFeed feed)
     private async Task<string> AnswerAsync(ApiRoute route, ApiRequest request)
     {
         var (isAction, stop) = (HttpMethods.IsPost(route.Method), request.Call.CancellationToken);
-        var before = await feed.ReadInSyncAsync(isAction ? SyncWithin : TimeSpan.Zero, stop).ConfigureAwait(false);
+        var before = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        if (isAction && before.CopyAge is null)
+        {
+            var inSync = await feed.ReadInSyncAsync(SyncWithin, stop).ConfigureAwait(false);
+            before = Services.CurrentReads.StillAdmitted(before, inSync);
+        }
+
         if (isAction ? before.CopyAge is null : before.IsCatchingUp)
         {
             throw Unavailable(before, isAction ? "nothing was changed" : "ask again or ask another server");

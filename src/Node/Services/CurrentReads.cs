@@ -1,4 +1,5 @@
 using ClusterRas.Protocol;
+using Grpc.Core;
 
 namespace ClusterRas.Node.Services;
 
@@ -15,9 +16,22 @@ internal static class CurrentReads
         CancellationToken stop
     )
     {
+        var admitted = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
         await cluster.CommitAsync(new EntryPayload.NoOp(), CommitPolicy.Repeatable, stop).ConfigureAwait(false);
-        return await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        return StillAdmitted(admitted, await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false));
     }
+
+    /// <summary>For an action that has waited for this server to catch up: its caller may be among the revocations that came meanwhile.</summary>
+    /// <exception cref="RpcException">There are new revocations.</exception>
+    public static NodeStatus StillAdmitted(NodeStatus admitted, NodeStatus now) =>
+        now.Book.Revocations.Serials.Count > admitted.Book.Revocations.Serials.Count
+            ? throw new RpcException(
+                new(
+                    StatusCode.FailedPrecondition,
+                    $"{now.Nodes.NameOf(now.Node)} had not yet received the latest revocations when it accepted the request; try again"
+                )
+            )
+            : now;
 
     /// <summary>For a query, which must also be answered without a master.</summary>
     public static async Task<(NodeStatus Status, bool IsCurrent)> TryReadCurrentAsync(
