@@ -6,7 +6,7 @@ import { firstScreen } from "./diagnosis.js";
 import { attachments } from "./evidence.js";
 import { levelOf } from "./incidents.js";
 import { label } from "./labels.js";
-import { changed, fetchIncident, state } from "./store.js";
+import { changed, fetchIncident, incidentWarnings, state } from "./store.js";
 import { badge, empty, mark, nodeLink } from "./words.js";
 
 /**
@@ -33,7 +33,7 @@ async function refresh(held) {
   held.isLoading = true;
   try {
     const whole = await fetchIncident(held.id);
-    Object.assign(held, { whole, version, commitIndex, loadedAt: performance.now(), trouble: whole ? "" : ["No incident has this ID.", ...(state.overview?.incidentWarnings ?? [])].join(" ") });
+    Object.assign(held, { whole, version, commitIndex, loadedAt: performance.now(), trouble: whole ? "" : ["No incident has this ID.", ...incidentWarnings()].join(" ") });
   } catch (error) {
     held.trouble = `Cannot load the incident: ${error instanceof Error ? error.message : error}`;
     await new Promise((retry) => setTimeout(retry, retryMs));

@@ -2,7 +2,7 @@ import { h } from "./preact.js";
 import { badge, dateTime, duration, empty, nodeLink, table } from "./words.js";
 import { label } from "./labels.js";
 import { filters, setFilters } from "./route.js";
-import { allIncidents, changed, fetchOlder, hostOf, state } from "./store.js";
+import { allIncidents, changed, fetchOlder, hostOf, incidentWarnings, state } from "./store.js";
 
 const rowsAtOnce = 200;
 const currentFilter = () => filters("search", "kind", "state");
@@ -94,7 +94,7 @@ export function Incidents() {
         ? `; the archive holds ${held - all.length} older ones, which are ${older.asking ? "being" : "not"} searched`
         : "",
     ),
-    state.overview.incidentWarnings.map((text) => h("p", { class: "lead" }, text)),
+    incidentWarnings().map((text) => h("p", { class: "lead" }, text)),
     shown.length
       ? table(
           "Incidents, newest first",

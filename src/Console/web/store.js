@@ -251,6 +251,9 @@ export async function fetchIncident(id) {
   return answer.json();
 }
 
+/** @returns {string[]} Why the list of all incidents may be incomplete. */
+export const incidentWarnings = () => state.overview?.incidentWarnings ?? [];
+
 // Everything that the page holds, newest first.
 let sorted = [];
 let sortedAt = -1;
