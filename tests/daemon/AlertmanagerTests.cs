@@ -176,7 +176,7 @@ public sealed class AlertmanagerTests : IDisposable
     public async Task AlertOfThePreviousRelease_KeepsItsLabels_AndResolvesAfterTheUpgrade()
     {
         var there = await StartAlertmanagerAsync();
-        var previous = (await Release.GetAsync("0.1.0")).Rasd;
+        var previous = (await Release.GetAsync(Release.Last)).Rasd;
         cluster.Nodes.ToList().ForEach(node => node.Around = previous);
         await StartClusterAsync();
         await cluster.AckedAsync(cluster[4].Kernel.Tell(RealCluster.Panic(4)));
