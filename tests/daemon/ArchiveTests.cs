@@ -105,8 +105,14 @@ public sealed class ArchiveTests : IDisposable
     public async Task DamageThatAQueryFinds_IsRepairedFromAPeer_AndABackupWithAGapReplacesNoWholeOne()
     {
         await cluster.StartAsync();
-        await FloodAsync(cluster[1], 400);
-        await SameAsync("incidents", "events", "list");
+
+        // The second round's snapshots take out of the ledger what the archive has of the first.
+        for (var round = 0; round < 2; round++)
+        {
+            await FloodAsync(cluster[1], 400);
+            await SameAsync("incidents", "events", "list");
+        }
+
         var backup = Path.Combine(cluster.Folder, "ras.db");
         await RasctlAsync("ledger", "backup", backup, "--node=n3");
         (await RasctlAsync("events", "close", $"{acked.Min()}")).ShouldContain("closed");

@@ -43,7 +43,9 @@ public sealed class MassSilenceTests : IDisposable
         );
         (await RasctlAsync("events", "show", first)).Out.ShouldContain($"rasctl events release {first}");
         (await RasctlAsync("events", "release")).Error.ShouldContain("either incident IDs or --all");
-        (await RasctlAsync("events", "release", first, "999999")).Error.ShouldContain("no incident 999999");
+        (await RasctlAsync("events", "release", first, "999999")).Error.ShouldContain(
+            "incident 999999 is closed or unknown"
+        );
         (await cluster[1].IncidentAsync(held[0].Id))!.Held.ShouldBeTrue();
         File.Exists(note).ShouldBeFalse();
 

@@ -31,7 +31,14 @@ public sealed partial class MixedWiresTests : IDisposable
             async () => (await cluster[1].StatusAsync())?.Members.Count(member => member.Voter) == Running
         );
 
-        var told = Enumerable.Range(0, WordCount / 2).Select(Tell).ToList();
+        // A report takes all transports at once. In one burst, gRPC can be first every time.
+        var told = new List<Telling>();
+        foreach (var round in Enumerable.Range(0, WordCount / 2).Chunk(Running))
+        {
+            told.AddRange(round.Select(Tell));
+            await cluster.AckedAsync(told);
+        }
+
         await cluster.UntilAsync(
             "URMA has brought a word, and one is acked",
             () =>

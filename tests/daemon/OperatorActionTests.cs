@@ -43,7 +43,7 @@ public sealed class OperatorActionTests
 
         async Task OneChangesAsync(string action, string form, string path, string members)
         {
-            var (status, reply) = await BothAsync(action, form, path, members);
+            var (status, reply) = await BothAsync(action, form, path, members, consoleReason: "noise");
             var hasApiChanged = reply["error"] is null && (bool?)reply["changed"] != false && (int?)reply["count"] != 0;
             var unchanged = action == "end-maintenance" ? HttpStatusCode.NotFound : HttpStatusCode.OK;
             status.ShouldBe(hasApiChanged ? unchanged : HttpStatusCode.NoContent, $"{action}: {reply}");
@@ -53,11 +53,12 @@ public sealed class OperatorActionTests
             string action,
             string form,
             string path,
-            string members
+            string members,
+            string consoleReason = "fans"
         )
         {
             using var fields = new StringContent(
-                $"{form}&why=fans",
+                $"{form}&why={consoleReason}",
                 Encoding.UTF8,
                 "application/x-www-form-urlencoded"
             );

@@ -273,7 +273,7 @@ internal sealed class ClusterService(
     }
 
     /// <summary>As the log will have it, for by that a wish is known as granted.</summary>
-    internal static Warrant Signed(string by, string why) => new(By(by), FreeText.Clip(why), RequestTimes.Next());
+    internal static Warrant Signed(string by, string why) => new(By(by), FreeText.Clip(why), ClusterTime.UnixMs);
 
     private static string By(string given) =>
         Security.Caller.AuditName ?? (given.Length is > 0 and <= ByCharsMax ? given : "operator");
