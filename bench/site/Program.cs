@@ -110,7 +110,16 @@ internal static class Program
             new(Path.Combine(options.Home, name), options.UsesEtcd)
             {
                 Profile = options.Profile,
-                Flags = options.Notify is null ? [] : ["--notifications", channels],
+                Flags =
+                [
+                    .. options.Notify is null ? [] : new[] { "--notifications", channels },
+                    .. options.Handler is { } handler ? new[] { handler.Flag } : [],
+                ],
+                LaunchOf = server =>
+                {
+                    var launch = new Launch { LogFile = Path.Combine(options.Home, name, $"{server}.log") };
+                    return options.Memory?.Apply(launch) ?? launch;
+                },
             };
 
         async Task PartAsync(string part, Func<Task> measure)

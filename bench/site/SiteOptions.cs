@@ -56,6 +56,22 @@ internal sealed class SiteOptions(ParseResult parsed)
     {
         Description = "Give the servers a webhook, which gets groups of incidents or each one.",
     }.AcceptOnlyFromAmong("groups", "each");
+    private static readonly Option<string?> HandlerOption = new Option<string?>("--handler")
+    {
+        Description = "Give the servers a handler for panics, which is required or optional.",
+    }.AcceptOnlyFromAmong("required", "optional");
+    private static readonly Option<int> HandlerMsOption = Number(
+        "--handler-ms",
+        "How long each call of the handler takes.",
+        (0, 60_000),
+        2000
+    );
+    private static readonly Option<int> MemoryOption = Number(
+        "--memory-mib",
+        "Limit each server's heap as a cgroup of this size would, and fail if its resident memory exceeds that size. 0: no limit.",
+        (0, 1 << 20),
+        0
+    );
     private static readonly Option<string?> MarkdownOption = new("--markdown")
     {
         Description = "Also write the result to this file.",
@@ -78,6 +94,11 @@ internal sealed class SiteOptions(ParseResult parsed)
 
     public string? Notify => parsed.GetValue(NotifyOption);
 
+    public StormHandler? Handler =>
+        parsed.GetValue(HandlerOption) is { } kind ? new(kind == "required", parsed.GetValue(HandlerMsOption)) : null;
+
+    public MemoryLimit? Memory => parsed.GetValue(MemoryOption) is > 0 and var mib ? new(mib) : null;
+
     public string? Markdown => parsed.GetValue(MarkdownOption);
 
     public string Home => parsed.GetRequiredValue(HomeOption);
@@ -94,6 +115,9 @@ internal sealed class SiteOptions(ParseResult parsed)
             IdleOption,
             ProfileOption,
             NotifyOption,
+            HandlerOption,
+            HandlerMsOption,
+            MemoryOption,
             MarkdownOption,
             HomeOption,
         };

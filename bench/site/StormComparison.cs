@@ -20,7 +20,7 @@ internal sealed class StormComparison(SiteCluster cluster, SyntheticAgents agent
             puts.Add(await PutAsync(etcd, put));
             foreach (var (kib, results) in storms)
             {
-                results.Add(await new StormRound(cluster, agents, notifications).RunAsync(count, kib, report));
+                results.Add(await new StormRound(cluster, agents, options, notifications).RunAsync(count, kib, report));
             }
         }
 
@@ -32,7 +32,6 @@ internal sealed class StormComparison(SiteCluster cluster, SyntheticAgents agent
                 "CPU ms each, to last ack",
                 "CPU ms each, to quiet log",
                 "of that in etcd",
-                "whole logs",
             ],
             [
                 Row($"etcd {etcd.Version} puts with TLS", puts),
@@ -58,7 +57,6 @@ internal sealed class StormComparison(SiteCluster cluster, SyntheticAgents agent
             $"{Median(bursts, burst => burst.CpuMsToAck) / count:0.00}",
             $"{Median(bursts, burst => burst.CpuMs) / count:0.00}",
             $"{Median(bursts, burst => burst.EtcdCpuMs) / count:0.00}",
-            $"{Median(bursts, burst => burst.WholeLogs):0}",
         ];
 
     private async Task<Burst> PutAsync(EtcdMembers etcd, EtcdPut put)
@@ -66,6 +64,6 @@ internal sealed class StormComparison(SiteCluster cluster, SyntheticAgents agent
         var (before, clock) = (etcd.CpuMs, Stopwatch.StartNew());
         await Task.WhenAll(Enumerable.Range(0, count).Select(_ => put.SayAsync(CancellationToken.None)));
         var (ms, cpuMs) = (clock.Elapsed.TotalMilliseconds, etcd.CpuMs - before);
-        return new(ms, cpuMs, cpuMs, cpuMs, WholeLogs: 0);
+        return new(ms, cpuMs, cpuMs, cpuMs);
     }
 }

@@ -4,7 +4,12 @@ namespace ClusterRas.SiteBench;
 
 /// <summary>One storm of synthetic panics, and the boots that follow it. It fails unless the cluster gets all of it right.</summary>
 /// <param name="notifications">Null: the servers have no channel.</param>
-internal sealed class StormRound(SiteCluster cluster, SyntheticAgents agents, NotificationSink? notifications)
+internal sealed class StormRound(
+    SiteCluster cluster,
+    SyntheticAgents agents,
+    SiteOptions options,
+    NotificationSink? notifications
+)
 {
     private static readonly Wait Patience = new(TimeSpan.FromMinutes(5), 1000);
 
@@ -47,8 +52,7 @@ internal sealed class StormRound(SiteCluster cluster, SyntheticAgents agents, No
         await QuietAsync(master);
         var (serverMs, etcdMs) = (ServerCpuMs - servers, BackEndCpuMs - backEnd);
         var quiet = Stopwatch.GetElapsedTime(startedAt) - TimeSpan.FromSeconds(QuietSeconds);
-        var memoryMiB = SiteCluster.Servers.Max(server => new ProcessUsage(cluster[server].Id).PeakRssMiB);
-        var incidents = await CheckAsync(master, before, acks, needsSignature: logKib > 0);
+        await CheckAsync(master, before, acks, hasLogs: logKib > 0);
         var opened = await NotifiedAsync("opened", acks, startedAt);
 
         var bootedAt = Stopwatch.GetTimestamp();
@@ -60,6 +64,7 @@ internal sealed class StormRound(SiteCluster cluster, SyntheticAgents agents, No
             "were not closed by the boot"
         );
         var masterAfter = await cluster.MasterAsync();
+        var memoryMiB = SiteCluster.Servers.Max(server => new ProcessUsage(cluster[server].Id).PeakRssMiB);
         report.Line(
             $"- {logKib} KiB logs: last ack after {time.TotalSeconds:0.0} s ({acks.Values.Count(ack => ack.Witness != master)} by other servers; "
                 + $"the load generator took {(ownMsAtAck - own) / 1000:0.0} CPU s), log quiet after {quiet.TotalSeconds:0} s{opened}; "
@@ -67,8 +72,13 @@ internal sealed class StormRound(SiteCluster cluster, SyntheticAgents agents, No
                 + $"overview {operators.SlowestOverview.TotalSeconds:0.0} s; peak memory {memoryMiB:0} MiB"
                 + (masterAfter == master ? "" : "; the master changed")
         );
-        var wholeLogs = incidents.Count(one => one.HasWholeLog);
-        return new(time.TotalMilliseconds, cpuMsAtAck - servers - backEnd, serverMs + etcdMs, etcdMs, wholeLogs);
+        options.Memory?.Check(memoryMiB);
+        if ((await cluster.ServerIncidentsAsync(master, before)).Find(one => one.Kind == "Silent") is { } silence)
+        {
+            throw new BedFailedException($"a live server was declared unresponsive: {silence}");
+        }
+
+        return new(time.TotalMilliseconds, cpuMsAtAck - servers - backEnd, serverMs + etcdMs, etcdMs);
     }
 
     private static void Require(int wrong, string what)
@@ -79,18 +89,13 @@ internal sealed class StormRound(SiteCluster cluster, SyntheticAgents agents, No
         }
     }
 
-    private async Task<List<SiteIncident>> CheckAsync(
-        int master,
-        long after,
-        Dictionary<string, PanicAck> acks,
-        bool needsSignature
-    )
+    private async Task CheckAsync(int master, long after, Dictionary<string, PanicAck> acks, bool hasLogs)
     {
         // Another server has the traces that the master lost, and steps in some seconds later.
         List<SiteIncident> incidents = [];
         await new Wait(TimeSpan.FromSeconds(30), 2000).TryAsync(async () =>
             (incidents = await cluster.IncidentsAsync(master, after: after)).TrueForAll(one =>
-                !needsSignature || one.Signature != ""
+                !hasLogs || one is { Signature: not "", HasWholeLog: true }
             )
         );
         var byVictim = incidents.ToLookup(one => one.Victim);
@@ -101,10 +106,10 @@ internal sealed class StormRound(SiteCluster cluster, SyntheticAgents agents, No
             "are not exactly one incident"
         );
         Require(incidents.Count(one => one.WasSilentFirst), "were first called unresponsive");
-        Require(incidents.Count(one => needsSignature && one.Signature == ""), "have no signature");
+        Require(incidents.Count(one => hasLogs && one.Signature == ""), "have no signature");
+        Require(incidents.Count(one => hasLogs && !one.HasWholeLog), "lack a part of their log");
         var withdrawals = incidents.Select(one => one.Withdrawal).OfType<string>().ToList();
         Require(withdrawals.Count, $"say that {withdrawals.FirstOrDefault()}");
-        return incidents;
     }
 
     private async Task<string> NotifiedAsync(string moment, Dictionary<string, PanicAck> acks, long since)
@@ -124,14 +129,14 @@ internal sealed class StormRound(SiteCluster cluster, SyntheticAgents agents, No
     /// <summary>Waits until nothing was committed for a second, or for ten where a snapshot can stall the log.</summary>
     private Task QuietAsync(int server)
     {
-        var (index, quietSeconds) = (-1L, 0);
+        var (index, quietSeconds) = ((long)int.MinValue, 0);
         return Patience.UntilAsync(
             "the log is quiet",
             async () =>
             {
                 var last = index;
                 index = await cluster.CommitIndexAsync(server);
-                quietSeconds = index == last ? quietSeconds + 1 : 0;
+                quietSeconds = index - last <= (options.Handler?.BackgroundEntries ?? 0) ? quietSeconds + 1 : 0;
                 return quietSeconds >= QuietSeconds;
             }
         );
@@ -139,4 +144,4 @@ internal sealed class StormRound(SiteCluster cluster, SyntheticAgents agents, No
 }
 
 /// <summary>One round of panics or puts. CPU times are sums over all servers and etcd members.</summary>
-internal sealed record Burst(double Ms, double CpuMsToAck, double CpuMs, double EtcdCpuMs, int WholeLogs);
+internal sealed record Burst(double Ms, double CpuMsToAck, double CpuMs, double EtcdCpuMs);

@@ -179,22 +179,12 @@ public sealed class SiteCluster(string home, bool usesEtcd) : IDisposable
     /// <summary>The agents' incidents as one server has them, newest first.</summary>
     /// <param name="victim">Only this node's; empty: all.</param>
     /// <param name="after">Only those that were opened after this log index.</param>
-    public async Task<List<SiteIncident>> IncidentsAsync(int server, string victim = "", long after = 0)
-    {
-        var request = new ListIncidentsRequest { Count = 250, VictimNodeName = victim };
-        var all = new List<SiteIncident>();
-        while (true)
-        {
-            var page = await new Cluster.ClusterClient(channels[server]).ListIncidentsAsync(request, As(viewerToken));
-            all.AddRange(page.Incidents.Where(one => new NodeId((int)one.Victim).IsAgent).Select(SiteIncident.Of));
-            if (!page.More || (long)page.Incidents[^1].Id <= after)
-            {
-                return all.FindAll(one => one.Id > after);
-            }
+    public async Task<List<SiteIncident>> IncidentsAsync(int server, string victim = "", long after = 0) =>
+        (await ListAsync(server, victim, after)).FindAll(one => new NodeId(one.Node).IsAgent);
 
-            request.Before = page.Incidents[^1].Id;
-        }
-    }
+    /// <summary>The incidents of the servers themselves that were opened after this log index.</summary>
+    public async Task<List<SiteIncident>> ServerIncidentsAsync(int server, long after) =>
+        [.. (await Task.WhenAll(Servers.Select(one => ListAsync(server, NameOf(one), after)))).SelectMany(one => one)];
 
     /// <summary>A viewer's client of one server's web console.</summary>
     public HttpClient OpenConsole(int server) =>
@@ -243,6 +233,23 @@ public sealed class SiteCluster(string home, bool usesEtcd) : IDisposable
             }
         };
         return GrpcChannel.ForAddress($"https://{target}", new() { HttpHandler = handler, DisposeHttpClient = true });
+    }
+
+    private async Task<List<SiteIncident>> ListAsync(int server, string victim, long after)
+    {
+        var request = new ListIncidentsRequest { Count = 250, VictimNodeName = victim };
+        var all = new List<SiteIncident>();
+        while (true)
+        {
+            var page = await new Cluster.ClusterClient(channels[server]).ListIncidentsAsync(request, As(viewerToken));
+            all.AddRange(page.Incidents.Select(SiteIncident.Of));
+            if (!page.More || (long)page.Incidents[^1].Id <= after)
+            {
+                return all.FindAll(one => one.Id > after);
+            }
+
+            request.Before = page.Incidents[^1].Id;
+        }
     }
 
     private Task<Wire.V1.Status> StatusAsync(int server) =>
