@@ -32,6 +32,25 @@ internal sealed class DeadlineHeap<T>(Func<T, Instant> dueAt)
         }
     }
 
+    /// <summary>Removes and returns the item with the earliest deadline, if that is not after <paramref name="until"/>.</summary>
+    public T? TakeDue(Instant until)
+    {
+        if (Earliest is var earliest && (earliest > until || earliest == Instant.Never))
+        {
+            return null;
+        }
+
+        var item = heap.Dequeue();
+        scheduled.Remove(item);
+        return item;
+    }
+
+    public void Clear()
+    {
+        heap.Clear();
+        scheduled.Clear();
+    }
+
     /// <summary>Call whenever the item's deadline may have become earlier. A later one needs no call.</summary>
     public void Note(T item)
     {

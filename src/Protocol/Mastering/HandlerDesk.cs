@@ -12,42 +12,14 @@ internal sealed class HandlerDesk(
     IHandlerContext context
 )
 {
-    private readonly SortedList<IncidentId, List<HandlerRun>> runs = [];
+    private readonly SortedList<IncidentId, IncidentRuns> runs = [];
+    private readonly DeadlineHeap<IncidentRuns> deadlines = new(static work => work.DueAt);
+    private readonly IncidentTurns turns = new();
 
-    /// <summary>Verdicts that are appended; their runs are kept until the book has them, or they would begin anew.</summary>
-    private readonly HashSet<IncidentId> completed = [];
+    public HandlerSlots Slots { get; init; } =
+        new(static () => ClusterOption.HandlerCallsMax.Default, static () => false);
 
-    public HandlerSlots Slots { get; init; } = new(static () => ClusterOption.HandlerCallsMax.Default);
-
-    public EquatableArray<(string Handler, int Calls)> Queued =>
-        [
-            .. runs
-                .Values.SelectMany(static list => list)
-                .Where(static run => run.IsQueued)
-                .CountBy(static run => run.Declaration.Name)
-                .Select(static count => (count.Key, count.Value)),
-        ];
-
-    public Instant NextWake
-    {
-        get
-        {
-            // Asked for after every frame, so it is looked through by index, which allocates nothing.
-            var wake = Instant.Never;
-            for (var at = 0; at < runs.Count; at++)
-            {
-                foreach (var run in runs.GetValueAtIndex(at))
-                {
-                    if (run.Result is null)
-                    {
-                        wake = Instant.Min(wake, Instant.Min(run.Due, run.SayAt));
-                    }
-                }
-            }
-
-            return wake;
-        }
-    }
+    public Instant NextWake => deadlines.Earliest;
 
     /// <summary>The log has it that a node is silent: what it had is to be found elsewhere, until it says anew that it is there.</summary>
     public void OnSilent(NodeId node)
@@ -57,12 +29,17 @@ internal sealed class HandlerDesk(
             return;
         }
 
-        foreach (var run in runs.Values.SelectMany(list => list))
+        foreach (var work in runs.Values)
         {
-            // What may not run twice may be at work there yet, where nobody hears it.
-            if (run is { Result: null, Declaration.Idempotent: true } && run.StartedAt == node)
+            foreach (var run in work.All)
             {
-                StartedInVain(run);
+                // What may not run twice may be at work there yet, where nobody hears it.
+                if (run is { Result: null, Declaration.Idempotent: true } && run.StartedAt == node)
+                {
+                    StartedInVain(run);
+                    run.Due = outlet.Now;
+                    deadlines.Note(work);
+                }
             }
         }
     }
@@ -72,7 +49,7 @@ internal sealed class HandlerDesk(
     {
         runs.Clear();
         Slots.Clear();
-        completed.Clear();
+        deadlines.Clear();
     }
 
     /// <summary>The incident is committed: begins what it needs. Called again, it does nothing.</summary>
@@ -85,7 +62,7 @@ internal sealed class HandlerDesk(
         }
 
         var list = new List<HandlerRun>();
-        runs[incident.Id] = list;
+        runs[incident.Id] = new IncidentRuns(incident.Id, list);
         foreach (var declaration in incident.Handlers)
         {
             var run = new HandlerRun(declaration);
@@ -116,9 +93,9 @@ internal sealed class HandlerDesk(
     /// <param name="from">Where it ran.</param>
     public void OnAnswer(NodeId from, Message.HandlerAnswer answer, Term term)
     {
-        if (runs.TryGetValue(answer.Incident, out var list) && context.FindCommitted(answer.Incident) is { } incident)
+        if (runs.TryGetValue(answer.Incident, out var work) && context.FindCommitted(answer.Incident) is { } incident)
         {
-            var run = list.Find(known => known.Declaration.Name == answer.Result.Handler);
+            var run = work.All.Find(known => known.Declaration.Name == answer.Result.Handler);
             if (run is { Result: null, StartedAt: not null } && Counts(run, from, answer, term))
             {
                 if (answer.Result.Outcome != HandlerOutcome.Absent || !IsSoughtElsewhere(run, from))
@@ -135,30 +112,9 @@ internal sealed class HandlerDesk(
     /// <summary>Gives free slots to the calls that have waited longest.</summary>
     private void StartQueued(Term term)
     {
-        HashSet<string>? full = null;
-        for (var at = 0; at < runs.Count; at++)
+        while (Slots.NextToStart() is { } incident)
         {
-            foreach (var run in runs.GetValueAtIndex(at))
-            {
-                var name = run.Declaration.Name;
-                if (
-                    !run.IsQueued
-                    || full?.Contains(name) == true
-                    || context.FindCommitted(runs.GetKeyAtIndex(at)) is not { } incident
-                )
-                {
-                    continue;
-                }
-
-                if (Slots.IsFree(incident, name))
-                {
-                    Advance(incident, term);
-                }
-                else if (HandlerSlots.IsMostUrgent(incident))
-                {
-                    (full ??= []).Add(name);
-                }
-            }
+            Wake(incident, term);
         }
     }
 
@@ -185,40 +141,49 @@ internal sealed class HandlerDesk(
     /// <summary>A start was given back as too old: it did not happen.</summary>
     public void OnReturned(HandlerCall call, Term term)
     {
-        if (call.Term == term && runs.TryGetValue(call.Incident, out var list))
+        if (call.Term == term && runs.TryGetValue(call.Incident, out var work))
         {
-            var run = list.Find(known => known.Declaration.Name == call.Handler);
+            var run = work.All.Find(known => known.Declaration.Name == call.Handler);
             if (run is { Result: null })
             {
                 (run.StartedAt, run.SoughtAt) = (null, null);
                 run.Due = outlet.Now;
+                deadlines.Note(work);
             }
         }
     }
 
     /// <summary>Only this incident has changed.</summary>
-    public void Wake(Incident incident, Term term)
+    public void Wake(IncidentId id, Term term)
     {
-        if (runs.ContainsKey(incident.Id) && IsWorkedOn(incident))
+        if (!runs.TryGetValue(id, out var work))
+        {
+            return;
+        }
+
+        if (context.FindCommitted(id) is { } incident && IsWorkedOn(incident))
         {
             Advance(incident, term);
+            return;
         }
+
+        work.All.ForEach(run => Slots.Free(id, run));
+        work.IsRemoved = true;
+        runs.Remove(id);
     }
 
+    /// <summary>Advances the runs that are due, and polls the others in turns: they depend on liveness, which sends no events.</summary>
     public void Wake(Term term)
     {
-        foreach (var id in runs.Keys.ToArray())
+        List<IncidentRuns> due = [];
+        while (deadlines.TakeDue(outlet.Now) is { } work)
         {
-            if (context.FindCommitted(id) is { } incident && IsWorkedOn(incident))
-            {
-                Advance(incident, term);
-            }
-            else
-            {
-                runs[id].ForEach(Slots.Free);
-                runs.Remove(id);
-                completed.Remove(id);
-            }
+            due.Add(work);
+        }
+
+        foreach (var work in turns.Next(runs).Union(due))
+        {
+            Wake(work.Id, term);
         }
 
         StartQueued(term);
@@ -228,22 +193,32 @@ internal sealed class HandlerDesk(
     private bool IsWorkedOn(Incident incident) =>
         incident.IsOver
             ? !incident.IsAnswered && incident.Called.Any()
-            : !incident.IsAnswered || runs[incident.Id].Exists(run => run.Result is null);
+            : !incident.IsAnswered || runs[incident.Id].All.Exists(run => run.Result is null);
 
     private void Advance(Incident incident, Term term)
     {
-        var list = runs[incident.Id];
+        var work = runs[incident.Id];
+        var list = work.All;
         foreach (var run in list)
         {
-            if (run.Result is null)
+            var queue = HandlerQueue.Of(incident, run.Declaration);
+            var canStart = run.Result is null && AdvanceToStart(incident, run);
+            var isQueued = canStart && !Slots.IsFree(queue);
+            Slots.Move(incident.Id, run, isQueued ? queue : null);
+            if (isQueued)
             {
-                AdvanceRun(incident, run, term);
+                (run.SoughtAt, run.Due) = (null, Instant.Never);
+            }
+            else if (canStart)
+            {
+                SeekAndStart(incident, run, term);
             }
         }
 
+        deadlines.Note(work);
         if (
             !incident.IsAnswered
-            && !completed.Contains(incident.Id)
+            && !work.HasVerdict
             && incident.Called.Any()
             && list.TrueForAll(run => run.Result is not null || !IsWaitedFor(incident, run))
         )
@@ -251,10 +226,7 @@ internal sealed class HandlerDesk(
             EquatableArray<HandlerResult> results = new([
                 .. list.Where(run => run.Result is not null).Select(run => run.Result!),
             ]);
-            if (context.OnHandlersCompleted(incident, results))
-            {
-                completed.Add(incident.Id);
-            }
+            work.HasVerdict = context.OnHandlersCompleted(incident, results);
         }
     }
 
@@ -262,10 +234,10 @@ internal sealed class HandlerDesk(
     private static bool IsWaitedFor(Incident incident, HandlerRun run) =>
         incident.CalledAt(run.Declaration) is not null && (run.Declaration.Required || !incident.RequiresHandlers);
 
-    private void AdvanceRun(Incident incident, HandlerRun run, Term term)
+    /// <returns>True: it has not started, and needs only a slot and a node.</returns>
+    private bool AdvanceToStart(Incident incident, HandlerRun run)
     {
         var name = run.Declaration.Name;
-        run.IsQueued = false;
         if (IsItsProcessGone(run) || IsBetterElsewhere(run))
         {
             StartedInVain(run);
@@ -273,18 +245,18 @@ internal sealed class HandlerDesk(
 
         if (run.Result is not null)
         {
-            return;
+            return false;
         }
 
         if (run.StartedAt is not null)
         {
             AwaitAnswer(incident, run);
-            return;
+            return false;
         }
 
         if (incident.CalledAt(run.Declaration) is null)
         {
-            return;
+            return false;
         }
 
         var calledAt = run.CalledAt ??= outlet.Now;
@@ -292,14 +264,14 @@ internal sealed class HandlerDesk(
         if (incident.IsOver || (!incident.IsOpen && isBack == true))
         {
             run.Result = new HandlerResult(name, HandlerOutcome.Absent, 0, "the incident was over before its start");
-            return;
+            return false;
         }
 
         if (isBack != false)
         {
             // It may be gone again before the log says that it was here.
             run.Due = outlet.Now + options.HeartbeatEvery;
-            return;
+            return false;
         }
 
         if (run.Declaration.NeedsSilence && !context.IsSilent(incident))
@@ -323,15 +295,15 @@ internal sealed class HandlerDesk(
                 );
             }
 
-            return;
+            return false;
         }
 
-        if (!Slots.IsFree(incident, name))
-        {
-            (run.IsQueued, run.SoughtAt, run.Due) = (true, null, Instant.Never);
-            return;
-        }
+        return true;
+    }
 
+    private void SeekAndStart(Incident incident, HandlerRun run, Term term)
+    {
+        var name = run.Declaration.Name;
         var soughtAt = run.SoughtAt ??= outlet.Now;
         if (places.Find(name, run.LeftFrom) is not { } node)
         {
@@ -394,7 +366,9 @@ internal sealed class HandlerDesk(
 
     /// <summary>When the next answer that needs this handler must leave. Never: nobody waits for it, or not any more, and its work is still wanted.</summary>
     private Instant AwaitedUntil(Incident incident, HandlerRun run) =>
-        run.Declaration.Required && !incident.IsAnswered ? context.AckByOf(incident, outlet.Now) : Instant.Never;
+        run.Declaration.Required && !run.WasQueued && !incident.IsAnswered
+            ? context.AckByOf(incident, outlet.Now)
+            : Instant.Never;
 
     /// <returns>False: no road leads to its node now.</returns>
     private bool Start(Incident incident, HandlerRun run, NodeId node, Term term)
@@ -442,7 +416,7 @@ internal sealed class HandlerDesk(
         }
 
         run.StartedAt = node;
-        Slots.Take(incident, run);
+        Slots.Take(HandlerQueue.Of(incident, run.Declaration), run);
         run.Due = outlet.Now + deadline;
         return true;
     }

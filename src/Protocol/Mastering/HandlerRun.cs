@@ -16,8 +16,11 @@ internal sealed class HandlerRun(HandlerDeclaration declaration)
     /// <summary>Since when a node is sought where it may start; it must be connected within a second of this. Null: it is not yet.</summary>
     public Instant? SoughtAt { get; set; }
 
-    /// <summary>It waits for a slot. Its deadline has not begun.</summary>
-    public bool IsQueued { get; set; }
+    /// <summary>The queue in which it waits for a slot; null: none. Its deadline has not begun.</summary>
+    public HandlerQueue? Queue { get; set; }
+
+    /// <summary>It has waited for a slot, so it keeps its whole deadline when the ack is due.</summary>
+    public bool WasQueued { get; set; }
 
     /// <summary>Where it was started; null: not yet.</summary>
     public NodeId? StartedAt { get; set; }

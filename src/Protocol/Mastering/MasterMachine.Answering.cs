@@ -7,8 +7,6 @@ internal sealed partial class MasterMachine
     // Voters with full disks answer, and take nothing: for days, perhaps (S12).
     private const int UncommittedMax = 4_096;
 
-    private Instant answeredAt;
-
     /// <summary>The log took no entry for some word: its witness may be dead by the time that it does.</summary>
     private bool isFoldRefused;
 
@@ -144,10 +142,19 @@ internal sealed partial class MasterMachine
                 || (places.Find(name, [victim]) is { } node && !places.IsDying(node))
         );
 
-    private void AnswerAll()
+    /// <summary>Answers the reports that can wait for their handlers no longer.</summary>
+    private void AnswerDue()
     {
-        answeredAt = outlet.Now;
-        foreach (var held in unanswered.ToArray())
+        while (unanswered.TakeDue(outlet.Now) is { } held)
+        {
+            held.IsDue = true;
+            Answer(held);
+        }
+    }
+
+    private void AnswerEach(PooledReport[] reports)
+    {
+        foreach (var held in reports)
         {
             Answer(held);
         }
@@ -176,6 +183,7 @@ internal sealed partial class MasterMachine
                 SendAnswer(held, null, Verdict.UnknownVictim, 0);
             }
 
+            unanswered.Unpark(held);
             return;
         }
 
@@ -191,9 +199,13 @@ internal sealed partial class MasterMachine
         {
             SendAnswer(held, incident, Verdict.Recorded, WithoutHandlers(incident));
         }
-        else if (outlet.Now >= held.AckBy)
+        else if (held.IsDue || outlet.Now >= held.AckBy)
         {
             SendAnswer(held, incident, Verdict.Recorded, WithoutHandlers(incident));
+        }
+        else
+        {
+            unanswered.Park(held, incident.Id, outlet.Now);
         }
     }
 

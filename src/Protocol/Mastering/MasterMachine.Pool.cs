@@ -12,7 +12,7 @@ internal sealed partial class MasterMachine
 
     private readonly Dictionary<ReportId, PooledReport> pool = [];
     private readonly LinkedList<PooledReport> poolOrder = new();
-    private readonly HashSet<PooledReport> unanswered = [];
+    private readonly UnansweredReports unanswered = new();
     private readonly Dictionary<NodeId, List<PooledReport>> deathWords = [];
 
     /// <summary>A word held here about the life that a node is in now, not closed in the book; null: none.</summary>
@@ -249,9 +249,6 @@ internal sealed partial class MasterMachine
         poolOrder.Remove(place);
         pool.Remove(held.Report.Id);
         unanswered.Remove(held);
-
-        // A follower never asks for the deadline otherwise, and the heap would keep the report.
-        _ = ackDeadlines.Earliest;
         if (ToldToDie(held.Report) is { } victim && deathWords[victim] is var words)
         {
             words.Remove(held);

@@ -5,6 +5,8 @@ namespace ClusterRas.Protocol;
 /// <summary>Words coming in at a control node: held as follower; folded, committed and answered as master (protocol.md 2, 3, 8).</summary>
 internal sealed partial class MasterMachine : IHandlerContext
 {
+    private static readonly TimeSpan StormLasts = TimeSpan.FromMilliseconds(500);
+
     private readonly NodeId self;
     private readonly MapInForce map;
     private readonly INodeDirectory nodes;
@@ -19,10 +21,10 @@ internal sealed partial class MasterMachine : IHandlerContext
     private readonly HandoverDesk handover;
     private readonly ConditionController conditions;
     private readonly OrderRunner orders;
-    private readonly DeadlineHeap<PooledReport> ackDeadlines;
     private readonly HashSet<IncidentId> transferred = [];
     private readonly HashSet<IncidentId> beyondLimit = [];
     private Instant leadsSince;
+    private Instant stormUntil;
 
     public MasterMachine(
         NodeId self,
@@ -41,14 +43,14 @@ internal sealed partial class MasterMachine : IHandlerContext
         places = new HandlerPlaces(options, outlet, self, nodes, liveness, state);
         desk = new HandlerDesk(options, outlet, self, places, liveness, this)
         {
-            Slots = new HandlerSlots(() => map.Topology.Tuning[ClusterOption.HandlerCallsMax]),
+            Slots = new HandlerSlots(
+                () => map.Topology.Tuning[ClusterOption.HandlerCallsMax],
+                () => outlet.Now < stormUntil
+            ),
         };
         handover = new HandoverDesk(self, map, options, outlet, raft, state);
         conditions = new ConditionController(state, map, nodes, raft, OpenWithHandlers);
         orders = new OrderRunner(state, map, raft, conditions, host.PresenceOf);
-
-        // Not by now: whatever is taken before this timer must not make it forgotten.
-        ackDeadlines = new(held => held.AckBy > answeredAt && unanswered.Contains(held) ? held.AckBy : Instant.Never);
     }
 
     private IncidentBook Book => state.Committed;
@@ -56,7 +58,7 @@ internal sealed partial class MasterMachine : IHandlerContext
     private IncidentBook Appended => state.Appended;
 
     /// <summary>The handlers that have calls waiting for a slot, and how many.</summary>
-    public EquatableArray<(string Handler, int Calls)> QueuedCalls => desk.Queued;
+    public EquatableArray<(string Handler, int Calls)> QueuedCalls => desk.Slots.Queued;
 
     public Instant NextWake
     {
@@ -68,7 +70,7 @@ internal sealed partial class MasterMachine : IHandlerContext
             }
 
             var wake = Instant.Min(Instant.Min(desk.NextWake, nextReview), outcomesDue);
-            return Instant.Min(wake, Instant.Min(handover.NextWake, ackDeadlines.Earliest));
+            return Instant.Min(wake, Instant.Min(handover.NextWake, unanswered.NextWake));
         }
     }
 
@@ -121,7 +123,10 @@ internal sealed partial class MasterMachine : IHandlerContext
             held.AskedAt = outlet.Now;
         }
 
-        ackDeadlines.Note(held);
+        if (unanswered.IsBacklogged && report.IsWaitedFor && report.Words.Kind.IsFatal())
+        {
+            stormUntil = outlet.Now + StormLasts;
+        }
 
         if (raft.IsLeader)
         {
@@ -136,7 +141,7 @@ internal sealed partial class MasterMachine : IHandlerContext
         if (raft.IsReady)
         {
             // A handler that runs out of time tells it at the very instant of the answer: who must be answered by now is, first (H4).
-            AnswerAll();
+            AnswerDue();
             desk.OnAnswer(from, answer, raft.Term);
         }
     }
@@ -209,6 +214,7 @@ internal sealed partial class MasterMachine : IHandlerContext
     public void OnLeadership(bool leads)
     {
         desk.Clear();
+        unanswered.UnparkAll();
         handover.Clear();
         ForgetOutcomes();
         if (!leads)
@@ -258,24 +264,31 @@ internal sealed partial class MasterMachine : IHandlerContext
                 case EntryPayload.Reported reported
                     when FindCommitted(reported.Incident) is { Victim.IsAgent: true } incident:
                     AnswerOnce();
-                    desk.Wake(incident, raft.Term);
+                    desk.Wake(incident.Id, raft.Term);
                     break;
                 case EntryPayload.FellSilent fell
                     when FindCommitted(fell.Incident) is { Victim.IsAgent: true } incident:
-                    desk.Wake(incident, raft.Term);
+                    desk.Wake(incident.Id, raft.Term);
                     break;
-                case EntryPayload.Reported:
+                case EntryPayload.Reported reported:
                     AnswerOnce();
                     desk.Wake(raft.Term);
+                    desk.Wake(reported.Incident, raft.Term);
                     break;
-                case EntryPayload.HoldDecided { IsHeld: false }:
-                    desk.Wake(raft.Term);
+                case EntryPayload.HoldDecided { IsHeld: false } released:
+                    foreach (var id in released.Incidents)
+                    {
+                        desk.Wake(id, raft.Term);
+                    }
+
                     break;
-                case EntryPayload.Answered:
-                    AnswerOnce();
+                case EntryPayload.Answered answered:
+                    AnswerEach(unanswered.ParkedFor(answered.Incident));
+                    desk.Wake(answered.Incident, raft.Term);
                     break;
                 case EntryPayload.FellSilent fell when FindCommitted(fell.Incident) is { } incident:
                     OnSilent(incident.Victim, fell.Life);
+                    desk.Wake(incident.Id, raft.Term);
                     break;
                 case EntryPayload.HandoverAsked asked when entry.Term == raft.Term:
                     handover.Begin(asked);
@@ -295,7 +308,7 @@ internal sealed partial class MasterMachine : IHandlerContext
             if (!hasAnswered)
             {
                 hasAnswered = true;
-                AnswerAll();
+                AnswerEach(unanswered.Undecided());
             }
         }
     }
@@ -308,7 +321,11 @@ internal sealed partial class MasterMachine : IHandlerContext
             return;
         }
 
-        AnswerAll();
+        AnswerEach(unanswered.Undecided());
+        AnswerDue();
+
+        // Many kinds of entry can close an incident.
+        AnswerEach(unanswered.NextTurn());
         desk.Wake(raft.Term);
         handover.Wake();
         if (outlet.Now >= nextReview)
@@ -396,7 +413,7 @@ internal sealed partial class MasterMachine : IHandlerContext
             desk.Begin(incident, raft.Term, firstOfTerm);
         }
 
-        AnswerAll();
+        AnswerEach(unanswered.Undecided());
     }
 
     private void AnnounceOpened(IncidentId id, EntryPayload.Opened opened)

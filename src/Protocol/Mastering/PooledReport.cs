@@ -22,6 +22,9 @@ internal sealed class PooledReport(Report report, Instant receivedAt)
     /// <summary>Where the answer goes: the witness, or each server that has forwarded an agent's report.</summary>
     public List<NodeId> AnswerTo { get; } = report.Id.Witness.IsAgent ? [] : [report.Id.Witness];
 
+    /// <summary>It has waited for handlers as long as it could, so a repeat is answered at once.</summary>
+    public bool IsDue { get; set; }
+
     /// <summary>The answer must leave by then, whatever handlers do; never: nobody waits.</summary>
     public Instant AckBy => Report.AckBy;
 }

@@ -23,7 +23,7 @@ internal sealed partial class ReporterMachine
             return;
         }
 
-        raised.SendAt = outlet.Now + options.ResendEvery;
+        raised.SendAt = RepeatAt(raised);
         raised.CopyAt = ReachesEveryServer(raised) ? Instant.Never : outlet.Now + VoterCopiesAfter;
         SendTo(master, raised.Report, Spread.All);
     }
@@ -35,6 +35,13 @@ internal sealed partial class ReporterMachine
                 WindowIsOver: false,
                 Report: { IsWaitedFor: true, Words: { VictimNode.IsAgent: true, Id.Door: ReportDoor.KernelModule } }
             };
+
+    /// <summary>Nothing gets lost between this node and its own master, so a storm that waits for handlers there is not repeated.</summary>
+    private Instant RepeatAt(ReportCase known)
+    {
+        var usual = outlet.Now + (known.WindowIsOver ? options.DeliverEvery : options.ResendEvery);
+        return Route.Master == self && ReachesEveryServer(known) ? Instant.Max(usual, known.Report.AckBy) : usual;
+    }
 
     private void CopyToVoters(ReportCase known)
     {
@@ -92,7 +99,7 @@ internal sealed partial class ReporterMachine
             return;
         }
 
-        known.SendAt = outlet.Now + (known.WindowIsOver ? options.DeliverEvery : options.ResendEvery);
+        known.SendAt = RepeatAt(known);
         if (spread == Spread.All && !(ReachesEveryServer(known) && Route.Master is not null))
         {
             known.CopyAt = Instant.Never;

@@ -43,17 +43,16 @@ internal static class ReplayCheck
             );
     }
 
-    private static bool IsOver(KernelEventId id, Incident incident)
-    {
-        return incident.Reports.Exists(report =>
-                IsOfEvent(report.Words.Id) && (!incident.IsOpen || report.Words.Waiter == Waiter.Nobody)
-            )
-            // Overtaken means that a witness restarted; the kernel may still wait.
-            || incident.Releases.Exists(release =>
-                IsOfEvent(release.Report) && release.Outcome != ReleaseOutcome.Overtaken
-            );
+    /// <summary>The report is about this event, whichever witness made it.</summary>
+    public static bool IsOfEvent(ReportId report, KernelEventId id) =>
+        report.Kind == id.Kind && new UInt128(report.High, report.Low) == id.ReportNonce;
 
-        bool IsOfEvent(ReportId report) =>
-            report.Kind == id.Kind && new UInt128(report.High, report.Low) == id.ReportNonce;
-    }
+    private static bool IsOver(KernelEventId id, Incident incident) =>
+        incident.Reports.Exists(report =>
+            IsOfEvent(report.Words.Id, id) && (!incident.IsOpen || report.Words.Waiter == Waiter.Nobody)
+        )
+        // Overtaken means that a witness restarted; the kernel may still wait.
+        || incident.Releases.Exists(release =>
+            IsOfEvent(release.Report, id) && release.Outcome != ReleaseOutcome.Overtaken
+        );
 }

@@ -20,12 +20,14 @@ internal sealed class ReportAdmission(NodeId self)
 
     private readonly Queue<(KernelExchange Exchange, Instant At)> waiting = new();
     private readonly Queue<(KernelExchange Exchange, Instant At)> acked = new();
+    private readonly Queue<(KernelExchange Exchange, Instant At)> withHandlers = new();
     private readonly Dictionary<ReportId, Instant> uncommitted = [];
+    private NodeId? lastMaster;
     private object? settledWith;
     private long newestIncident;
     private Instant masterProgressAt;
 
-    public bool IsBusy => waiting.Count + acked.Count > 0;
+    public bool IsBusy => waiting.Count + acked.Count + withHandlers.Count > 0;
 
     /// <summary>Reports are waiting because the log, or the master, is behind.</summary>
     public bool IsBacklogged { get; private set; }
@@ -60,12 +62,33 @@ internal sealed class ReportAdmission(NodeId self)
             waiting.Enqueue(acked.Dequeue());
         }
 
+        while (
+            withHandlers.TryPeek(out var held) && (master != lastMaster || IsLastChance(held.Exchange, held.At, now))
+        )
+        {
+            waiting.Enqueue(withHandlers.Dequeue());
+        }
+
+        lastMaster = master;
         while (waiting.TryPeek(out var first) && (isMaster || now - first.At >= MasterGoesFirstFor))
         {
             var isNeeded = !first.Exchange.IsDropped && !ReplayCheck.IsOver(first.Exchange.Event, book);
             if (isNeeded && first.Exchange.IsConfirmed && now - first.At < AckRecordedWithin)
             {
                 acked.Enqueue(waiting.Dequeue());
+                continue;
+            }
+
+            // In a storm, a report from every server would triple the work of the master, which has only to wait.
+            if (
+                isNeeded
+                && !isMaster
+                && waiting.Count + withHandlers.Count > UncommittedElsewhereMax
+                && !IsLastChance(first.Exchange, first.At, now)
+                && WaitsForHandlers(first.Exchange, book, master)
+            )
+            {
+                withHandlers.Enqueue(waiting.Dequeue());
                 continue;
             }
 
@@ -87,6 +110,17 @@ internal sealed class ReportAdmission(NodeId self)
         IsBacklogged = false;
         return null;
     }
+
+    /// <summary>The master has committed its own report of this event, and holds the ack for a required handler.</summary>
+    private static bool WaitsForHandlers(KernelExchange exchange, IncidentBook book, NodeId? master) =>
+        book.OpenFatal(exchange.Event.Node) is { IsAnswered: false, RequiresHandlers: true } incident
+        && incident.Reports.Exists(report =>
+            report.Words.Id.Witness == master && ReplayCheck.IsOfEvent(report.Words.Id, exchange.Event)
+        );
+
+    /// <summary>The last tenth of its window has begun. The master's acks may not reach this kernel.</summary>
+    private static bool IsLastChance(KernelExchange exchange, Instant at, Instant now) =>
+        !(now - at < (exchange.Report.WindowEnds - at) * 0.9);
 
     /// <summary>Only for three quarters of its window, since this kernel may be one that cannot reach the master.</summary>
     private bool IsLeftToMaster(KernelExchange exchange, Instant at, Instant now)

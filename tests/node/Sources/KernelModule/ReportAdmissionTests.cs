@@ -39,6 +39,40 @@ public sealed class ReportAdmissionTests
     public void OtherCommits_AreNoProgressOfTheMaster(int witness, EventKind kind) =>
         SecondsUntilRaised(_ => CommitIf(true, witness, kind)).ShouldBe(1);
 
+    [Theory]
+    [InlineData(10, null, 1)]
+    [InlineData(100, null, 31.5)]
+    [InlineData(100, 12.0, 12)]
+    public void Storm_ThatWaitsForAHandler_IsLeftToTheMaster_UntilItFailsOrTheWindowEnds(
+        int kernels,
+        double? failsAfter,
+        double raisedAfter
+    )
+    {
+        var storm = new ReportAdmission(Known.Node(2));
+        var handler = new HandlerDeclaration("evacuate", [EventKind.Panic], Tick, Required: true, false, false);
+        foreach (var victim in Enumerable.Range(1, kernels).Select(KnownSite.Agent))
+        {
+            var id = new KernelEventId(victim, new(new(7), 1), EventKind.Panic, (UInt128)victim.Value);
+            var words = Known.Word(1, victim.Value + 1, EventKind.Panic) with
+            {
+                Id = ReportId.ForNonce(Master, default, ReportDoor.KernelModule, id.Kind, id.ReportNonce),
+            };
+            site.Known.Log(new EntryPayload.Opened(victim, id.Boot, 0, id.Kind, words, 0, 35_000, [handler]));
+            var own = words with { Id = words.Id with { Witness = Known.Node(2) } };
+            var report = new Report(own, now, now + TimeSpan.FromSeconds(35));
+            storm.Add(new(new(DatagramType.Report, id, Known.Node(2), 0, true, 35_000, 35_000, ""), [], report), now);
+        }
+
+        var (book, seconds) = (site.Status().Book, 0.0);
+        while (seconds < 35 && storm.Next(book, seconds >= failsAfter ? null : Master, now) is null)
+        {
+            (now, seconds) = (now + Tick, seconds + Tick.TotalSeconds);
+        }
+
+        seconds.ShouldBe(raisedAfter);
+    }
+
     private void CommitIf(bool condition, int witness, EventKind kind)
     {
         if (condition)

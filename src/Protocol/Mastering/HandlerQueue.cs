@@ -1,0 +1,21 @@
+namespace ClusterRas.Protocol;
+
+/// <summary>The calls of one handler that are equally urgent.</summary>
+/// <param name="IsRequired">Acks wait for these calls.</param>
+internal readonly record struct HandlerQueue(string Handler, CallUrgency Urgency, bool IsRequired)
+{
+    public static HandlerQueue Of(Incident incident, HandlerDeclaration handler) =>
+        new(handler.Name, UrgencyOf(incident), handler.Required);
+
+    private static CallUrgency UrgencyOf(Incident incident) =>
+        incident.Kind.IsOnlyNoted() ? CallUrgency.Noted
+        : incident.Kind.IsFatal() && !incident.IsDrill ? CallUrgency.Fatal
+        : CallUrgency.PowerOffOrDrill;
+}
+
+internal enum CallUrgency
+{
+    Noted,
+    PowerOffOrDrill,
+    Fatal,
+}

@@ -1,0 +1,145 @@
+namespace ClusterRas.Protocol.Tests;
+
+/// <summary>Hundreds of agents panic at once, and a handler cannot keep up.</summary>
+public sealed class HandlerStormTests
+{
+    private const int Agents = 600;
+    private const int Slots = 32;
+    private static readonly HandlerDeclaration Evacuate = new(
+        "evacuate",
+        [EventKind.Panic, EventKind.PowerOff],
+        TimeSpan.FromSeconds(60),
+        Required: true,
+        Idempotent: false,
+        NeedsSilence: false
+    );
+
+    private readonly AgentSite site = new();
+
+    private MiniCluster Cluster => site.Cluster;
+
+    private List<Effect.Release> Acks => [.. Cluster.Of<Effect.Release>()];
+
+    private List<HandlerCall> Calls => [.. Cluster.Of<Effect.StartHandler>().Select(start => start.Call)];
+
+    [Fact]
+    public void Acks_LeaveEarlierAndPaced_WhenManyWait()
+    {
+        var ackBy = Storm(Evacuate)[0].AckBy;
+        site.Run(6);
+
+        var early = Acks.ConvertAll(ack => (ackBy - ack.Decision.At).TotalMilliseconds);
+        early.Count.ShouldBe(Agents);
+        early.Max().ShouldBeInRange(740, 750);
+        early.Min().ShouldBeInRange(490, 500);
+        early.CountBy(ms => (int)ms / 10).Max(tick => tick.Value).ShouldBeLessThanOrEqualTo(120);
+        Acks.ShouldAllBe(ack => ack.Verdict == Verdict.Recorded);
+    }
+
+    [Fact]
+    public void Acks_WaitUntilAckBy_WhenFewWait_AlsoAfterAStorm()
+    {
+        Storm(Evacuate);
+        site.Run(6);
+        var report = Raise(site.Join("late", "10.8.0.1", boot: Agents), EventKind.Panic);
+        site.Run(6);
+
+        Acks.Single(ack => ack.Report == report.Id).Decision.At.ShouldBe(report.AckBy);
+    }
+
+    [Fact]
+    public void PowerOff_IsNotVetoedEarly()
+    {
+        var agent = site.Join("other", "10.8.0.1", boot: Agents);
+        Storm(Evacuate);
+        var report = Raise(agent, EventKind.PowerOff);
+        site.Run(6);
+
+        Acks.Single(ack => ack.Report == report.Id).Decision.At.ShouldBe(report.AckBy);
+    }
+
+    [Fact]
+    public void QueuedCalls_RunOnceEach_InOrder_WithTheirWholeDeadline_AndAVerdictIsAckedAtOnce()
+    {
+        Storm(Evacuate);
+        Calls.Count.ShouldBe(Slots);
+        Answer(Calls[^1]);
+        Acks.ShouldHaveSingleItem().Verdict.ShouldBe(Verdict.Handled);
+
+        for (var done = 0; done < Agents; done += Slots)
+        {
+            Calls.Skip(done).Take(Slots).ToList().ForEach(Answer);
+        }
+
+        Calls.Select(call => call.Incident).ShouldBe(site.Book.Incidents.Keys.Order());
+        Calls.Skip(Slots).ShouldAllBe(call => call.Deadline == Evacuate.Deadline);
+        site.Book.Incidents.Values.ShouldAllBe(incident => incident.Verdict == Verdict.Handled);
+    }
+
+    [Fact]
+    public void QueuedCalls_EndWithoutAStart_WhenTheirNodesBoot()
+    {
+        Storm(Evacuate);
+        Join(boot: 2);
+        site.Run(2);
+
+        Calls.Count.ShouldBe(Slots);
+        Cluster.Status(Cluster.Master).QueuedCalls.ShouldBeEmpty();
+        site.Book.Incidents.Values.Count(one => one.Results is [{ Outcome: HandlerOutcome.Absent }])
+            .ShouldBe(Agents - Slots);
+    }
+
+    [Fact]
+    public void OptionalHandler_RunsOneCallAtATime_UntilTheStormIsAcked()
+    {
+        Storm(Evacuate with { Required = false });
+        (Acks.Count, Calls.Count).ShouldBe((Agents, 1));
+
+        site.Run(1);
+        Calls.Count.ShouldBe(Slots);
+    }
+
+    private void Answer(HandlerCall call)
+    {
+        var result = new HandlerResult(call.Handler, HandlerOutcome.Done, 0, "");
+        Cluster.Give(Cluster.Master, new Input.HandlerAnswered(call.Incident, result) { Term = call.Term });
+        Cluster.Run(0.01);
+    }
+
+    private List<Report> Storm(HandlerDeclaration handler)
+    {
+        site.Ask(new EntryPayload.HandlerDeclared(handler)).ShouldBe("");
+        Cluster.Give(Cluster.Master, new Input.HandlersPresent([handler.Name]));
+        Join(boot: 1);
+        var reports = Enumerable
+            .Range(0, Agents)
+            .Select(number => Raise(site.Book.Agents.Find($"cn{number}")!.Node, EventKind.Panic))
+            .ToList();
+        site.Run(0.2);
+        site.Book.Open.Count.ShouldBe(Agents);
+        return reports;
+    }
+
+    private void Join(int boot)
+    {
+        foreach (var numbers in Enumerable.Range(0, Agents).Chunk(100))
+        {
+            foreach (var number in numbers)
+            {
+                var id = (boot * 10_000) + number;
+                var request = site.Request($"cn{number}", $"10.9.{number / 250}.{1 + (number % 250)}", boot: id);
+                Cluster.Give(Cluster.Master, new Input.Asked((ulong)(1_000_000 + id), request));
+            }
+
+            site.Run(0.1);
+        }
+    }
+
+    private Report Raise(Fabric.NodeId agent, EventKind kind)
+    {
+        var origin = kind == EventKind.Panic ? ReportDoor.KernelModule : ReportDoor.Said;
+        var report = site.Report(agent, new(Cluster.Master), kind, origin, windowMs: 5_000);
+        Cluster.Give(Cluster.Master, new Input.Raised(report, null));
+        return report;
+    }
+}
