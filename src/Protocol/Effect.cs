@@ -35,6 +35,9 @@ public abstract record Effect
     /// <summary>Send to the external store; answered by <see cref="Input.FromStore"/>.</summary>
     public sealed record ToStore(StoreRequest Request) : Effect;
 
+    /// <summary>Call <paramref name="Run"/> on another thread; answered by <see cref="Input.JobDone"/>, also if it throws.</summary>
+    public sealed record RunJob(JobKind Kind, Action Run) : Effect;
+
     /// <summary>These entries are committed; the ledger notes it, and all watchers may show them.</summary>
     public sealed record Committed(EquatableArray<Entry> Entries, LogIndex CommitIndex) : Effect;
 

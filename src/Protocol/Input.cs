@@ -61,6 +61,9 @@ public abstract record Input
     /// <summary>The disk does not take writes now; the same writes are tried again by the runner.</summary>
     public sealed record StorageStalled(string Reason) : Input;
 
+    /// <summary>The <see cref="Effect.RunJob"/> of this kind has ended.</summary>
+    public sealed record JobDone(JobKind Kind) : Input;
+
     /// <summary>News from the external store.</summary>
     public sealed record FromStore(StoreEvent News) : Input;
 

@@ -4,14 +4,9 @@ namespace ClusterRas.Protocol;
 
 public sealed partial class NodeMachine
 {
-    private const int EntriesPerAgent = 4;
-
     private static readonly TimeSpan PresenceEvery = TimeSpan.FromSeconds(2);
 
-    private static readonly TimeSpan StormEndsAfter = TimeSpan.FromSeconds(5);
-
     private readonly CallsHere calls = new();
-    private Instant? incidentOpenedAt;
 
     long? ILogListener.EntryTime() => entryClock.UnixMs(outlet.Now);
 
@@ -38,7 +33,6 @@ public sealed partial class NodeMachine
             }
 
             backend.OnApplied(entry);
-            incidentOpenedAt = entry.Payload is EntryPayload.Opened ? outlet.Now : incidentOpenedAt;
             if (entry.Payload is EntryPayload.Released released)
             {
                 reporter.OnCommitted(released);
@@ -55,28 +49,17 @@ public sealed partial class NodeMachine
         GrantCommitted();
         if (dropped.Count > 0)
         {
-            master.Forget(Book, [.. dropped.Select(id => Book.Incidents[id])]);
-            state.Committed = Book.Without(dropped);
+            Drop(dropped);
         }
 
-        // A snapshot costs time in proportion to the site, so a large one takes it less often, and not while kernels wait.
-        var entriesPerAgent = outlet.Now - incidentOpenedAt < StormEndsAfter ? 2 * EntriesPerAgent : EntriesPerAgent;
-        if (raft.CommittedInMemory > options.LogEntriesMax + (entriesPerAgent * Book.Agents.Active.Count))
-        {
-            Compact();
-            GrantCommitted();
-        }
+        compactor.OnCommitted(entries);
     }
 
     void ILogListener.OnRestored(Snapshot snapshot)
     {
         var before = Book;
-        state.Committed = IncidentBook.Empty;
-        foreach (var entry in snapshot.Entries)
-        {
-            state.Committed = Book.Apply(entry, outlet.Now);
-        }
-
+        state.Committed = replayer.BookOf(snapshot);
+        compactor.OnRestored();
         master.OnRestored(before);
         master.NoteLives(snapshot.Entries);
         outlet.EmitAfterWrite(new Effect.Restored(snapshot));
@@ -84,15 +67,47 @@ public sealed partial class NodeMachine
         GrantCommitted();
     }
 
-    private void Compact()
+    private void Drop(IEnumerable<IncidentId> closed)
     {
-        var (kept, retained) = Book.Retain(RetentionRule.Limit(Book, options.ClosedIncidentsMax));
-        var keptIds = kept.Incidents.Keys.ToHashSet();
-        master.Forget(Book, [.. Book.Incidents.Values.Where(incident => !keptIds.Contains(incident.Id))]);
-        state.Committed = kept;
-        raft.Compact(entry =>
-            (IncidentBook.IncidentOf(entry) is { } id && keptIds.Contains(id)) || retained.Contains(entry.Index)
+        master.Forget(Book, [.. closed.Select(Book.Incidents.GetValueOrDefault).OfType<Incident>()]);
+        state.Committed = Book.Without(closed);
+        GrantCommitted();
+    }
+
+    private void OnInstallSnapshot(NodeId from, Message.InstallSnapshot install)
+    {
+        var lineage = backend.Lineage;
+        replayer.Admit(
+            install.Term == raft.Term ? install.Snapshot : null,
+            () =>
+            {
+                if (lineage != backend.Lineage)
+                {
+                    return;
+                }
+
+                backend.OnMessage(from, install);
+                if (install.Term == raft.Term && raft.CommitIndex.Value <= install.Snapshot.LastIndex.Value)
+                {
+                    copyLag.NoteSnapshot(outlet.Now);
+                }
+            }
         );
+    }
+
+    private void OnStoreEvent(StoreEvent news)
+    {
+        // The end of a read waits behind its result, so that no other read starts meanwhile.
+        if (news is StoreEvent.Loaded or StoreEvent.Finished { Operation: StoreOperation.Read })
+        {
+            replayer.Admit((news as StoreEvent.Loaded)?.Snapshot, () => backend.OnStoreEvent(news));
+        }
+        else
+        {
+            backend.OnStoreEvent(news);
+        }
+
+        ReviewSuspects();
     }
 
     private void OnHandlersPresent(EquatableArray<string> names)

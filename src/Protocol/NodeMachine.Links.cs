@@ -305,12 +305,7 @@ public sealed partial class NodeMachine
 
                 break;
             case Message.InstallSnapshot install:
-                backend.OnMessage(from, message);
-                if (install.Term == raft.Term && raft.CommitIndex.Value <= install.Snapshot.LastIndex.Value)
-                {
-                    copyLag.NoteSnapshot(outlet.Now);
-                }
-
+                OnInstallSnapshot(from, install);
                 break;
             default:
                 backend.OnMessage(from, message);

@@ -50,6 +50,8 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
     private readonly EntryClock entryClock = new();
     private readonly CopyLag copyLag = new();
     private readonly MasterMachine master;
+    private readonly LogCompactor compactor;
+    private readonly SnapshotReplayer replayer;
     private readonly DeathJudge deaths;
     private readonly AgentAdmission admission;
     private readonly AgentExpiry expiry;
@@ -106,6 +108,8 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         agents = new AgentLiveness(self.Node, map, state, peers, outlet);
         var liveness = new SiteLiveness(new MemberLiveness(context, watch, backend), agents);
         master = new MasterMachine(self.Node, map, nodes, liveness, options, outlet, raft, state, this);
+        compactor = new LogCompactor(new SnapshotSchedule(self.Node, map, options), options, raft, state, outlet, Drop);
+        replayer = new SnapshotReplayer(options, raft, outlet);
         deaths = new DeathJudge(self.Node, map, peers, raft, state, liveness, entryClock, outlet, nonce);
         admission = new AgentAdmission(state, map, raft, agents, entryClock, outlet);
         expiry = new AgentExpiry(state, raft, agents, admission.PresenceOf, entryClock, outlet);
@@ -241,8 +245,13 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
                 OnPersisted(persisted.Ticket);
                 break;
             case Input.FromStore from:
-                backend.OnStoreEvent(from.News);
-                ReviewSuspects();
+                OnStoreEvent(from.News);
+                break;
+            case Input.JobDone { Kind: JobKind.BuildSnapshot }:
+                compactor.OnBuilt();
+                break;
+            case Input.JobDone { Kind: JobKind.ReplaySnapshot }:
+                replayer.OnReplayed();
                 break;
             case Input.StorageStalled stalled:
                 storageStalled = stalled.Reason;
@@ -328,6 +337,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         backend.CatchUp();
         reporter.Wake();
         master.Wake();
+        compactor.Wake();
         backend.ReviewMembers();
         features.RaiseIfSupported(state.Appended);
         reclaim.Wake();
@@ -415,7 +425,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         var wake = Instant.Min(raft.NextWake, links.NextWake);
         wake = Instant.Min(wake, Instant.Min(reporter.NextWake, master.NextWake));
         wake = Instant.Min(wake, Instant.Min(reclaim.NextWake, presenceDue));
-        wake = Instant.Min(wake, watch.NextWake);
+        wake = Instant.Min(wake, Instant.Min(watch.NextWake, compactor.NextWake));
         if (outlet.Now < copiesUntil)
         {
             // A standstill shows by what was due in it, and heartbeats may be rare: by one that nobody noticed a copy would seem too late (D3).

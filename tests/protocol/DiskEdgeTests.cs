@@ -126,7 +126,7 @@ public class DiskEdgeTests
         bed.IsElected();
         bed.Has(1, 6);
         bed.Raft.CommittedInMemory.ShouldBe(6);
-        bed.Does(0, () => bed.Raft.Compact(entry => entry.Payload is EntryPayload.Founded));
+        bed.Compact(entry => entry.Payload is EntryPayload.Founded);
         (bed.Raft.CommittedInMemory, bed.Last).ShouldBe((0, new LogIndex(6)));
         bed.Written().Single().Snapshot!.LastIndex.ShouldBe(new LogIndex(6));
         bed.Has(1, 6);

@@ -225,7 +225,7 @@ public class LongStormTests
         var bed = new RaftBed(log: 5_000);
         bed.IsElected();
         bed.Has(1, bed.Last.Value);
-        bed.Does(0, () => bed.Raft.Compact(static _ => true));
+        bed.Compact(static _ => true);
         bed.Has(2, 5, isAccepted: false);
         bed.Said<Message.InstallSnapshot>(2).ShouldHaveSingleItem();
         if (hasEnded)

@@ -199,6 +199,9 @@ internal sealed class MiniCluster
     /// <summary>What an fsync takes beyond the 1 ms, on every disk.</summary>
     public TimeSpan SlowFsync { get; set; }
 
+    /// <summary>What a job takes beyond 1 ms.</summary>
+    public TimeSpan SlowJobs { get; set; }
+
     /// <summary>Told of each step: the node, what it took, and the bytes that it allocated for that.</summary>
     public Action<int, Input, long>? Stepped { get; set; }
 
@@ -348,6 +351,10 @@ internal sealed class MiniCluster
                     break;
                 case Effect.Persist persist:
                     Persist(node, persist);
+                    break;
+                case Effect.RunJob job:
+                    job.Run();
+                    GiveAfter(SlowJobs, node, new Input.JobDone(job.Kind));
                     break;
                 case Effect.Committed committed:
                     Disks[node].CommitIndex = committed.CommitIndex;

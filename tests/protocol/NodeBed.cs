@@ -155,6 +155,10 @@ internal sealed class NodeBed
                 {
                     waiting.Enqueue(new Input.Persisted(persist.Ticket));
                 }
+                else if (effect is Effect.RunJob job)
+                {
+                    waiting.Enqueue(new Input.JobDone(job.Kind));
+                }
                 else if (effect is Effect.Send { Frame.Message: Message.Hello hello } send)
                 {
                     greeted[send.Link.Peer.Value] = hello.Nonce;

@@ -161,6 +161,13 @@ internal sealed class RaftBed : ILogListener
     public void Comes(int from, Message message, double afterMs = 0) =>
         Does(afterMs, () => Raft.OnMessage(new NodeId(from), message));
 
+    /// <summary>Replaces the committed log by these of its entries.</summary>
+    public void Compact(Func<Entry, bool> isRetained)
+    {
+        var entries = Raft.EntriesUpTo(Raft.CommitIndex).ToList();
+        Does(0, () => Raft.Compact(new(entries[^1].Index, entries[^1].Term, [.. entries.Where(isRetained)])));
+    }
+
     /// <summary>Something is done in a step of its own. What is said in it replaces what was said before.</summary>
     public void Does(double afterMs, Action what)
     {

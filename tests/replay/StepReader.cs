@@ -87,6 +87,8 @@ internal static class StepReader
                 return new Input.Persisted(new Ticket(wire.PersistedTicket));
             case V1.RecordedStep.InputOneofCase.StorageStalled:
                 return new Input.StorageStalled(wire.StorageStalled);
+            case V1.RecordedStep.InputOneofCase.JobDone when Enum.IsDefined((JobKind)wire.JobDone):
+                return new Input.JobDone((JobKind)wire.JobDone);
             case V1.RecordedStep.InputOneofCase.HandlersPresent:
                 return new Input.HandlersPresent([.. wire.HandlersPresent.Names]);
             case V1.RecordedStep.InputOneofCase.HandlerAnswered:

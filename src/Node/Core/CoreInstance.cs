@@ -32,6 +32,7 @@ internal sealed class CoreInstance : IAsyncDisposable
     private readonly StatusFeed feed;
     private readonly Wires wires;
     private readonly NodeLoop loop;
+    private readonly JobThread jobs;
     private readonly TimingWatch timing;
     private readonly RunRecording? recording;
     private readonly CoreObserver[] observers;
@@ -70,6 +71,7 @@ internal sealed class CoreInstance : IAsyncDisposable
         };
         recording = RunRecording.Begin(options, start, log);
         etcd = EtcdWiring.Create(options, start.Stored.HardState.Cluster, Post);
+        jobs = new JobThread(Post);
         var (machine, runner) = (start.NewMachine(), NewRunner(sources));
         runner.Archive?.Follow(start.Stored, options.Protocol);
         var certificates = services.GetService<Security.CertificateWatcher>();
@@ -143,6 +145,7 @@ internal sealed class CoreInstance : IAsyncDisposable
                 .Select(observer => supervisor.RunAsync(observer.Feature, observer.RunAsync!, stopping.Token))
         );
         etcd?.Start();
+        jobs.Start();
         loop.Start();
         feed.Touch();
     }
@@ -222,6 +225,7 @@ internal sealed class CoreInstance : IAsyncDisposable
         await DisconnectAsync().ConfigureAwait(false);
         gateway.Detach();
         loop.Dispose();
+        jobs.Dispose();
         if (etcd is not null)
         {
             await etcd.DisposeAsync().ConfigureAwait(false);
@@ -254,6 +258,7 @@ internal sealed class CoreInstance : IAsyncDisposable
         )
         {
             Post = Post,
+            RunJob = jobs.Add,
             Etcd = etcd,
             Archive = Service<Archive.ArchiveKeeper>(),
             Roster = Service<HandlerRoster>(),

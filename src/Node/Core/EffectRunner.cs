@@ -29,6 +29,9 @@ internal sealed class EffectRunner(
     /// <summary>Puts an input into the loop; set once the loop is there.</summary>
     public required Action<Input> Post { get; init; }
 
+    /// <summary>Starts a job on another thread.</summary>
+    public required Action<Effect.RunJob> RunJob { get; init; }
+
     /// <summary>Null with the embedded Raft.</summary>
     public EtcdBackend? Etcd { get; init; }
 
@@ -97,6 +100,9 @@ internal sealed class EffectRunner(
                 break;
             case Effect.ToStore store when Etcd is not null:
                 Etcd.Send(store.Request);
+                break;
+            case Effect.RunJob job:
+                RunJob(job);
                 break;
             case Effect.Committed committed:
                 MustTake(ledger.Enqueue(committed));

@@ -18,9 +18,11 @@ internal interface ILogReplica : IReplicatedLog
 
     Instant NextWake { get; }
 
+    /// <summary>A copy, which another thread may read.</summary>
     IEnumerable<Entry> EntriesUpTo(LogIndex last);
 
-    void Compact(Func<Entry, bool> isRetained);
+    /// <summary>Replaces a committed start of the log by this node's snapshot of it.</summary>
+    void Compact(Snapshot snapshot);
 
     /// <summary>Sets the peers that this node has links to.</summary>
     void Follow(EquatableArray<NodeId> others);

@@ -9,7 +9,7 @@ public sealed partial record IncidentBook
     /// <param name="closedMax">Closed incidents to keep. As many panics outlast them.</param>
     public (IncidentBook Book, ImmutableHashSet<LogIndex> Retained) Retain(int closedMax)
     {
-        var book = Without(Surplus(closedMax)).WithoutOldAgents();
+        var book = Without(Surplus(closedMax)).WithoutUnusedRecords();
         var retained = ImmutableHashSet.CreateBuilder<LogIndex>();
         retained.UnionWith(book.Agents.Retained);
         if (Founding is not null)
@@ -25,7 +25,6 @@ public sealed partial record IncidentBook
         }
 
         retained.UnionWith(book.Incidents.Values.SelectMany(incident => IncidentStory.Dependencies(this, incident)));
-        book = book with { Boots = Boots.RetainedBy(book), Proofs = Proofs.RetainedBy(book) };
         retained.UnionWith(book.Proofs.Retained);
         retained.UnionWith(book.Boots.Retained);
         retained.UnionWith(book.FeatureLevelEntries);
@@ -44,7 +43,8 @@ public sealed partial record IncidentBook
         return (book, retained.ToImmutable());
     }
 
-    private IncidentBook WithoutOldAgents()
+    /// <summary>Without the removed agents, boots and proofs that no incident or node needs.</summary>
+    internal IncidentBook WithoutUnusedRecords()
     {
         var agents = Agents.Trimmed(
             Audit.Acts.Select(static act => act.Index),
@@ -53,7 +53,8 @@ public sealed partial record IncidentBook
         var gone = Lives.Keys.Where(node =>
             node.IsAgent && !agents.Active.ContainsKey(node) && !agents.Former.ContainsKey(node)
         );
-        return this with { Agents = agents, Lives = Lives.RemoveRange(gone) };
+        var book = this with { Agents = agents, Lives = Lives.RemoveRange(gone) };
+        return book with { Boots = Boots.RetainedBy(book), Proofs = Proofs.RetainedBy(book) };
     }
 
     /// <summary>The closed ones that <see cref="RetentionRule"/> drops.</summary>

@@ -131,9 +131,9 @@ internal sealed class RaftLog
         return count <= 0 ? [] : new([.. entries.GetRange(start, count)]);
     }
 
-    /// <summary>Everything known up to an index: what the snapshot holds and the entries after it.</summary>
+    /// <summary>Everything known up to an index: what the snapshot holds and a copy of the entries after it.</summary>
     public IEnumerable<Entry> UpTo(LogIndex last) =>
-        (Snapshot?.Entries ?? []).Concat(entries.TakeWhile(entry => entry.Index.CompareTo(last) <= 0));
+        (Snapshot?.Entries ?? []).Concat(entries[..(int)Math.Clamp(last.Value - SnapshotIndex.Value, 0, Count)]);
 
     /// <summary>Replaces all up to the snapshot's last index; entries after it stay if they fit on it.</summary>
     public void Install(Snapshot snapshot)

@@ -14,12 +14,9 @@ internal sealed partial class RaftMachine
     /// <summary>Entries in memory that a snapshot could replace.</summary>
     public int CommittedInMemory => (int)(CommitIndex.Value - log.SnapshotIndex.Value);
 
-    /// <summary>The log up to the commit index is replaced by what the book needs of it.</summary>
-    public void Compact(Func<Entry, bool> isRetained)
+    public void Compact(Snapshot snapshot)
     {
         SendWhatIsToGo();
-        var entries = log.UpTo(CommitIndex).Where(isRetained);
-        var snapshot = new Snapshot(CommitIndex, log.TermAt(CommitIndex) ?? term, new([.. entries]));
         log.Install(snapshot);
         outlet.WriteSnapshot(snapshot);
     }

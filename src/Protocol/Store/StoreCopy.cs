@@ -103,9 +103,8 @@ internal sealed class StoreCopy
         snapshotWritten = outlet.Latest;
     }
 
-    public void Compact(Func<Entry, bool> isRetained)
+    public void Compact(Snapshot snapshot)
     {
-        var snapshot = new Snapshot(Log.LastIndex, Log.LastTerm, [.. Log.UpTo(Log.LastIndex).Where(isRetained)]);
         Log.Install(snapshot);
         outlet.WriteSnapshot(snapshot);
     }

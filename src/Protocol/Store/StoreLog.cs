@@ -91,7 +91,7 @@ internal sealed class StoreLog : ILogReplica
 
     public IEnumerable<Entry> EntriesUpTo(LogIndex last) => copy.Log.UpTo(last);
 
-    public void Compact(Func<Entry, bool> isRetained) => copy.Compact(isRetained);
+    public void Compact(Snapshot snapshot) => copy.Compact(snapshot);
 
     public void OnPersisted(Ticket ticket) => copy.OnPersisted(ticket);
 
@@ -327,7 +327,7 @@ internal sealed class StoreLog : ILogReplica
 
         if (loaded.Head is { } found && loaded.Snapshot is { } snapshot && snapshot.LastIndex.Value > CommitIndex.Value)
         {
-            // The entries after it come with the next read: a step writes only one snapshot, and they may cause another.
+            // The entries after it come with the next read, once the ledger has written it.
             StepDown();
             Adopt(found);
             copy.Install(snapshot);

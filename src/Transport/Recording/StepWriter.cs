@@ -89,6 +89,9 @@ internal static class StepWriter
             case Input.StorageStalled stalled:
                 into.StorageStalled = stalled.Reason;
                 break;
+            case Input.JobDone done:
+                into.JobDone = (uint)done.Kind;
+                break;
             case Input.HandlersPresent present:
                 into.HandlersPresent = new V1.RecordedNames { Names = { present.Names } };
                 break;

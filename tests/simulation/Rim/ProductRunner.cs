@@ -42,6 +42,7 @@ internal sealed class ProductRunner : IEffectRunner
         )
         {
             Post = world.Post,
+            RunJob = world.CarryOut,
             Roster = roster,
             Clocks = new PeerClocks(new NodeId(0), time),
             MapTaken = world.CarryOut,

@@ -2,7 +2,7 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
 
-/// <summary>S12: who has more committed entries than it may keep replaces them by a snapshot, in the step that commits them.</summary>
+/// <summary>S12: who has more committed entries than it may keep is building the snapshot that replaces them.</summary>
 internal sealed class ShortLog(ProtocolOptions options) : IOracle
 {
     private readonly ProcessTable<Log> logs = new(static started => new Log
@@ -12,7 +12,7 @@ internal sealed class ShortLog(ProtocolOptions options) : IOracle
 
     public string Name => "S12";
 
-    public Topic Sees => Topic.NewsTaken | Topic.Persist | Topic.Commit;
+    public Topic Sees => Topic.NewsTaken | Topic.Persist | Topic.Commit | Topic.Act;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
@@ -29,6 +29,12 @@ internal sealed class ShortLog(ProtocolOptions options) : IOracle
             case Sighting.Decided { Effect: Effect.Committed committed }:
                 log.CommitIndex = committed.CommitIndex;
                 return null;
+            case Sighting.Decided { Effect: Effect.RunJob { Kind: JobKind.BuildSnapshot } }:
+                log.IsBuilding = true;
+                return null;
+            case Sighting.Took took when log.IsBuilding:
+                log.IsBuilding = took.Input is not Input.JobDone { Kind: JobKind.BuildSnapshot };
+                return null;
             case Sighting.Took
                 when log.CommitIndex.Value - log.SnapshotIndex.Value is var kept && kept > options.LogEntriesMax:
                 return $"{sighting.Node} keeps {kept} committed entries, and may keep {options.LogEntriesMax}";
@@ -40,6 +46,8 @@ internal sealed class ShortLog(ProtocolOptions options) : IOracle
     private sealed class Log
     {
         public LogIndex SnapshotIndex { get; set; }
+
+        public bool IsBuilding { get; set; }
 
         /// <summary>By this process: the one before may have died before its snapshot was written.</summary>
         public LogIndex CommitIndex { get; set; }

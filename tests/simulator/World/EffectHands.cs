@@ -79,6 +79,10 @@ internal sealed class EffectHands(Cluster cluster, Host host, AgentProcess proce
             case Effect.ToStore { Request: var request } when store is not null:
                 store.Send(request);
                 break;
+            case Effect.RunJob job:
+                // Most end before the next frame, and some only after an election.
+                AnswerAfter(TimeSpan.FromMilliseconds(chance.Chance(1, 10) ? 800 : 5), new Input.JobDone(job.Kind));
+                break;
             case Effect.Restored:
                 break;
             case Effect.Release release:

@@ -32,6 +32,7 @@ public sealed class StepCodecTests
             new Input.Asked(9, new EntryPayload.HandlerDeclared(Samples.Handler)),
             new Input.Asked(9, new EntryPayload.HandlerDeclared(Samples.Handler)) { OnlyIn = new Term(4) },
             new Input.Withdrawn(9),
+            new Input.JobDone(JobKind.ReplaySnapshot),
             new Input.NameClaimed(new(40), new BootId(UInt128.MaxValue - 1)),
             new Input.AgentsObserved(Samples.Observation, new Instant(5)),
             new Input.DeathAsked(new(9, new IncidentId(new LogIndex(42)), 60_000)),

@@ -1,0 +1,27 @@
+namespace ClusterRas.Protocol;
+
+/// <summary>The computations that take too long for a step. At most one of each kind runs at a time.</summary>
+public enum JobKind
+{
+    /// <summary>Builds a snapshot of this node's log.</summary>
+    BuildSnapshot = 1,
+
+    /// <summary>Replays a snapshot that another node has built.</summary>
+    ReplaySnapshot = 2,
+}
+
+/// <summary>A pure function of immutable values, which the caller of the core evaluates on another thread.</summary>
+/// <remarks>The result is the same wherever it is computed, so a recording notes only when the job was done.</remarks>
+internal sealed class Job<T>
+{
+    private readonly Lazy<T> result;
+
+    public Job(JobKind kind, Outlet outlet, Func<T> compute)
+    {
+        result = new(compute);
+        outlet.Emit(new Effect.RunJob(kind, () => _ = result.Value));
+    }
+
+    /// <summary>Read after <see cref="Input.JobDone"/>. Runs the job if nobody has, and throws what it threw.</summary>
+    public T Result => result.Value;
+}

@@ -1,0 +1,36 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>When a node replaces its log by a snapshot.</summary>
+/// <remarks>Appends wait while the ledger writes a snapshot, so the nodes take turns and a majority keeps committing.</remarks>
+internal sealed class SnapshotSchedule(NodeId self, MapInForce map, ProtocolOptions options)
+{
+    private const int EntriesPerAgent = 4;
+
+    private static readonly TimeSpan StormEndsAfter = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan TurnAfterStorm = TimeSpan.FromSeconds(3);
+
+    private Instant? incidentOpenedAt;
+
+    public void NoteIncident(Instant now) => incidentOpenedAt = now;
+
+    /// <summary>A snapshot is due when the log has more committed entries than this.</summary>
+    public int EntriesMax(int agents, Instant now)
+    {
+        var members = map.Topology.Nodes;
+        var rank = 0;
+        foreach (var member in members)
+        {
+            rank += member.Id.Value < self.Value ? 1 : 0;
+        }
+
+        // A snapshot costs time in proportion to the site, so a large one takes it less often, and not while kernels wait.
+        var isStorm = now - incidentOpenedAt < StormEndsAfter + (TurnAfterStorm * rank);
+        var limit = options.LogEntriesMax + ((isStorm ? 2 : 1) * EntriesPerAgent * agents);
+
+        // Limits that are less than one batch apart would be passed by the same commit.
+        var batchesApart = limit / (2 * members.Length * options.EntriesPerAppendMax);
+        return limit - (rank * batchesApart * options.EntriesPerAppendMax);
+    }
+}

@@ -1,0 +1,127 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol.Tests;
+
+/// <summary>Snapshots are built and replayed outside the steps, while the node goes on.</summary>
+public sealed class SnapshotJobTests
+{
+    private static readonly TimeSpan LongerThanASilence = TimeSpan.FromSeconds(3);
+
+    private ulong reports;
+
+    [Fact]
+    public void Node_ThatBuildsASnapshot_GoesOnCommitting_AndKeepsTheLaterEntries()
+    {
+        var cluster = Started(new() { LogEntriesMax = 16, ClosedIncidentsMax = 4 });
+        cluster.SlowJobs = LongerThanASilence;
+
+        Report(cluster, 30);
+        cluster.Running.ShouldAllBe(node => cluster.Machines[node].Book.Incidents.Count == 30);
+        cluster.Running.ShouldAllBe(node => cluster.Of<Effect.RunJob>(node).Count() == 1);
+        cluster.Disks.ShouldAllBe(disk => disk.State.Snapshot == null);
+
+        cluster.RunUntil(() => cluster.Disks[0].State.Snapshot is not null).ShouldBeTrue();
+        var stored = cluster.Disks[0].State;
+        stored.Entries.ShouldNotBeEmpty();
+        var replayed = IncidentStory.Replay(stored.Snapshot!.Entries.Concat(stored.Entries));
+        cluster.Machines[0].Book.Incidents.Keys.ShouldBe(replayed.Incidents.Keys);
+        replayed.Incidents.Count.ShouldBeLessThan(30);
+    }
+
+    [Fact]
+    public void Nodes_TakeTheirSnapshotsAtDifferentEntries_AndDropIncidentsInSeveralSteps()
+    {
+        var cluster = Started(new() { LogEntriesMax = 1200, ClosedIncidentsMax = 4 });
+        var (known, mostDropped) = (0, 0);
+        cluster.Stepped = (_, _, _) =>
+        {
+            var count = cluster.Machines[0].Book.Incidents.Count;
+            (known, mostDropped) = (count, Math.Max(mostDropped, known - count));
+        };
+
+        Report(cluster, 1250);
+
+        var indexes = cluster.Disks.Select(disk => disk.State.Snapshot!.LastIndex.Value).ToList();
+        indexes.Zip(indexes.Skip(1), (one, next) => one - next).ShouldAllBe(apart => apart > 100);
+        mostDropped.ShouldBe(LogCompactor.DropsPerStep);
+        known.ShouldBeLessThan(100);
+    }
+
+    [Fact]
+    public void Node_ThatReplaysALargeSnapshot_IsHeardMeanwhile_AndCatchesUp()
+    {
+        var cluster = Started(new() { LogEntriesMax = 16 });
+        var lagging = Lag(cluster);
+        Report(cluster, 40);
+        cluster.SlowJobs = LongerThanASilence;
+        cluster.IsLost = static (_, _, _) => false;
+
+        cluster.RunUntil(() => Replays(cluster, lagging) > 0).ShouldBeTrue();
+        cluster.Run(2.5);
+        cluster.Of<Effect.Restored>(lagging).ShouldBeEmpty();
+
+        cluster.RunUntil(() => cluster.Machines[lagging].Book.Incidents.Count == 40).ShouldBeTrue();
+        cluster.Run(5);
+        Replays(cluster, lagging).ShouldBe(1, "a copy that was sent again is not replayed");
+        cluster.Machines[cluster.Master].Book.Incidents.Values.ShouldAllBe(one => one.Kind == EventKind.LinkChange);
+    }
+
+    [Fact]
+    public void OwnSnapshot_ThatTheMastersOvertakes_IsNotInstalled()
+    {
+        var cluster = Started(new() { LogEntriesMax = 16, ClosedIncidentsMax = 0 });
+        cluster.SlowJobs = TimeSpan.FromSeconds(20);
+        var lagging = cluster.Running.First(node => node != cluster.Master);
+        Report(cluster, 17);
+        cluster.Of<Effect.RunJob>(lagging).ShouldHaveSingleItem();
+        cluster.SlowJobs = TimeSpan.Zero;
+        Lag(cluster);
+        cluster.Give(cluster.Master, new Input.JobDone(JobKind.BuildSnapshot));
+        Report(cluster, 40);
+        cluster.IsLost = static (_, _, _) => false;
+        cluster.RunUntil(() => cluster.Of<Effect.Restored>(lagging).Any()).ShouldBeTrue();
+        var installed = cluster.Of<Effect.Restored>(lagging).First().Snapshot.LastIndex;
+
+        cluster.Run(20);
+
+        cluster.Disks[lagging].State.Snapshot!.LastIndex.Value.ShouldBeGreaterThanOrEqualTo(installed.Value);
+        cluster.Status(lagging).CommitIndex.ShouldBe(cluster.Status(cluster.Master).CommitIndex);
+    }
+
+    private static MiniCluster Started(ProtocolOptions options)
+    {
+        var cluster = new MiniCluster(3, dies: 1, options: options);
+        cluster.RunUntil(() => cluster.Machines.All(machine => machine.Book.Lives.Count == 3)).ShouldBeTrue();
+        return cluster;
+    }
+
+    private static int Replays(MiniCluster cluster, int node) =>
+        cluster.Of<Effect.RunJob>(node).Count(job => job.Kind == JobKind.ReplaySnapshot);
+
+    /// <summary>A follower gets heartbeats, but no entries.</summary>
+    private static int Lag(MiniCluster cluster)
+    {
+        var lagging = cluster.Running.First(node => node != cluster.Master);
+        cluster.IsLost = (_, to, message) =>
+            to == lagging
+            && ((message as Message.Relayed)?.Inner ?? message)
+                is Message.AppendEntries { Entries.Count: > 0 }
+                    or Message.InstallSnapshot;
+        return lagging;
+    }
+
+    private void Report(MiniCluster cluster, int count)
+    {
+        var master = cluster.Master;
+        var (node, life) = (new NodeId(master), cluster.LifeOf(master));
+        for (var left = count; left > 0; left--)
+        {
+            var id = ReportId.ForNonce(node, life.Boot, ReportDoor.KernelLog, EventKind.LinkChange, ++reports);
+            var words = new Words(id, null, null, node, life.Boot, life.Tag, Waiter.Nobody, null, null);
+            cluster.Give(master, new Input.Raised(new Report(words, cluster.Now, null), null));
+            cluster.Run(0.005);
+        }
+
+        cluster.Run(0.3);
+    }
+}
