@@ -18,6 +18,7 @@ public sealed class StoreTests(ITestOutputHelper output)
         "timeout",
         "read of compacted history",
         "catch-up from a snapshot",
+        "snapshot replayed in a job",
         "deposed master",
         "crash",
         "pause",
@@ -71,6 +72,7 @@ public sealed class StoreTests(ITestOutputHelper output)
             == StoreClient.Compacted
                 ? "read of compacted history"
                 : "timeout",
+            Sighting.Took { Input: Input.JobDone { Kind: JobKind.ReplaySnapshot } } => "snapshot replayed in a job",
             Sighting.Decided { Effect: Effect.Restored } => "catch-up from a snapshot",
             Sighting.Decided { Effect: Effect.Note { Fact: Fact.RoleChanged { Role: RaftRole.Follower } } } =>
                 "deposed master",

@@ -29,6 +29,9 @@ internal sealed class StoreLog : ILogReplica
 
     // Null until a read has matched this node's copy.
     private StoreHead? head;
+
+    // A read with too many entries for one step. No other read starts until it is applied.
+    private (StoreHead Head, EquatableArray<Entry> Entries)? backlog;
     private (StoreRequest.Read Request, Instant At)? read;
     private Instant readDue;
     private Instant? confirmedAt;
@@ -75,7 +78,12 @@ internal sealed class StoreLog : ILogReplica
         : heardAt;
 
     public Instant NextWake =>
-        IsLeader ? nextBeat : Instant.Max(waitingSince + MissedBeats, outlet.Now + (options.BeatEvery / 4));
+        IsLeader ? nextBeat
+        : backlog is not null && !copy.IsBacklogged ? outlet.Now
+        : Instant.Max(waitingSince + MissedBeats, outlet.Now + (options.BeatEvery / 4));
+
+    // More than a master has uncommitted, so only a node that catches up needs several steps.
+    private int EntriesPerStepMax => 2 * options.UnpersistedMax;
 
     private TimeSpan MissedBeats => options.BeatEvery * 1.5;
 
@@ -205,6 +213,7 @@ internal sealed class StoreLog : ILogReplica
 
     public void Wake(bool isHeartbeat)
     {
+        ApplyBacklog();
         if (leader is null)
         {
             SetLeader(outlet.Now - waitingSince > GiveUpAfter ? null : Leader);
@@ -253,6 +262,7 @@ internal sealed class StoreLog : ILogReplica
         var endsRollCall = outlet.Now >= rollCall.ReadAt;
         if (
             (endsRollCall || missedAt is not null || outlet.Now >= readDue)
+            && backlog is null
             && !copy.IsBacklogged
             && session.CanSend(StoreOperation.Read)
         )
@@ -334,6 +344,13 @@ internal sealed class StoreLog : ILogReplica
             listener.OnRestored(snapshot);
             (head, missedAt) = (null, outlet.Now);
         }
+        else if (loaded.Head is { } ahead && IsFarAhead(ahead))
+        {
+            StepDown();
+            EnterTerm(ahead.Term);
+            Adopt(ahead);
+            (head, backlog) = (null, (ahead, loaded.Entries));
+        }
         else if (loaded.Head is { } newer && !(newer.Serial <= head?.Serial))
         {
             Advance(newer, loaded.Entries);
@@ -343,10 +360,35 @@ internal sealed class StoreLog : ILogReplica
         rollCall.OnRead(sentAt, loaded.Signals);
     }
 
+    private bool IsFarAhead(StoreHead next) => next.LastIndex.Value - CommitIndex.Value > EntriesPerStepMax;
+
+    private void ApplyBacklog()
+    {
+        if (backlog is not var (next, entries) || copy.IsBacklogged)
+        {
+            return;
+        }
+
+        if (IsFarAhead(next))
+        {
+            EquatableArray<Entry> part = [.. entries.Where(IsFresh).Take(EntriesPerStepMax)];
+            copy.Append(part);
+            listener.OnCommitted(part);
+        }
+        else
+        {
+            // The head is old by now.
+            (backlog, missedAt) = (null, outlet.Now);
+            Advance(next, entries);
+        }
+    }
+
+    private bool IsFresh(Entry entry) => entry.Index.Value > CommitIndex.Value;
+
     private void Advance(StoreHead next, EquatableArray<Entry> entries)
     {
         EnterTerm(next.Term);
-        EquatableArray<Entry> fresh = [.. entries.Where(entry => entry.Index.Value > CommitIndex.Value)];
+        EquatableArray<Entry> fresh = [.. entries.Where(IsFresh)];
         if (copy.IsBacklogged || CommitIndex.Value + fresh.Count != next.LastIndex.Value)
         {
             missedAt = outlet.Now;

@@ -16,6 +16,7 @@ internal static class StorePlanner
     [
         .. ProcessKinds.All.Where(static kind => kind.Name != "long pause"),
     ];
+    private static readonly TableLimits ShortQueue = new(4096, 1000, EntriesPerAppendMax: 2, UnpersistedMax: 2);
     private static readonly MomentName[] Moments = [MomentName.ReceivedNotCommitted, MomentName.CommittedNotAcked];
 
     /// <inheritdoc cref="FaultPlanner.Draw"/>
@@ -53,6 +54,9 @@ internal static class StorePlanner
         )
         {
             UsesStore = true,
+
+            // With a short queue, a node applies what it has missed in several steps.
+            Tables = seed % 4 == 0 ? ShortQueue : null,
         };
 
         Fault Draw(ImmutableArray<FaultKind> kinds) => FaultKinds.Draw(kinds, dice).Draw(dice, default);
