@@ -70,7 +70,7 @@ public sealed class IncidentIndexTests
         var sample = book.Incidents.Values.Single();
         var current = IncidentIndex.Empty;
         var scans = 0;
-        for (var number = 1; number <= 3 * IncidentIndex.MaxChanges; number++)
+        for (var number = 1; number <= 3 * ChangeList<IncidentId>.CountMax; number++)
         {
             var (earlier, id) = (current, new IncidentId(new LogIndex(number)));
             current = current.With(sample with { Id = id });
@@ -80,7 +80,7 @@ public sealed class IncidentIndexTests
         }
 
         scans.ShouldBe(2);
-        current.LastChange!.Count.ShouldBe(IncidentIndex.MaxChanges);
+        current.LastChange!.Count.ShouldBe(ChangeList<IncidentId>.CountMax);
     }
 
     private EntryPayload.Opened Opened(NodeId node, EventKind kind) =>

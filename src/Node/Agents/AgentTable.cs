@@ -24,7 +24,9 @@ internal sealed class AgentTable(
     private readonly SortedList<NodeId, WatchedAgent> ordered = [];
     private readonly Dictionary<NodeId, WatchedAgent> agents = [];
     private readonly ConcurrentQueue<(WatchedAgent Agent, AgentState Result, Instant StartedAt)> probed = new();
-    private (object? Agents, object? Lives, LogIndex Covers) followed;
+    private IncidentBook followed = IncidentBook.Empty;
+    private LogIndex covers;
+    private int railCount;
     private Instant listeningSince = startedAt;
     private int probing;
 
@@ -88,7 +90,7 @@ internal sealed class AgentTable(
     /// <summary>Lists the agents that are not heard as usual, and starts the probes that are due.</summary>
     public AgentObservation Observe(IncidentBook book, Topology servers, Instant now)
     {
-        FollowAll(book, servers, now);
+        FollowChanges(book, servers, now);
         Lost.Clear();
         while (probed.TryDequeue(out var done))
         {
@@ -146,7 +148,7 @@ internal sealed class AgentTable(
             _ = ProbeAsync(agent, now);
         }
 
-        return new(followed.Covers, [.. sights]);
+        return new(covers, [.. sights]);
     }
 
     private static bool HasPanicked(IncidentBook book, WatchedAgent agent) =>
@@ -174,29 +176,43 @@ internal sealed class AgentTable(
         return null;
     }
 
-    private void FollowAll(IncidentBook book, Topology servers, Instant now)
+    private void FollowChanges(IncidentBook book, Topology servers, Instant now)
     {
         if (ReferenceEquals(followed.Agents, book.Agents) && ReferenceEquals(followed.Lives, book.Lives))
         {
             return;
         }
 
-        foreach (var gone in agents.Keys.Where(node => !book.Agents.Active.ContainsKey(node)).ToList())
+        var changed = book.NodesChangedSince(followed)?.SelectMany(node => WithSameAddress(node, book));
+        if (changed is null || railCount != servers.DieCount)
         {
-            agents.Remove(gone);
-            ordered.Remove(gone);
-            PanicReporting = PanicReporting.Remove(gone);
-            Faults = Faults.Remove(gone);
+            (changed, covers) = (book.Agents.Active.Keys.Union(agents.Keys), default);
         }
 
-        var covers = default(LogIndex);
-        foreach (var (node, lives) in book.Lives)
+        foreach (var node in changed.ToList())
         {
-            covers = Follow(node, book, servers, now) is null ? covers : LogIndex.Max(covers, lives.CurrentIndex);
+            if (Follow(node, book, servers, now) is not null)
+            {
+                covers = LogIndex.Max(covers, book.Lives[node].CurrentIndex);
+            }
+            else if (agents.Remove(node))
+            {
+                ordered.Remove(node);
+                PanicReporting = PanicReporting.Remove(node);
+                Faults = Faults.Remove(node);
+            }
         }
 
-        followed = (book.Agents, book.Lives, covers);
+        (followed, railCount) = (book, servers.DieCount);
     }
+
+    /// <summary>The node, and the agents from which it may have taken an address or to which it may have left one.</summary>
+    private IEnumerable<NodeId> WithSameAddress(NodeId node, IncidentBook book) =>
+        new[] { followed, book }
+            .SelectMany(state => state.Agents.Active.GetValueOrDefault(node)?.Addresses ?? [])
+            .SelectMany(address => book.Agents.At(address.Host))
+            .Append(node)
+            .Distinct();
 
     /// <summary>The record of an agent's committed boot; null: it has none.</summary>
     private WatchedAgent? Follow(NodeId node, IncidentBook book, Topology servers, Instant now)

@@ -78,6 +78,8 @@ public sealed partial record IncidentBook
 
     private IncidentIndex Index { get; init; } = IncidentIndex.Empty;
 
+    private ChangeList<NodeId>? NodeChanges { get; init; }
+
     /// <summary>The incidents that have a <see cref="Incident.DismissedAt"/>, oldest first.</summary>
     internal IEnumerable<Incident> Dismissed() => Index.Dismissed.Select(id => Incidents[id]);
 
@@ -96,10 +98,14 @@ public sealed partial record IncidentBook
             .OfType<Incident>()
             .Where(incident => incident != earlier.Incidents.GetValueOrDefault(incident.Id));
 
+    /// <summary>The nodes that have booted, registered or been removed since an earlier book; null: any may have.</summary>
+    public IReadOnlyCollection<NodeId>? NodesChangedSince(IncidentBook earlier) =>
+        NodeChanges?.Since(earlier.NodeChanges);
+
     /// <summary>The book after one more entry, seen by this process at <paramref name="now"/>.</summary>
     public IncidentBook Apply(Entry entry, Instant now)
     {
-        var next = Told(entry, now).Dated(entry, this);
+        var next = Told(entry, now).Dated(entry, this).WithNodeChanges(entry);
         var refused = RefusedJoins.Apply(entry, Agents);
         next = ReferenceEquals(refused, RefusedJoins) ? next : next with { RefusedJoins = refused };
         var audit = Audit.Apply(entry);
@@ -120,6 +126,20 @@ public sealed partial record IncidentBook
             EntryPayload.Notified notified => notified.Incident,
             _ => null,
         };
+
+    private IncidentBook WithNodeChanges(Entry entry)
+    {
+        var changes = NodeChanges;
+        var nodes = entry.Payload is EntryPayload.AgentRegistered agent
+            ? [agent.Node]
+            : IncidentStory.NodesAffectedBy(entry);
+        foreach (var node in nodes)
+        {
+            changes = new(node, changes);
+        }
+
+        return changes == NodeChanges ? this : this with { NodeChanges = changes };
+    }
 
     /// <summary>Adds an entry's time to the incidents that it changed.</summary>
     private IncidentBook Dated(Entry entry, IncidentBook before)

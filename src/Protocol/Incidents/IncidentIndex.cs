@@ -9,11 +9,9 @@ internal sealed record IncidentIndex(
     ImmutableSortedSet<IncidentId> Ids,
     ImmutableSortedSet<IncidentId> Dismissed,
     ImmutableSortedDictionary<NodeId, ImmutableSortedDictionary<IncidentId, Incident>> Outages,
-    IncidentIndex.Change? LastChange
+    ChangeList<IncidentId>? LastChange
 )
 {
-    internal const int MaxChanges = 2048;
-
     public static readonly IncidentIndex Empty = new(
         ImmutableSortedDictionary<IncidentId, Incident>.Empty,
         [],
@@ -33,7 +31,7 @@ internal sealed record IncidentIndex(
             incident.Kind.IsOnlyNoted()
                 ? Outages
                 : Outages.SetItem(incident.Victim, OutagesOf(incident.Victim).SetItem(incident.Id, incident)),
-            new Change(incident.Id, LastChange?.Count < MaxChanges ? LastChange : null)
+            new(incident.Id, LastChange)
         );
 
     public IncidentIndex Without(Incident incident) =>
@@ -58,29 +56,6 @@ internal sealed record IncidentIndex(
     }
 
     /// <summary>The ids written since an earlier version, ascending. All ids if the list of changes does not reach it.</summary>
-    public IEnumerable<IncidentId> WrittenSince(IncidentIndex earlier)
-    {
-        var ids = new SortedSet<IncidentId>();
-        for (var change = LastChange; change is not null; change = change.Previous)
-        {
-            if (change == earlier.LastChange)
-            {
-                return ids;
-            }
-
-            ids.Add(change.Id);
-        }
-
-        return Ids;
-    }
-
-    /// <summary>A list of writes, newest first, that starts over after <see cref="MaxChanges"/>. Compared by reference.</summary>
-    internal sealed class Change(IncidentId id, Change? previous)
-    {
-        public IncidentId Id { get; } = id;
-
-        public Change? Previous { get; } = previous;
-
-        public int Count { get; } = (previous?.Count ?? 0) + 1;
-    }
+    public IEnumerable<IncidentId> WrittenSince(IncidentIndex earlier) =>
+        LastChange?.Since(earlier.LastChange) ?? Ids.AsEnumerable();
 }

@@ -156,6 +156,65 @@ public class AgentTableTests
         ServerAnnouncement.Read(bytes, new byte[32]).ShouldBeNull();
     }
 
+    [Fact]
+    public void Table_ThatFollowsChanges_AgreesWithOneThatReadsTheWholeBook()
+    {
+        var (random, probed) = (new Random(1), new List<string>());
+        var following = NewTable();
+        for (var round = 0; round < 100; round++)
+        {
+            // Now and then more changes than the book lists.
+            for (var left = round % 40 == 39 ? 2500 : random.Next(4); left > 0; left--)
+            {
+                var node = new NodeId(40 + round / 10 + random.Next(6));
+                var kind = book.Agents.Former.ContainsKey(node) ? 0 : random.Next(1, left > 3 ? 20 : 21);
+                Commit(
+                    kind switch
+                    {
+                        0 => new EntryPayload.NoOp(),
+                        < 10 => new EntryPayload.AgentRegistered(
+                            node,
+                            $"cn{node.Value}",
+                            [Address($"10.0.0.{random.Next(1, 6)}")],
+                            ""
+                        ),
+                        < 19 when book.Agents.Active.ContainsKey(node) => new EntryPayload.Joined(
+                            node,
+                            new Life(new BootId((UInt128)index), 1),
+                            default
+                        ),
+                        20 => new EntryPayload.AgentsRemoved([node], new("anna", "", 1)),
+                        _ => new EntryPayload.NoOp(),
+                    }
+                );
+            }
+
+            ProbedBy(following).ShouldBe(ProbedBy(NewTable()), $"round {round}");
+        }
+
+        book.Agents.Former.ShouldNotBeEmpty();
+
+        AgentTable NewTable() => new(new NodeId(0), [NewKey], Note, 100, now);
+
+        Task<AgentState> Note(EquatableArray<HostPort> addresses)
+        {
+            probed.Add(string.Join(' ', addresses));
+            return Task.FromResult(AgentState.Unreachable);
+        }
+
+        List<string> ProbedBy(AgentTable one)
+        {
+            one.Observe(book, Servers, now);
+            one.Observe(book, Servers, now);
+            probed.Clear();
+            var seen = one.Observe(book, Servers, now += TimeSpan.FromMinutes(2));
+            var known = seen.Sights.Select(sight =>
+                $"{sight.Node} {seen.HealthOf(sight.Node, book.Lives[sight.Node])}"
+            );
+            return [.. known, .. probed.Order(StringComparer.Ordinal)];
+        }
+    }
+
     private static HostPort Address(string host) =>
         HostPort.TryParse(host, 7400, out var address) ? address : throw new ArgumentException(host);
 
