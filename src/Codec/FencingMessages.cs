@@ -23,10 +23,14 @@ public static class FencingMessages
             Number = query.Number,
             Incident = (ulong)query.Incident.Index.Value,
             Node = (uint)query.Node.Value,
+            JoinedAt = (ulong)query.JoinedAt.Value,
         };
 
     public static Message.SignsQuery Read(V1.SignsQuery wire, ref FieldCheck check) =>
-        new(wire.Number, check.Incident(wire.Incident), check.Monitored(wire.HasNode, wire.Node, "node"));
+        new(wire.Number, check.Incident(wire.Incident), check.Monitored(wire.HasNode, wire.Node, "node"))
+        {
+            JoinedAt = check.Index(wire.JoinedAt, "index of the boot"),
+        };
 
     public static V1.SignsReply Write(Message.SignsReply reply)
     {

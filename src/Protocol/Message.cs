@@ -101,7 +101,11 @@ public abstract record Message
     public sealed record DeathReply(ulong Nonce, string Objection) : Message;
 
     /// <summary>The master asks what the receiver has seen of an incident's node.</summary>
-    public sealed record SignsQuery(ulong Number, IncidentId Incident, NodeId Node) : Message;
+    public sealed record SignsQuery(ulong Number, IncidentId Incident, NodeId Node) : Message
+    {
+        /// <summary>The entry of an agent's current boot, which the receiver needs to answer. Default: it needs none.</summary>
+        public LogIndex JoinedAt { get; init; }
+    }
 
     /// <summary>Answers <see cref="SignsQuery"/>. With number 0 it is sent unasked, because the log lacks a sign.</summary>
     public sealed record SignsReply(ulong Number, IncidentId Incident, LifeSigns Signs) : Message;

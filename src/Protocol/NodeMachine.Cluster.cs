@@ -33,6 +33,7 @@ public sealed partial class NodeMachine
             }
 
             backend.OnApplied(entry);
+            deaths.NoteBoots(before);
             if (entry.Payload is EntryPayload.Released released)
             {
                 reporter.OnCommitted(released);
@@ -60,6 +61,7 @@ public sealed partial class NodeMachine
         var before = Book;
         state.Committed = replayer.BookOf(snapshot);
         compactor.OnRestored();
+        deaths.NoteBoots(before);
         master.OnRestored(before);
         master.NoteLives(snapshot.Entries);
         outlet.EmitAfterWrite(new Effect.Restored(snapshot));

@@ -146,7 +146,8 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
     /// <remarks>Not before its removal is committed: until then a group of two may need its vote. Never after a recovery excluded it: its log may have diverged.</remarks>
     public bool NeedsNewDiskId => backend.NeedsNewDiskId;
 
-    string? IBackendHost.StorageStalled => storageStalled;
+    /// <summary>Why the disk takes no writes, as at the last step; null: it takes them.</summary>
+    public string? StorageStalled => storageStalled;
 
     /// <summary>The committed state, as at the last step.</summary>
     public IncidentBook Book => state.Committed;

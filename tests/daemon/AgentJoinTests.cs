@@ -146,7 +146,7 @@ public sealed class AgentJoinTests : IDisposable
     [Fact]
     public async Task WrongTokensNamesAndAddresses_ChangeNothing()
     {
-        await StartAsync(servers: 1, "--insecure");
+        await StartAsync(servers: 1, options: "--insecure");
         var live = Agent("cn001", 1);
         var joined = await live.JoinAsync(token);
 
@@ -337,6 +337,26 @@ public sealed class AgentJoinTests : IDisposable
             Text = "oops",
         };
 
+    [Fact]
+    public async Task AServerWithAFullDisk_RefusesNewBootsAtOnce_UntilItHasSpace()
+    {
+        Assert.SkipWhen(SmallDisk.WhyNot is not null, SmallDisk.WhyNot ?? "");
+        await StartAsync(servers: 3, static all => all[3].Around = SmallDisk.Around(all[3], "size=16m"));
+        var (known, other, late) = (Agent("cn001", 1), Agent("cn002", 2), Agent("cn003", 3));
+        await known.JoinAsync(token, server: 3);
+        SmallDisk.Fill(cluster[3]);
+        await other.JoinAsync(token);
+        await cluster.SaidAsync(cluster[3], "storage.stalled");
+
+        var refusal = await Should.ThrowAsync<RpcException>(late.JoinOnceAsync(token, server: 3));
+
+        refusal.StatusCode.ShouldBe(StatusCode.Unavailable);
+        refusal.Status.Detail.ShouldContain("cannot write to its disk");
+        (await known.JoinAsync(token, server: 3)).Node.ShouldBe(32u, "a boot that it has stored gets its keys");
+        SmallDisk.Free(cluster[3]);
+        (await late.JoinAsync(token, server: 3)).Node.ShouldBe(34u);
+    }
+
     private Task UntilRefusedAsync(string bearer, int server, string name, string host, JoinRefusalCause cause) =>
         cluster.UntilAsync(
             $"n{server} lists the refusal of {name}",
@@ -370,9 +390,10 @@ public sealed class AgentJoinTests : IDisposable
         }
     }
 
-    private async Task StartAsync(int servers, params string[] options)
+    private async Task StartAsync(int servers, Action<RealCluster>? prepare = null, params string[] options)
     {
         cluster = new(servers, tuning: new Tuning([new(ClusterOption.AgentPort, Ports.Next())]));
+        prepare?.Invoke(cluster);
         files = await TlsFiles.InitAsync(cluster);
         foreach (var node in cluster.Nodes)
         {

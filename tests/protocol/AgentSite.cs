@@ -37,6 +37,9 @@ internal sealed class AgentSite
     /// <summary>These servers run, but make no observations.</summary>
     public HashSet<int> Mute { get; } = [];
 
+    /// <summary>These servers have had no heartbeat of the agent's current boot.</summary>
+    public HashSet<(int Server, NodeId Node)> NeverHeard { get; } = [];
+
     public static HostPort Address(string host) =>
         HostPort.TryParse(host, 7400, out var address) ? address : throw new ArgumentException(host);
 
@@ -116,7 +119,7 @@ internal sealed class AgentSite
                     select new AgentSight(
                         one.Key.Node,
                         one.Value.State,
-                        (long)(Cluster.Now - one.Value.HeardAt).TotalMilliseconds
+                        NeverHeard.Contains(one.Key) ? null : (long)(Cluster.Now - one.Value.HeardAt).TotalMilliseconds
                     );
                 var seen = new AgentObservation(Cluster.Status(server).CommitIndex, [.. sights]);
                 Cluster.Give(server, new Input.AgentsObserved(seen, Cluster.Now));

@@ -87,6 +87,13 @@ public sealed class LaggingServerFencingTests
         site.Join("cn1", "10.9.0.1", boot: 2);
         site.See(agent, null, [.. site.Cluster.Running.Where(node => node != lagging)]);
         site.See(agent, seen == Seen.AnswerToAProbe ? AgentState.Accepted : AgentState.Unreachable, lagging);
+        for (var left = bySnapshot ? 12 : 0; left > 0; left--)
+        {
+            var master = site.Cluster.Master;
+            var filler = site.Report(agent, new(master), EventKind.LinkChange, ReportDoor.KernelLog);
+            site.Cluster.Give(master, new Input.Raised(filler, null));
+        }
+
         site.Run(3);
         return Panic();
 

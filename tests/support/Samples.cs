@@ -426,6 +426,7 @@ public static class Samples
         new Message.DeathReply(7, "it still sends heartbeats"),
         new Message.AgentsObserved(Observation),
         new Message.SignsQuery(7, new IncidentId(new LogIndex(42)), new NodeId(0)),
+        new Message.SignsQuery(8, new IncidentId(new LogIndex(42)), new NodeId(40)) { JoinedAt = new(41) },
         new Message.SignsReply(7, new IncidentId(new LogIndex(42)), new(Life.Boot, 4, 3, 2, 0, true)),
         new Message.SignsReply(0, new IncidentId(new LogIndex(42)), new(default, null, null, null, null, false)),
         new Message.Relayed(new NodeId(0), new NodeId(15), 98, 1, new Message.LifeProbe(1)),

@@ -54,7 +54,7 @@ internal sealed class AgentJoins(
             throw await RefuseAsync(request, new(JoinRefusalCause.Token, problem), code, stop).ConfigureAwait(false);
         }
 
-        AgentCall.RequireMaster(map);
+        RequireWritableLog(request);
         if (await RefusalAsync(request, stop).ConfigureAwait(false) is { } refusal)
         {
             throw await RefuseAsync(request, refusal, StatusCode.FailedPrecondition, stop).ConfigureAwait(false);
@@ -160,6 +160,16 @@ internal sealed class AgentJoins(
         return outside is null ? null : $"the join token {holder} does not admit the address {outside}";
     }
 
+    /// <summary>Sends the agent to another server if this one would wait in vain, or judge by an outdated log.</summary>
+    private void RequireWritableLog(EntryPayload.AgentJoinRequested request)
+    {
+        AgentCall.RequireMaster(map);
+        if (map.IsStorageStalled && !AgentRules.Holds(map.Book, request))
+        {
+            throw AgentCall.Unavailable("this server cannot write to its disk");
+        }
+    }
+
     /// <summary>What this server can decide without the master; null: nothing speaks against the join.</summary>
     private async Task<JoinRefusal?> RefusalAsync(EntryPayload.AgentJoinRequested request, CancellationToken stop)
     {
@@ -219,7 +229,7 @@ internal sealed class AgentJoins(
 
         async Task<Proposal> PrepareAsync(CancellationToken _)
         {
-            AgentCall.RequireMaster(map);
+            RequireWritableLog(request);
             if ((reply = ReplyIfJoined(request)) is not null)
             {
                 return Proposal.Done;

@@ -12,6 +12,7 @@ internal sealed class CurrentMap(MapStatus start)
     private volatile SiteDirectory nodes = new(start.Topology, start.Former, AgentRegistry.Empty);
     private volatile IncidentBook book = IncidentBook.Empty;
     private volatile int master = NoMaster;
+    private volatile bool isStorageStalled;
 
     /// <summary>The members and agents.</summary>
     public SiteDirectory Nodes => nodes;
@@ -21,6 +22,9 @@ internal sealed class CurrentMap(MapStatus start)
 
     /// <summary>Null: none is known.</summary>
     public NodeId? Master => master is var id and not NoMaster ? new NodeId(id) : null;
+
+    /// <summary>The ledger takes no writes, so <see cref="Book"/> falls behind.</summary>
+    public bool IsStorageStalled => isStorageStalled;
 
     /// <summary>The map itself.</summary>
     public Topology Topology => map.Topology;
@@ -48,8 +52,11 @@ internal sealed class CurrentMap(MapStatus start)
     public void Take(MapStatus status) => (map, nodes) = (status, new(status.Topology, status.Former, nodes.Agents));
 
     /// <summary>Called on the core's thread after each step, before its effects are carried out.</summary>
-    public void Follow(NodeMachine machine) =>
+    public void Follow(NodeMachine machine)
+    {
         (nodes, book, master) = (machine.Nodes, machine.Book, machine.Master?.Value ?? NoMaster);
+        isStorageStalled = machine.StorageStalled is not null;
+    }
 
     /// <summary>A member's or agent's name, also if it was removed; its number where none is known.</summary>
     public string Name(NodeId node) => nodes.NameOf(node);

@@ -24,7 +24,7 @@ public static class AgentRules
             : IdentityRules.Refusal(book, request, presenceOf);
 
     /// <summary>The state shows what was requested.</summary>
-    internal static bool Holds(IncidentBook book, EntryPayload.AgentJoinRequested join) =>
+    public static bool Holds(IncidentBook book, EntryPayload.AgentJoinRequested join) =>
         book.Agents.Find(join.Name) is { } agent
         && agent.Node == (join.Holder ?? agent.Node)
         && agent.Addresses == join.Addresses

@@ -42,7 +42,29 @@ internal sealed class DeathJudge(
         hasNewObservation = true;
         foreach (var node in FailedAgents)
         {
-            watch.Note(node, seen.Find(node)?.State);
+            if (seen.Knows(state.Committed.Lives.GetValueOrDefault(node)))
+            {
+                watch.Note(node, seen.Find(node)?.State);
+            }
+        }
+    }
+
+    /// <summary>Entries or a snapshot have changed the committed book.</summary>
+    public void NoteBoots(IncidentBook before)
+    {
+        var book = state.Committed;
+        if (ReferenceEquals(book.Lives, before.Lives))
+        {
+            return;
+        }
+
+        foreach (var agent in (book.NodesChangedSince(before) ?? book.Lives.Keys).Where(static node => node.IsAgent))
+        {
+            var known = before.Lives.GetValueOrDefault(agent);
+            if (book.Lives.GetValueOrDefault(agent) is { } lives && lives.Current != known?.Current)
+            {
+                watch.NoteBoot(agent, known, lives);
+            }
         }
     }
 
@@ -72,7 +94,8 @@ internal sealed class DeathJudge(
             case Message.DeathReply reply:
                 outlet.Emit(new Effect.Granted(reply.Nonce, reply.Objection));
                 break;
-            case Message.SignsQuery query:
+            // Signs of an agent's earlier boot would withdraw the proof for good. Without an answer it is only put off.
+            case Message.SignsQuery query when query.JoinedAt.Value <= log.CommitIndex.Value:
                 outlet.Send(from, new Message.SignsReply(query.Number, query.Incident, watch.Of(query.Node)));
                 break;
             case Message.SignsReply reply:
@@ -147,9 +170,10 @@ internal sealed class DeathJudge(
 
         var victim = state.Committed.Incidents[query.Incident].Victim;
         questions.Add(new Question(++number, asker, query, victim, log.Term, outlet.Now));
+        var joinedAt = victim.IsAgent ? state.Committed.Lives[victim].CurrentIndex : default;
         foreach (var peer in Observers(victim))
         {
-            outlet.Send(peer, new Message.SignsQuery(number, query.Incident, victim));
+            outlet.Send(peer, new Message.SignsQuery(number, query.Incident, victim) { JoinedAt = joinedAt });
         }
     }
 

@@ -65,6 +65,25 @@ internal sealed class LifeSignWatch(ILiveness liveness, Outlet outlet)
             }
         );
 
+    /// <summary>The log has a later boot of an agent. That explains its join and what has answered at its address so far.</summary>
+    /// <remarks>A server that catches up may never hear that boot, so no heartbeat would end these signs.</remarks>
+    public void NoteBoot(NodeId agent, NodeLives? before, NodeLives after)
+    {
+        refusedSince.Remove(ProbeOf(agent));
+        movedOnAt.Remove(agent);
+        if (
+            claims.TryGetValue(agent, out var claim)
+            && (
+                claim.Boot == after.Current.Boot
+                || claim.Boot == after.Previous?.Boot
+                || claim.Boot == before?.Current.Boot
+            )
+        )
+        {
+            claims.Remove(agent);
+        }
+    }
+
     public LifeSigns Of(NodeId node)
     {
         var (boot, heard) = (liveness.ToldLife(node)?.Boot ?? default, HeardAt(node));
