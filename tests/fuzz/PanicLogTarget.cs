@@ -18,7 +18,7 @@ internal static class PanicLogTarget
             var length = Math.Min(BinaryPrimitives.ReadUInt16BigEndian(rest), rest.Length - 2);
             if (LogPiece.Parse(rest.Slice(2, length)) is { } piece)
             {
-                (log ??= new(piece.Event.Nonce, piece.LogLength, [1])).Add(piece);
+                (log ??= new(piece.Event.Nonce, piece.LogLength, [1])).Add(rest.Slice(2, length));
             }
 
             rest = rest[(2 + length)..];

@@ -88,7 +88,7 @@ public sealed class ReleaseFormatTests
         var log = new PanicLog(pieces[0].Event.Nonce, pieces[0].LogLength, key);
 
         datagrams.Count(datagram => KernelDatagram.IsSigned(datagram, key)).ShouldBe(6);
-        pieces.Count(log.Add).ShouldBe(6);
+        datagrams.Count(datagram => log.Add(datagram)).ShouldBe(6);
 
         var text = File.ReadAllText(Path.Combine(Fixture, "../../evidence/Data/KernelLogs/oops-6.1.txt"));
         log.Read().Text.ShouldBe(text);

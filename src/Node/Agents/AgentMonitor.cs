@@ -64,7 +64,7 @@ internal sealed class AgentMonitor(
                 var address in isDeaf ? [] : listening.Select(static rail => IPAddress.Parse(rail.Host)).Distinct()
             )
             {
-                rails.Add(new AgentSockets(new IPEndPoint(address, port)));
+                rails.Add(new AgentSockets(new IPEndPoint(address, port), listening.Length));
             }
 
             readingLogs = supervisor.RunAsync(

@@ -28,7 +28,11 @@ internal static class AgentMonitorRegistration
                 listening,
                 provider.GetRequiredService<CurrentMap>(),
                 WitnessOf(provider),
-                new AgentLogReader(WitnessOf(provider), provider.GetRequiredService<KernelEvidence>()),
+                new AgentLogReader(
+                    WitnessOf(provider),
+                    provider.GetRequiredService<KernelEvidence>(),
+                    provider.GetRequiredService<Evidence.EvidenceCounters>()
+                ),
                 provider.GetRequiredService<FeatureSupervisor>(),
                 provider.GetRequiredService<PanicReportingTracker>(),
                 provider.GetRequiredService<AgentReadiness>(),

@@ -25,7 +25,7 @@ internal sealed unsafe class AgentSockets : IDisposable
         new(0x15, 1, 0, 4), // which is 4 in a piece of the log.
         new(0x06, 0, 0, 0), // Reports.
         new(0x20, 0, 0, 52), // Load the piece's number,
-        new(0x04, 0, 0, PanicLog.TailPieces), // add the pieces of a tail,
+        new(0x04, 0, 0, LogPiece.TailPieces), // add the pieces of a tail,
         new(0x24, 0, 0, LogPiece.Length), // make that an offset,
         new(0x07, 0, 0, 0), // and keep it.
         new(0x20, 0, 0, 56), // Load the length of the log,
@@ -37,17 +37,16 @@ internal sealed unsafe class AgentSockets : IDisposable
     private readonly List<Socket> sockets = [];
 
     /// <exception cref="SocketException">Another program has the port.</exception>
-    public AgentSockets(IPEndPoint address)
+    public AgentSockets(IPEndPoint address, int railCount)
     {
         try
         {
-            // A buffer takes memory only while it is used. Linux doubles these sizes, and charges 2.3 KiB for a piece.
-            Reports = Open(address, 16 << 20);
-            Heartbeats = Open(address, 16 << 20);
-
-            // Kernels send their logs only once. This holds the stack traces of 10,000.
-            LogTails = Open(address, 144 << 20);
-            LogHeads = Open(address, 48 << 20);
+            // A buffer takes memory only while it is used. Linux charges 2.3 KiB for a piece of a log.
+            Reports = Open(address, 32 << 20);
+            Heartbeats = Open(address, 32 << 20);
+            var (tails, heads) = PanicLogBudget.OfProcess.SocketBuffers(railCount);
+            LogTails = Open(address, tails);
+            LogHeads = Open(address, heads);
             fixed (Instruction* code = Steering)
             {
                 var program = new Program((ushort)Steering.Length, (nint)code);
@@ -78,7 +77,9 @@ internal sealed unsafe class AgentSockets : IDisposable
         sockets.Add(socket);
         socket.SetRawSocketOption(SocketLevel, ReusePort, BitConverter.GetBytes(1));
         socket.SetRawSocketOption(IpLevel, FreeBind, BitConverter.GetBytes(1));
-        Enlarge(socket, bufferBytes);
+
+        // Linux doubles the size.
+        Enlarge(socket, bufferBytes / 2);
         var reader = new DatagramReader(socket);
         socket.Bind(address);
         return reader;

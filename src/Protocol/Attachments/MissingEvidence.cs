@@ -44,6 +44,19 @@ public sealed record MissingEvidence(string Type, string Hint)
             );
         }
 
+        if (
+            !Has(AttachmentTypes.KernelLog)
+            && incident.Reports.Exists(report =>
+                report.Words.Id is { Door: ReportDoor.KernelModule, Kind: EventKind.Panic }
+            )
+        )
+        {
+            yield return new(
+                AttachmentTypes.KernelLog,
+                "the kernel module's log is still in a server's spool, was lost, or is turned off by panic_log_kib"
+            );
+        }
+
         if (!Has(AttachmentTypes.Dump))
         {
             yield return new(AttachmentTypes.Dump, "none in a watched directory; check kdump with rasctl doctor");

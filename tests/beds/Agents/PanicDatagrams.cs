@@ -8,6 +8,7 @@ namespace ClusterRas.Beds.Agents;
 internal sealed class PanicDatagrams
 {
     public const int PieceLength = 1024;
+    public const int DatagramLengthMax = HeaderLength + PieceLength + MacLength;
 
     private const int HeaderLength = 72;
     private const int MacLength = HMACSHA256.HashSizeInBytes;
@@ -29,6 +30,9 @@ internal sealed class PanicDatagrams
     private readonly SyntheticAgent agent;
     private readonly byte[] eventId = RandomNumberGenerator.GetBytes(16);
     private readonly byte[] log;
+
+    // Signed beforehand, because real kernels do not take that time from the servers.
+    private readonly Dictionary<int, byte[]> pieceMacs;
     private int sequence;
 
     /// <param name="logKib">The size of the kernel log that ends in a stack trace; 0: none.</param>
@@ -42,6 +46,7 @@ internal sealed class PanicDatagrams
             Enumerable.Repeat(Filler, Math.Max(0, (logKib * 1024) - crash.Length) / Filler.Length)
         );
         log = logKib == 0 ? [] : Encrypt(Encoding.ASCII.GetBytes(text + crash));
+        pieceMacs = agent.Servers.ToDictionary(server => server.Node, server => SignPieces(server.Node));
     }
 
     private enum Type : byte
@@ -59,23 +64,16 @@ internal sealed class PanicDatagrams
         bytes.Length >= HeaderLength + MacLength ? ReadInt32BigEndian(bytes[8..]) : null;
 
     public byte[] Report(int witness, int remainingMs) =>
-        Sign(Write(Type.Report, witness, "synthetic panic"u8, ++sequence, agent.PanicWindowMs, remainingMs));
+        Signed(Type.Report, witness, "synthetic panic"u8, remainingMs);
 
-    public byte[] Receipt(int witness, int remainingMs) =>
-        Sign(Write(Type.Receipt, witness, [], ++sequence, agent.PanicWindowMs, remainingMs));
+    public byte[] Receipt(int witness, int remainingMs) => Signed(Type.Receipt, witness, [], remainingMs);
 
-    /// <summary>The last piece comes first, as from the kernel module.</summary>
-    public IEnumerable<byte[]> Pieces(int witness)
+    /// <summary>Writes one piece of the log into the buffer, and returns that part of it.</summary>
+    public Span<byte> Piece(int witness, int index, Span<byte> buffer)
     {
-        using var hmac = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, agent.KernelKey);
-        for (var index = PieceCount - 1; index >= 0; index--)
-        {
-            var body = log.AsSpan(index * PieceLength, Math.Min(log.Length - (index * PieceLength), PieceLength));
-            var datagram = Write(Type.Piece, witness, body, index, log.Length, 0);
-            hmac.AppendData(datagram.AsSpan(..^MacLength));
-            hmac.GetHashAndReset(datagram.AsSpan(^MacLength..));
-            yield return datagram;
-        }
+        var datagram = WritePiece(witness, index, buffer);
+        pieceMacs[witness].AsSpan(index * MacLength, MacLength).CopyTo(datagram[^MacLength..]);
+        return datagram;
     }
 
     /// <summary>Null: it is no signed ack of this panic.</summary>
@@ -86,12 +84,48 @@ internal sealed class PanicDatagrams
             ? (ReadInt32BigEndian(bytes[12..]), ReadInt64BigEndian(bytes[64..]))
             : null;
 
-    private byte[] Write(Type type, int witness, ReadOnlySpan<byte> body, int number, int whole, int remaining)
+    private byte[] SignPieces(int witness)
+    {
+        using var hmac = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, agent.KernelKey);
+        var macs = new byte[PieceCount * MacLength];
+        Span<byte> buffer = stackalloc byte[DatagramLengthMax];
+        for (var index = 0; index < PieceCount; index++)
+        {
+            hmac.AppendData(WritePiece(witness, index, buffer)[..^MacLength]);
+            hmac.GetHashAndReset(macs.AsSpan(index * MacLength));
+        }
+
+        return macs;
+    }
+
+    private Span<byte> WritePiece(int witness, int index, Span<byte> buffer)
+    {
+        var body = log.AsSpan(index * PieceLength, Math.Min(log.Length - (index * PieceLength), PieceLength));
+        var datagram = buffer[..(HeaderLength + body.Length + MacLength)];
+        Write(datagram, Type.Piece, witness, body, index, log.Length, 0);
+        return datagram;
+    }
+
+    private byte[] Signed(Type type, int witness, ReadOnlySpan<byte> body, int remainingMs)
+    {
+        var datagram = new byte[HeaderLength + body.Length + MacLength];
+        Write(datagram, type, witness, body, ++sequence, agent.PanicWindowMs, remainingMs);
+        HMACSHA256.HashData(agent.KernelKey, datagram.AsSpan(..^MacLength), datagram.AsSpan(^MacLength..));
+        return datagram;
+    }
+
+    private void Write(
+        Span<byte> bytes,
+        Type type,
+        int witness,
+        ReadOnlySpan<byte> body,
+        int number,
+        int whole,
+        int remaining
+    )
     {
         const byte panic = 4;
         const byte waits = 1;
-        var datagram = new byte[HeaderLength + body.Length + MacLength];
-        var bytes = datagram.AsSpan();
         "\0RAS\u0001"u8.CopyTo(bytes);
         (bytes[5], bytes[6], bytes[7]) = ((byte)type, panic, waits);
         WriteInt32BigEndian(bytes[8..], agent.Node);
@@ -103,14 +137,8 @@ internal sealed class PanicDatagrams
         WriteInt32BigEndian(bytes[52..], number);
         WriteInt32BigEndian(bytes[56..], whole);
         WriteInt32BigEndian(bytes[60..], remaining);
+        WriteInt64BigEndian(bytes[64..], 0);
         body.CopyTo(bytes[HeaderLength..]);
-        return datagram;
-    }
-
-    private byte[] Sign(byte[] datagram)
-    {
-        HMACSHA256.HashData(agent.KernelKey, datagram.AsSpan(..^MacLength), datagram.AsSpan(^MacLength..));
-        return datagram;
     }
 
     private byte[] Encrypt(byte[] text)

@@ -23,7 +23,7 @@ public sealed class PanicStorm
     private readonly PriorityQueue<Action, long> timers = new();
     private readonly Queue<(Kernel Kernel, int Target)> logs = new();
     private readonly Stopwatch clock = new();
-    private Action<byte[], SocketAddress> send = (_, _) => { };
+    private Action<ReadOnlySpan<byte>, SocketAddress> send = (_, _) => { };
     private int waiting;
 
     /// <param name="master">The first target of every kernel.</param>
@@ -156,9 +156,12 @@ public sealed class PanicStorm
     private void SendLog(Kernel kernel, int target)
     {
         var (witness, address) = kernel.Targets[target];
-        foreach (var piece in kernel.Datagrams.Pieces(witness))
+        Span<byte> buffer = stackalloc byte[PanicDatagrams.DatagramLengthMax];
+
+        // The last piece comes first, as from the kernel module.
+        for (var index = kernel.Datagrams.PieceCount - 1; index >= 0; index--)
         {
-            send(piece, address);
+            send(kernel.Datagrams.Piece(witness, index, buffer), address);
         }
     }
 

@@ -17,7 +17,7 @@ public sealed class AgentSocketsTests : IDisposable
     {
         sender.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         address = new(IPAddress.Parse("127.0.97.1"), ((IPEndPoint)sender.LocalEndPoint!).Port);
-        sockets = new(address);
+        sockets = new(address, railCount: 1);
     }
 
     public void Dispose()

@@ -41,8 +41,8 @@ internal sealed class BootKeyCache(ImmutableArray<ImmutableArray<byte>> clusterK
         return null;
     }
 
-    /// <summary>The pieces of a log come in a row, and setting up the key costs more than hashing one.</summary>
-    private static bool IsSigned(ReadOnlySpan<byte> datagram, byte[] key)
+    /// <summary>Checks a datagram that is framed. The pieces of a log come in a row, and setting up the key costs more than hashing one.</summary>
+    public static bool IsSigned(ReadOnlySpan<byte> datagram, byte[] key)
     {
         if (signer is not var (lastKey, hash) || lastKey != key)
         {

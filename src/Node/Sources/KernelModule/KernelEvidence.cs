@@ -1,4 +1,3 @@
-using System.Threading.Channels;
 using ClusterRas.Evidence;
 using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Local;
@@ -23,6 +22,10 @@ internal sealed class KernelEvidence(
 
     // These share commits and writes.
     private const int AttachedAtOnce = 192;
+    private const int CheckedAtOnce = 2048;
+
+    // So many kernels that wait for an ack are a storm, in which parsing their logs would delay the acks.
+    private const int UnackedMax = 256;
 
     private static readonly TimeSpan CheckEvery = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan CheckOldEvery = TimeSpan.FromMilliseconds(200);
@@ -39,13 +42,19 @@ internal sealed class KernelEvidence(
     // Without a quorum there is no incident yet.
     private static readonly TimeSpan IncidentWithin = TimeSpan.FromMinutes(30);
 
-    private readonly Channel<bool> wake = Channel.CreateBounded<bool>(1);
+    // After a refusal. The interval then doubles.
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
+
+    private readonly Queue<SpooledEvent> members = new();
+    private readonly Queue<SpooledEvent> agents = new();
     private long unreadSinceNs = Instant.Never.Nanoseconds;
     private long newestAttached;
     private Instant masterBusyAt;
 
     /// <summary>Reports are waiting for the log, and go before agents' traces.</summary>
     public bool IsPaused { get; set; }
+
+    public UnackedKernels Unacked { get; } = new();
 
     /// <summary>Pieces that have arrived since then may still be in a socket; never: all have been read.</summary>
     public Instant UnreadSince
@@ -54,39 +63,28 @@ internal sealed class KernelEvidence(
         set => Volatile.Write(ref unreadSinceNs, value.Nanoseconds);
     }
 
-    /// <summary>Takes a verified piece, without waiting.</summary>
-    public void Add(LogPiece piece, byte[] bootKey, Instant at)
-    {
-        if (spool.Add(piece, bootKey, at))
-        {
-            wake.Writer.TryWrite(true);
-        }
-    }
-
-    /// <summary>Takes the reason from a verified report, without waiting.</summary>
-    public void Add(KernelEventId id, NoWaitReason reason)
-    {
-        spool.Add(id, reason, MonotonicClock.Now);
-        wake.Writer.TryWrite(true);
-    }
+    /// <inheritdoc cref="PanicLogSpool.Add"/>
+    public void Add(ReadOnlySpan<byte> datagram, byte[] bootKey, Instant at) => spool.Add(datagram, bootKey, at);
 
     /// <summary>Attaches until cancelled. It has no timer while nothing is pending.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        do
+        while (members.Count + agents.Count > 0 || await spool.Pending.WaitToReadAsync(stop).ConfigureAwait(false))
         {
-            while (spool.ChangedAt is { } changedAt)
+            while (spool.Pending.TryRead(out var item))
             {
-                var status = await readStatus().WaitAsync(stop).ConfigureAwait(false);
-                var due = TakeDue(status);
-                var isRecent = MonotonicClock.Now - changedAt < 2 * LostAfter;
-                await (
-                    due.Count > 0
-                        ? Task.WhenAll(due.Select(item => FinishAsync(item, status.Book, stop)))
-                        : Task.Delay(isRecent ? CheckEvery : CheckOldEvery, stop)
-                ).ConfigureAwait(false);
+                (item.Id.Node.IsAgent ? agents : members).Enqueue(item);
             }
-        } while (await wake.Reader.ReadAsync(stop).ConfigureAwait(false));
+
+            var status = await readStatus().WaitAsync(stop).ConfigureAwait(false);
+            var due = TakeDue(status);
+            var isRecent = MonotonicClock.Now - spool.ChangedAt < 2 * LostAfter;
+            await (
+                due.Count > 0
+                    ? Task.WhenAll(due.Select(item => FinishAsync(item, status.Book, stop)))
+                    : Task.Delay(isRecent ? CheckEvery : CheckOldEvery, stop)
+            ).ConfigureAwait(false);
+        }
     }
 
     private static Attachment? LogOf(Incident incident) =>
@@ -94,22 +92,42 @@ internal sealed class KernelEvidence(
             .Current(incident, new(AttachmentTypes.KernelLog, AttachmentSources.KernelModule, 0, ""))
             ?.Attachment;
 
-    private static Incident? IncidentOf(PanicLogSpool.Item item, IncidentBook book) =>
-        IncidentMatch.OfBoot(book, item.Event.Node, item.Event.Boot.Boot);
+    private static Incident? IncidentOf(SpooledEvent item, IncidentBook book) =>
+        IncidentMatch.OfBoot(book, item.Id.Node, item.Id.Boot.Boot);
 
-    private static string Loss(PanicLog log) =>
-        log.Dropped > 0
-            ? $"its first {log.Dropped} KiB were dropped, because the server was overloaded"
-            : $"{log.Missing} of {log.Count} pieces were lost";
-
-    private List<PanicLogSpool.Item> TakeDue(NodeStatus status)
+    private List<SpooledEvent> TakeDue(NodeStatus status)
     {
         var now = MonotonicClock.Now;
-        var isPaused = IsPaused;
-        masterBusyAt = isPaused ? now : masterBusyAt;
-        return spool.Take(isPaused ? 0 : AttachedAtOnce, IsDueOrBroken);
+        var due = new List<SpooledEvent>();
+        TakeFrom(members);
+        if (IsPaused || Unacked.Count(now) > UnackedMax)
+        {
+            masterBusyAt = now;
+        }
+        else
+        {
+            TakeFrom(agents);
+        }
 
-        bool IsDueOrBroken(PanicLogSpool.Item item)
+        return due;
+
+        void TakeFrom(Queue<SpooledEvent> queue)
+        {
+            for (var left = Math.Min(queue.Count, CheckedAtOnce); left > 0 && due.Count < AttachedAtOnce; left--)
+            {
+                var item = queue.Dequeue();
+                if (IsDueOrBroken(item))
+                {
+                    due.Add(item);
+                }
+                else
+                {
+                    queue.Enqueue(item);
+                }
+            }
+        }
+
+        bool IsDueOrBroken(SpooledEvent item)
         {
             try
             {
@@ -122,16 +140,15 @@ internal sealed class KernelEvidence(
         }
     }
 
-    private bool IsDue(PanicLogSpool.Item item, NodeStatus status, Instant now)
+    private bool IsDue(SpooledEvent item, NodeStatus status, Instant now)
     {
-        var id = item.Event;
+        var id = item.Id;
         if (IncidentOf(item, status.Book) is not { } incident)
         {
-            return now - item.ChangedAt > IncidentWithin
-                || !ReplayCheck.IsCurrentBoot(id, status, tracker.LastBootOf(id.Node));
+            return now - item.ChangedAt > IncidentWithin || IsOfOldBoot(id, status);
         }
 
-        if (item.Log is { } log && log.Missing > log.Dropped && MayGetMore(item, now))
+        if (now < item.RetryAt || (item.Missing > 0 && MayGetMore(item, now)))
         {
             return false;
         }
@@ -156,59 +173,82 @@ internal sealed class KernelEvidence(
         return now - Instant.Max(item.IncidentSeenAt.Value, masterBusyAt) >= MasterGoesFirstFor;
     }
 
-    private bool MayGetMore(PanicLogSpool.Item item, Instant now)
+    /// <summary>A server that has just started cannot tell. The incident of a boot may also be recorded after the next boot.</summary>
+    private bool IsOfOldBoot(KernelEventId id, NodeStatus status) =>
+        status.CopyAge is not null
+        && status.Book.Lives.GetValueOrDefault(id.Node)?.Previous?.Boot != id.Boot.Boot
+        && !ReplayCheck.IsCurrentBoot(id, status, tracker.LastBootOf(id.Node));
+
+    private bool MayGetMore(SpooledEvent item, Instant now)
     {
-        var readUntil = item.Event.Node.IsAgent ? Instant.Min(now, UnreadSince) : now;
+        if (item.IsRestored && !spool.IsLoaded)
+        {
+            return true;
+        }
+
+        var readUntil = item.Id.Node.IsAgent ? Instant.Min(now, UnreadSince) : now;
         return Instant.Max(readUntil, now - UnreadAwaitedFor) - item.ChangedAt <= LostAfter;
     }
 
     /// <summary>One log that cannot be handled costs no other.</summary>
-    private async Task FinishAsync(PanicLogSpool.Item item, IncidentBook book, CancellationToken stop)
+    private async Task FinishAsync(SpooledEvent item, IncidentBook book, CancellationToken stop)
     {
+        var arrivals = spool.ArrivalsOf(item);
         try
         {
             if (IncidentOf(item, book) is not { } incident)
             {
-                counters.Add(AttachmentSources.KernelModule, "expired");
-                return;
+                Count("expired");
             }
-
-            if (item.Log is { } log && LogOf(incident) is not { State: "" })
+            else if (await AttachAsync(item, incident, stop).ConfigureAwait(false) is not null)
             {
-                await AttachLogAsync(incident, log, item.UnixMs, stop).ConfigureAwait(false);
-            }
+                var now = MonotonicClock.Now;
+                var waited = now - (item.RefusedAt ??= now);
+                if (waited < IncidentWithin)
+                {
+                    item.RetryAt = now + waited + RetryAfter;
+                    spool.PutBack(item);
+                    return;
+                }
 
-            if (item.Reason != NoWaitReason.None)
-            {
-                var summary = $"The kernel did not wait for the ack, because {item.Reason.Explain()}";
-                var noWait = new Attachment(
-                    AttachmentTypes.NoWait,
-                    AttachmentSources.KernelModule,
-                    item.UnixMs,
-                    summary
-                );
-                await sink.AttachAsync(incident.Id, noWait, null, stop).ConfigureAwait(false);
+                Count("failed");
             }
         }
         catch (Exception error) when (!stop.IsCancellationRequested && supervisor.Contain(Feature, error))
         {
-            counters.Add(AttachmentSources.KernelModule, "failed");
+            Count("failed");
         }
-        finally
-        {
-            item.Log?.Dispose();
-        }
+
+        spool.Finish(item, arrivals);
     }
 
-    private Task<string?> AttachLogAsync(Incident incident, PanicLog pieces, long unixMs, CancellationToken stop)
+    /// <returns>Why an attachment was refused; null: none was.</returns>
+    private async Task<string?> AttachAsync(SpooledEvent item, Incident incident, CancellationToken stop)
     {
+        var refusal =
+            item.LogLength > 0 && LogOf(incident) is not { State: "" }
+                ? await AttachLogAsync(item, incident.Id, stop).ConfigureAwait(false)
+                : null;
+        if (item.Reason == NoWaitReason.None)
+        {
+            return refusal;
+        }
+
+        var summary = $"The kernel did not wait for the ack, because {item.Reason.Explain()}";
+        var noWait = new Attachment(AttachmentTypes.NoWait, AttachmentSources.KernelModule, item.UnixMs, summary);
+        return await sink.AttachAsync(incident.Id, noWait, null, stop).ConfigureAwait(false) ?? refusal;
+    }
+
+    private Task<string?> AttachLogAsync(SpooledEvent item, IncidentId incident, CancellationToken stop)
+    {
+        using var pieces = spool.Read(item);
         var (text, afterLastGap) = pieces.Read();
         var (logged, task) = RunningTask.Split(text);
         var crash = classifier.Analyze(logged);
         var log = new Attachment(
             AttachmentTypes.KernelLog,
             AttachmentSources.KernelModule,
-            unixMs,
+            item.UnixMs,
             "The end of the kernel log, sent during the panic"
         )
         {
@@ -216,7 +256,9 @@ internal sealed class KernelEvidence(
         };
         if (pieces.Missing > 0)
         {
-            log = log with { Summary = $"{log.Summary}; {Loss(pieces)}", State = AttachmentStates.Incomplete };
+            Count("incomplete");
+            var loss = $"{pieces.Missing} of {pieces.Count} pieces were lost{item.LossReason}";
+            log = log with { Summary = $"{log.Summary}; {loss}", State = AttachmentStates.Incomplete };
 
             // With frames missing, one bug would get a second signature.
             if (crash.Signature != classifier.Analyze(RunningTask.Split(afterLastGap).Log).Signature)
@@ -225,6 +267,8 @@ internal sealed class KernelEvidence(
             }
         }
 
-        return sink.AttachLogAsync(incident.Id, log, text, crash, stop);
+        return sink.AttachLogAsync(incident, log, text, crash, stop);
     }
+
+    private void Count(string what) => counters.Add(AttachmentSources.KernelModule, what);
 }

@@ -18,6 +18,10 @@ internal static class KernelModuleRegistration
         ImmutableArray<HostPort> listening
     )
     {
+        var files = new DatagramSpool(
+            Path.GetFullPath(Path.Combine(options.DataFolder, "spool")),
+            PanicLogBudget.OfProcess
+        );
         return services
             .AddSingleton<ILocalNode>(provider => new MemberNode(
                 options,
@@ -36,7 +40,37 @@ internal static class KernelModuleRegistration
             .AddSingleton<Func<PanicReportingStatus>>(provider =>
                 provider.GetRequiredService<PanicReportingTracker>().Status
             )
-            .AddSingleton(provider => new PanicLogSpool(provider.GetRequiredService<EvidenceCounters>()))
+            .AddSingleton(provider =>
+            {
+                var map = provider.GetRequiredService<CurrentMap>();
+                return new BootKeyCache(options.ClusterKeys, () => map.Topology.Cluster);
+            })
+            .AddSingleton(provider => new PanicLogSpool(
+                files,
+                provider.GetRequiredService<BootKeyCache>(),
+                provider.GetRequiredService<EvidenceCounters>()
+            ))
+            .AddProblemSource(_ =>
+                status =>
+                    files.Problem is { } reason
+                        ? [DiskSpaceRegistration.StoreFailed(status.OwnName(), "kernel logs", reason)]
+                        : []
+            )
+            .AddWorker(
+                "spool of panic logs",
+                (provider, stop) =>
+                {
+                    var spool = provider.GetRequiredService<PanicLogSpool>();
+                    return OwnThread.RunAsync(
+                        () =>
+                        {
+                            spool.Load();
+                            files.Write(stop);
+                        },
+                        stop
+                    );
+                }
+            )
             .AddSingleton(provider => new KernelEvidence(
                 provider.GetRequiredService<StatusFeed>().ReadSharedAsync,
                 provider.GetRequiredService<IEvidenceSink>(),
@@ -59,7 +93,7 @@ internal static class KernelModuleRegistration
             number,
             provider.GetRequiredService<Witness>(),
             provider.GetRequiredService<CurrentMap>(),
-            provider.GetRequiredService<NodeOptions>().ClusterKeys,
+            provider.GetRequiredService<BootKeyCache>(),
             provider.GetRequiredService<PanicReportingTracker>(),
             provider.GetRequiredService<KernelEvidence>(),
             provider.GetRequiredService<StatusFeed>().ReadAsync,

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Threading.Channels;
 using ClusterRas.Fabric;
 using ClusterRas.Local;
@@ -13,7 +12,7 @@ internal sealed class KernelWitness(
     int number,
     Witness self,
     CurrentMap map,
-    ImmutableArray<ImmutableArray<byte>> clusterKeys,
+    BootKeyCache keys,
     PanicReportingTracker tracker,
     KernelEvidence evidence,
     Func<Task<NodeStatus>> readStatus,
@@ -38,7 +37,6 @@ internal sealed class KernelWitness(
     private readonly Dictionary<ReportId, KernelExchange> byReport = [];
     private readonly HashSet<KernelExchange> acking = [];
     private readonly ReportAdmission admission = new(self.Node);
-    private readonly BootKeyCache keys = new(clusterKeys, () => map.Topology.Cluster);
     private readonly Queue<(KernelExchange Exchange, Instant At)> expiring = new();
     private Action<Input> post = static _ => { };
     private Task processing = Task.CompletedTask;
@@ -147,12 +145,18 @@ internal sealed class KernelWitness(
 
         if (piece is not null)
         {
-            evidence.Add(piece, key, at);
+            evidence.Add(bytes, key, at);
             return null;
         }
 
-        var arrival = new Verified(datagram!, key, reply, at);
-        if (!node.IsAgent)
+        return Enqueue(new Verified(datagram!, key, reply, at), out reported);
+    }
+
+    private string? Enqueue(Verified arrival, out KernelEventId? reported)
+    {
+        reported = null;
+        var datagram = arrival.Datagram;
+        if (!datagram.Event.Node.IsAgent)
         {
             return queue.Writer.TryWrite(arrival) ? null : DatagramResult.Overflow;
         }
@@ -162,8 +166,8 @@ internal sealed class KernelWitness(
         lock (gate)
         {
             var result = Take(arrival, book, id => ReplayCheck.IsStaleForAgent(id, book));
-            var isReport = result == DatagramResult.Accepted && datagram!.Type == DatagramType.Report;
-            reported = isReport ? datagram!.Event : null;
+            var isReport = result == DatagramResult.Accepted && datagram.Type == DatagramType.Report;
+            reported = isReport ? datagram.Event : null;
             return result;
         }
     }
@@ -280,6 +284,7 @@ internal sealed class KernelWitness(
         if (node.IsAgent)
         {
             expiring.Enqueue((exchange, (report.WindowEnds ?? arrival.At) + AgentExchangeLasts));
+            evidence.Unacked.Add(exchange.Event, report.WindowEnds, arrival.At);
             admission.Add(exchange, MonotonicClock.Now);
             Admit();
         }
@@ -291,7 +296,7 @@ internal sealed class KernelWitness(
         // After logind's wait that is the normal end of a shutdown.
         if (datagram is { Waits: false, Reason: not (NoWaitReason.None or NoWaitReason.Logind) })
         {
-            evidence.Add(datagram.Event, datagram.Reason);
+            evidence.Add((datagram with { Message = "" }).Sign(arrival.Key), arrival.Key, arrival.At);
         }
 
         return exchange;
@@ -363,6 +368,11 @@ internal sealed class KernelWitness(
 
     private void Advance(KernelExchange exchange)
     {
+        if (exchange.IsConfirmed)
+        {
+            evidence.Unacked.Remove(exchange.Event);
+        }
+
         if (exchange.Advance(MonotonicClock.Now) is { } outcome)
         {
             acking.Remove(exchange);

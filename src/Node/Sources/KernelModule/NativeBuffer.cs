@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace ClusterRas.Node.Sources.KernelModule;
 
-/// <summary>Zeroed bytes outside the managed heap. Thousands of them cost the garbage collector nothing.</summary>
+/// <summary>Zeroed bytes outside the managed heap. They cost the garbage collector nothing, and are freed at once.</summary>
 internal sealed unsafe class NativeBuffer : SafeHandle
 {
     private readonly int length;

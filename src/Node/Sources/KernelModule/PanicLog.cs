@@ -8,103 +8,86 @@ using System.Text;
 namespace ClusterRas.Node.Sources.KernelModule;
 
 /// <summary>Reassembles and decrypts the log of one panic. Not thread-safe.</summary>
-internal sealed class PanicLog : IDisposable
+internal sealed class PanicLog(UInt128 eventId, int length, byte[] bootKey) : IDisposable
 {
-    /// <summary>This many pieces at the end of a log hold an oops and the panic that follows it.</summary>
-    public const int TailPieces = 12;
-
     private const int BlockLength = 16;
 
     private static readonly SearchValues<char> Controls = SearchValues.Create([
         .. Enumerable.Range(0, 0xa0).Select(code => (char)code).Where(char.IsControl).Except(['\n', '\t']),
     ]);
 
-    private readonly UInt128 eventId;
-    private readonly int length;
-    private readonly byte[] bootKey;
-    private readonly bool[] isHere;
-    private readonly int firstKept;
-    private readonly NativeBuffer kept;
-
-    /// <param name="isTailOnly">There is no room for the pieces before its tail.</param>
-    public PanicLog(UInt128 eventId, int length, byte[] bootKey, bool isTailOnly = false)
-    {
-        (this.eventId, this.length, this.bootKey) = (eventId, length, bootKey);
-        isHere = new bool[(length + LogPiece.Length - 1) / LogPiece.Length];
-        firstKept = isTailOnly ? Math.Max(0, Count - TailPieces) : 0;
-        Missing = Count;
-        kept = new(Size);
-    }
-
-    /// <summary>The memory that it takes, in bytes.</summary>
-    public int Size => (Count - firstKept) * LogPiece.Length;
+    private readonly bool[] isHere = new bool[LogPiece.CountOf(length)];
+    private readonly NativeBuffer encrypted = new(LogPiece.CountOf(length) * LogPiece.Length);
 
     /// <summary>How many pieces it lacks.</summary>
-    public int Missing { get; private set; }
-
-    /// <summary>How many of those it has no room for.</summary>
-    public int Dropped => firstKept;
+    public int Missing => isHere.AsSpan().Count(false);
 
     /// <summary>How many pieces the kernel sent.</summary>
     public int Count => isHere.Length;
 
-    /// <summary>False: it is a copy, is dropped, or belongs to a log of another length.</summary>
-    public bool Add(LogPiece piece)
+    /// <summary>Takes the datagram of a piece. False: it is none, is a copy, or belongs to another log.</summary>
+    public bool Add(ReadOnlySpan<byte> datagram)
     {
-        if (piece.LogLength != length || piece.Index < firstKept || isHere[piece.Index])
+        if (
+            LogPiece.Parse(datagram) is not { } piece
+            || (piece.Event.Nonce, piece.LogLength) != (eventId, length)
+            || isHere[piece.Index]
+            || !KernelDatagram.TryReadBody(datagram, out var body)
+        )
         {
             return false;
         }
 
-        piece.Bytes.CopyTo(kept.Span[((piece.Index - firstKept) * LogPiece.Length)..]);
-        isHere[piece.Index] = true;
-        Missing--;
-        return true;
+        body.CopyTo(encrypted.Span[(piece.Index * LogPiece.Length)..]);
+        return isHere[piece.Index] = true;
     }
 
     /// <summary>The whole lines that have come, with a line in place of each gap; and the part after the last gap.</summary>
     public (string Text, string AfterLastGap) Read()
     {
-        var plain = Decrypt();
-        var text = new StringBuilder(length);
+        using var plain = Decrypt();
+        var parts = new List<string>();
         var (done, afterLastGap) = (0, 0);
         foreach (var (start, end) in Runs())
         {
             // A cut line could name the wrong function.
-            var run = plain.AsSpan(start..end);
+            var run = plain.Span[start..end];
             var skipped = start == 0 ? 0 : run.IndexOf((byte)'\n') + 1;
             var lines = run[skipped..(end == length ? run.Length : run.LastIndexOf((byte)'\n') + 1)];
             if (!lines.IsEmpty)
             {
                 MarkGap(start + skipped);
-                text.Append(Printable(lines));
+                parts.Add(Printable(lines));
                 done += lines.Length;
             }
         }
 
         MarkGap(length);
-        var whole = text.ToString();
+        var whole = string.Concat(CollectionsMarshal.AsSpan(parts));
         return (whole, whole[afterLastGap..]);
 
         void MarkGap(int until)
         {
             if (until > done)
             {
-                text.Append(FormattableString.Invariant($"** {until - done} bytes lost **\n"));
-                (done, afterLastGap) = (until, text.Length);
+                parts.Add(FormattableString.Invariant($"** {until - done} bytes lost **\n"));
+                (done, afterLastGap) = (until, parts.Sum(static part => part.Length));
             }
         }
     }
 
-    public void Dispose() => kept.Dispose();
+    public void Dispose() => encrypted.Dispose();
 
-    private static char[] Printable(ReadOnlySpan<byte> bytes)
-    {
-        var letters = new char[Encoding.UTF8.GetCharCount(bytes)];
-        Encoding.UTF8.GetChars(bytes, letters);
-        letters.AsSpan().ReplaceAny(Controls, '\uFFFD');
-        return letters;
-    }
+    private static string Printable(ReadOnlySpan<byte> bytes) =>
+        string.Create(
+            Encoding.UTF8.GetCharCount(bytes),
+            bytes,
+            static (letters, source) =>
+            {
+                Encoding.UTF8.GetChars(source, letters);
+                letters.ReplaceAny(Controls, '\uFFFD');
+            }
+        );
 
     private IEnumerable<(int Start, int End)> Runs()
     {
@@ -120,25 +103,26 @@ internal sealed class PanicLog : IDisposable
     }
 
     /// <summary>AES-256-CTR. The counter block is the first 12 bytes of the event id and the block's number.</summary>
-    private byte[] Decrypt()
+    private NativeBuffer Decrypt()
     {
-        var plain = new byte[Count * LogPiece.Length];
+        var buffer = new NativeBuffer(encrypted.Span.Length);
+        var plain = buffer.Span;
         for (var at = 0; at < plain.Length; at += BlockLength)
         {
-            BinaryPrimitives.WriteUInt128BigEndian(plain.AsSpan(at), (eventId >> 32 << 32) | (uint)(at / BlockLength));
+            BinaryPrimitives.WriteUInt128BigEndian(plain[at..], (eventId >> 32 << 32) | (uint)(at / BlockLength));
         }
 
         using var aes = Aes.Create();
         aes.Key = HMACSHA256.HashData(bootKey, "clusterras log key 1"u8);
         aes.EncryptEcb(plain, plain, PaddingMode.None);
-        var stream = MemoryMarshal.Cast<byte, Vector<byte>>(plain.AsSpan(firstKept * LogPiece.Length));
-        var encrypted = MemoryMarshal.Cast<byte, Vector<byte>>(kept.Span);
+        var stream = MemoryMarshal.Cast<byte, Vector<byte>>(plain);
+        var pieces = MemoryMarshal.Cast<byte, Vector<byte>>(encrypted.Span);
         for (var at = 0; at < stream.Length; at++)
         {
-            stream[at] ^= encrypted[at];
+            stream[at] ^= pieces[at];
         }
 
-        GC.KeepAlive(kept);
-        return plain;
+        GC.KeepAlive(encrypted);
+        return buffer;
     }
 }

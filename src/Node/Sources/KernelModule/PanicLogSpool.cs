@@ -1,148 +1,217 @@
+using System.Threading.Channels;
 using ClusterRas.Evidence;
 using ClusterRas.Fabric;
 using ClusterRas.Local.Sources.KernelModule;
 using ClusterRas.Protocol;
+using ClusterRas.Transport;
 
 namespace ClusterRas.Node.Sources.KernelModule;
 
-/// <summary>What kernels have sent beside their reports, held in memory until it can be attached. Thread-safe.</summary>
-/// <param name="bytesMax">Beyond this total, only the tail of an agent's log is kept. Members always have room.</param>
-internal sealed class PanicLogSpool(EvidenceCounters counters, long bytesMax = PanicLogSpool.BytesMax)
+/// <summary>What kernels have sent beside their reports, by event, until it is attached. Only this index is in memory. Thread-safe.</summary>
+internal sealed class PanicLogSpool(DatagramSpool files, BootKeyCache keys, EvidenceCounters counters)
 {
-    /// <summary>The logs of 16,000 kernels, at the usual size.</summary>
-    public const long BytesMax = 512L << 20;
-
     private const int EventsPerNodeMax = 4;
 
     private readonly Lock gate = new();
-    private readonly Dictionary<KernelEventId, Item> items = [];
+    private readonly Dictionary<KernelEventId, SpooledEvent> events = [];
     private readonly Dictionary<NodeId, int> eventsOfNode = [];
-    private readonly Queue<Item> members = new();
-    private readonly Queue<Item> agents = new();
-    private long bytes;
+    private readonly Channel<SpooledEvent> pending = Channel.CreateUnbounded<SpooledEvent>();
+    private volatile bool isLoaded;
 
-    /// <summary>When the last piece or reason came; null: it is empty.</summary>
-    public Instant? ChangedAt
-    {
-        get
-        {
-            lock (gate)
-            {
-                return items.Count == 0 ? null : field;
-            }
-        }
-        private set;
-    }
+    /// <summary>Each event once. The reader returns it with <see cref="Finish"/> or <see cref="PutBack"/>.</summary>
+    public ChannelReader<SpooledEvent> Pending => pending.Reader;
 
-    /// <returns>It is the first of its event.</returns>
-    public bool Add(LogPiece piece, byte[] bootKey, Instant at)
+    /// <summary>When the last datagram came.</summary>
+    public Instant ChangedAt { get; private set; }
+
+    public bool IsLoaded => isLoaded;
+
+    /// <summary>Takes a verified piece of a log, or a report that says why its kernel does not wait. It never waits for the disk.</summary>
+    public void Add(ReadOnlySpan<byte> datagram, byte[] bootKey, Instant at)
     {
         lock (gate)
         {
-            if (Find(piece.Event, at, out var isNew) is not { } item)
+            if (Find(KernelDatagram.ReadEvent(datagram), bootKey, at, unixMs: null) is { } item)
+            {
+                Keep(item, datagram, restored: null);
+            }
+        }
+    }
+
+    /// <summary>Takes over what an earlier process has left, once. It waits for the disk.</summary>
+    public void Load()
+    {
+        try
+        {
+            if (!isLoaded)
+            {
+                files.Load(Restore);
+            }
+        }
+        finally
+        {
+            isLoaded = true;
+        }
+    }
+
+    /// <summary>The pieces that can still be read and verified. It may wait for the disk.</summary>
+    public PanicLog Read(SpooledEvent item)
+    {
+        SpoolPlace[] places;
+        lock (gate)
+        {
+            places = [.. item.Pieces];
+        }
+
+        var log = new PanicLog(item.Id.Nonce, item.LogLength, item.BootKey);
+        files.Read(
+            places,
+            datagram =>
+            {
+                if (
+                    LogPiece.Parse(datagram) is null
+                    || !BootKeyCache.IsSigned(datagram, item.BootKey)
+                    || !log.Add(datagram)
+                )
+                {
+                    item.LossReason = ", because the server could not read its spool";
+                    Count("unreadable");
+                }
+            }
+        );
+        return log;
+    }
+
+    /// <summary>How many datagrams of an event have come. A <see cref="Read"/> that follows has them all.</summary>
+    public int ArrivalsOf(SpooledEvent item)
+    {
+        lock (gate)
+        {
+            return item.Arrivals;
+        }
+    }
+
+    /// <summary>Deletes an event, unless more of it has come meanwhile.</summary>
+    /// <param name="arrivals">From <see cref="ArrivalsOf"/>.</param>
+    public void Finish(SpooledEvent item, int arrivals)
+    {
+        lock (gate)
+        {
+            if (item.Arrivals != arrivals)
+            {
+                PutBack(item);
+                return;
+            }
+
+            events.Remove(item.Id);
+            if (--eventsOfNode[item.Id.Node] == 0)
+            {
+                eventsOfNode.Remove(item.Id.Node);
+            }
+
+            files.Release([.. item.Pieces, item.Report]);
+        }
+    }
+
+    public void PutBack(SpooledEvent item) => pending.Writer.TryWrite(item);
+
+    private bool Restore(ReadOnlySpan<byte> datagram, long unixMs, SpoolPlace place)
+    {
+        if (
+            (LogPiece.Parse(datagram)?.Event ?? KernelDatagram.Parse(datagram)?.Event) is not { } id
+            || keys.KeyOf(datagram, id.Node, id.Boot) is not { } key
+        )
+        {
+            Count("unreadable");
+            return false;
+        }
+
+        lock (gate)
+        {
+            if (Find(id, key, MonotonicClock.Now, unixMs) is not { } item)
             {
                 return false;
             }
 
-            if (item.Log is null)
-            {
-                var isFull = piece.Event.Node.IsAgent && bytes + piece.LogLength > bytesMax;
-                item.Log = new(piece.Event.Nonce, piece.LogLength, bootKey, isTailOnly: isFull);
-                bytes += item.Log.Size;
-            }
-
-            var refusal = piece.Index < item.Log.Dropped ? "overflow" : "repeated";
-            Count(item.Log.Add(piece) ? "pieces" : refusal);
-            return isNew;
+            (item.IsRestored, item.LossReason) = (true, " before the server restarted");
+            return Keep(item, datagram, place);
         }
     }
 
-    public void Add(KernelEventId id, NoWaitReason reason, Instant at)
+    private SpooledEvent? Find(KernelEventId id, byte[] bootKey, Instant at, long? unixMs)
     {
-        lock (gate)
+        if (!events.TryGetValue(id, out var item))
         {
-            Find(id, at, out _)?.Reason = reason;
-        }
-    }
-
-    /// <summary>Removes the items that <paramref name="isDue"/> selects, which must not throw. The caller disposes their logs.</summary>
-    /// <param name="agentsMax">It looks at all members' items, but only at so many of agents, which take turns.</param>
-    public List<Item> Take(int agentsMax, Func<Item, bool> isDue)
-    {
-        var taken = new List<Item>();
-        lock (gate)
-        {
-            TakeFrom(members, members.Count);
-            TakeFrom(agents, Math.Min(agentsMax, agents.Count));
-        }
-
-        return taken;
-
-        void TakeFrom(Queue<Item> queue, int count)
-        {
-            while (count-- > 0)
-            {
-                var item = queue.Dequeue();
-                if (isDue(item))
-                {
-                    Remove(item);
-                    taken.Add(item);
-                }
-                else
-                {
-                    queue.Enqueue(item);
-                }
-            }
-        }
-    }
-
-    private Item? Find(KernelEventId id, Instant at, out bool isNew)
-    {
-        isNew = !items.TryGetValue(id, out var item);
-        if (item is null)
-        {
-            var events = eventsOfNode.GetValueOrDefault(id.Node);
-            if (events >= EventsPerNodeMax)
+            var count = eventsOfNode.GetValueOrDefault(id.Node);
+            if (count >= EventsPerNodeMax)
             {
                 Count("overflow");
                 return null;
             }
 
-            items.Add(id, item = new(id));
-            eventsOfNode[id.Node] = events + 1;
-            (id.Node.IsAgent ? agents : members).Enqueue(item);
+            events.Add(id, item = new(id, bootKey, unixMs ?? ClusterTime.UnixMs) { ChangedAt = at });
+            eventsOfNode[id.Node] = count + 1;
+            PutBack(item);
         }
 
+        item.Arrivals++;
         item.ChangedAt = Instant.Max(item.ChangedAt, at);
         ChangedAt = at;
         return item;
     }
 
-    private void Remove(Item item)
+    /// <param name="restored">Where the datagram already is.</param>
+    /// <returns>It is new, and has a place.</returns>
+    private bool Keep(SpooledEvent item, ReadOnlySpan<byte> datagram, SpoolPlace? restored) =>
+        LogPiece.Parse(datagram) is { } piece
+            ? KeepPiece(item, piece, datagram, restored)
+            : KeepReason(item, datagram, restored);
+
+    private bool KeepReason(SpooledEvent item, ReadOnlySpan<byte> datagram, SpoolPlace? restored)
     {
-        items.Remove(item.Event);
-        bytes -= item.Log?.Size ?? 0;
-        if (--eventsOfNode[item.Event.Node] == 0)
+        if (item.Reason != NoWaitReason.None || KernelDatagram.Parse(datagram) is not { } report)
         {
-            eventsOfNode.Remove(item.Event.Node);
+            return false;
         }
+
+        item.Reason = report.Reason;
+        item.Report = restored ?? Append(item, datagram, SpoolPriority.High) ?? default;
+        return item.Report != default;
     }
+
+    private bool KeepPiece(SpooledEvent item, LogPiece piece, ReadOnlySpan<byte> datagram, SpoolPlace? restored)
+    {
+        if (item.LogLength == 0)
+        {
+            (item.Pieces, item.Missing, item.LogLength) = (new SpoolPlace[piece.Count], piece.Count, piece.LogLength);
+        }
+
+        if (piece.LogLength != item.LogLength || item.Pieces[piece.Index] != default)
+        {
+            Count("repeated");
+            return false;
+        }
+
+        // The stack trace is in the tail.
+        if (
+            (restored ?? Append(item, datagram, piece.IsInTail ? SpoolPriority.High : SpoolPriority.Low))
+            is not { } place
+        )
+        {
+            item.LossReason = $", because {files.Refusal}";
+            Count("overflow");
+            return false;
+        }
+
+        item.Pieces[piece.Index] = place;
+        item.Missing--;
+        Count(restored is null ? "pieces" : "restored");
+        return true;
+    }
+
+    /// <summary>Members are few, and always have room.</summary>
+    private SpoolPlace? Append(SpooledEvent item, ReadOnlySpan<byte> datagram, SpoolPriority priority) =>
+        files.Append(datagram, item.UnixMs, item.Id.Node.IsAgent ? priority : SpoolPriority.Always);
 
     private void Count(string what) => counters.Add(AttachmentSources.KernelModule, what);
-
-    /// <summary>What has come of one event.</summary>
-    internal sealed class Item(KernelEventId id)
-    {
-        public KernelEventId Event => id;
-
-        public long UnixMs { get; } = ClusterTime.UnixMs;
-
-        public Instant ChangedAt { get; set; }
-
-        public Instant? IncidentSeenAt { get; set; }
-
-        public PanicLog? Log { get; set; }
-
-        public NoWaitReason Reason { get; set; }
-    }
 }

@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
-using System.Security.Cryptography;
 using System.Text;
 using ClusterRas.Evidence;
 using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Fabric;
 using ClusterRas.Local;
+using ClusterRas.Local.Sources.KernelModule;
 using ClusterRas.Node.Sources.KernelModule;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
@@ -12,8 +12,10 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterRas.Node.Tests;
 
-public sealed class KernelEvidenceTests : IEvidenceSink
+public sealed class KernelEvidenceTests : IEvidenceSink, IDisposable
 {
+    // The logs of 32 fill one file of the spool.
+    private const int AgentCount = 100;
     private const string Crash = """
         [  100.000000] Kernel panic - not syncing: test
         [  100.000002] Call Trace:
@@ -23,29 +25,112 @@ public sealed class KernelEvidenceTests : IEvidenceSink
 
         """;
 
-    private static readonly byte[] Key = new byte[32];
     private static readonly string Log =
         string.Concat(Enumerable.Repeat("[    1.000000] an ordinary line of the kernel\n", 690)) + Crash;
 
-    private readonly KnownSite site = new(3);
+    private readonly KnownSite site = new(AgentCount);
     private readonly ConcurrentDictionary<(long Incident, string Type), (Attachment Value, string? Text)> attached = [];
     private readonly FeatureSupervisor supervisor = new(TimeProvider.System, NullLoggerFactory.Instance);
+    private readonly EvidenceCounters counters = new();
+    private readonly string folder = Directory.CreateTempSubdirectory("spool").FullName;
+    private readonly long[] incidents;
+    private PanicLogBudget budget = new(AvailableMemory: 1L << 30) { DiskReserve = 0 };
+    private DatagramSpool files;
+    private PanicLogSpool spool;
     private long? failsFor;
+    private string? refusal;
+
+    public KernelEvidenceTests()
+    {
+        incidents = [0, .. Enumerable.Range(1, AgentCount).Select(site.Panic)];
+        Restart();
+    }
+
+    private string Spool => Path.Combine(folder, "spool");
+
+    [Fact]
+    public async Task SpooledLogs_AreAttachedAfterARestart_AndThenDeleted()
+    {
+        Send(agents: 40);
+        var id = EventOf(1);
+        var report = new KernelDatagram(DatagramType.Report, id, default, 1, false, 0, 0, "")
+        {
+            Reason = (NoWaitReason)4,
+        };
+        spool.Add(report.Sign(SignedLog.KeyOf(id)), SignedLog.KeyOf(id), MonotonicClock.Now);
+        files.Flush().ShouldBeNull();
+        Directory.GetFiles(Spool).Length.ShouldBe(2);
+        foreach (var path in Directory.GetFiles(Spool))
+        {
+            (await File.ReadAllTextAsync(path)).ShouldNotContain("ordinary");
+            (OperatingSystem.IsWindows() || File.GetUnixFileMode(path) == Files.AtomicFile.OwnerOnly).ShouldBeTrue();
+        }
+
+        Restart();
+        await AttachAsync(attachments: 81);
+
+        incidents[1..41].ShouldAllBe(incident => LogOf(incident).Text == Log);
+        attached.ShouldContainKey((incidents[1], AttachmentTypes.NoWait));
+        files.Flush().ShouldBeNull();
+        Directory.GetFiles(Spool).ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task FileInTheDocumentedFormat_IsLoaded()
+    {
+        var slots = SignedLog
+            .Pieces(EventOf(1), Encoding.ASCII.GetBytes(Log))
+            .Select(piece => $"0100{piece.Length:x4}{1234:x16}{Convert.ToHexString(piece)}".PadRight(2 * 1152, '0'));
+        Directory.CreateDirectory(Spool);
+        await File.WriteAllBytesAsync(Path.Combine(Spool, "1.spool"), Convert.FromHexString(string.Concat(slots)));
+
+        Restart();
+        await AttachAsync(attachments: 2);
+
+        (LogOf(incidents[1]).Text, LogOf(incidents[1]).Value.UnixMs).ShouldBe((Log, 1234));
+    }
+
+    [Theory]
+    [InlineData(true, " before the server restarted")]
+    [InlineData(false, ", because the server could not read its spool")]
+    public async Task TornOrDamagedFile_CostsOnlyThosePieces_AndTheIncidentSaysSo(bool restarts, string why)
+    {
+        Send(agents: 32);
+        files.Flush().ShouldBeNull();
+        var path = Directory.GetFiles(Spool).Single();
+        var content = await File.ReadAllBytesAsync(path);
+        content[(5 * SpoolSegment.SlotLength) + 500] ^= 1;
+        await File.WriteAllBytesAsync(path, content[..^100]);
+
+        if (restarts)
+        {
+            Restart();
+        }
+
+        await AttachAsync(attachments: 64);
+
+        incidents[2..32].ShouldAllBe(incident => LogOf(incident).Text == Log);
+        LogOf(incidents[1]).Value.Summary.ShouldEndWith($"1 of 32 pieces were lost{why}");
+        LogOf(incidents[32]).Value.Summary.ShouldEndWith($"1 of 32 pieces were lost{why}");
+        (Counted("unreadable"), Counted("incomplete")).ShouldBe((2, 2));
+    }
 
     [Fact]
     public async Task LogBeyondTheSpool_KeepsItsCauseAndSignature_AndSaysThatTextWasDropped()
     {
-        var (first, second) = (site.Panic(1), site.Panic(2));
+        budget = budget with { Spool = 2 * SpoolSegment.Length };
+        Restart();
+        Send(agents: 33);
 
-        await AttachAsync(agents: 2, spoolBytes: 40_000, attachments: 4);
+        await AttachAsync(attachments: 66);
 
-        attached[(first, AttachmentTypes.KernelLog)].Text.ShouldBe(Log);
-        var (log, text) = attached[(second, AttachmentTypes.KernelLog)];
-        log.Summary.ShouldEndWith("its first 20 KiB were dropped, because the server was overloaded");
+        LogOf(incidents[32]).Text.ShouldBe(Log);
+        var (log, text) = LogOf(incidents[33]);
+        log.Summary.ShouldEndWith("20 of 32 pieces were lost, because the server's spool was full");
         text.ShouldNotBeNull().ShouldMatch(@"^\*\* 205\d\d bytes lost \*\*\n\[");
         var (whole, cut) = (
-            attached[(first, AttachmentTypes.StackTrace)],
-            attached[(second, AttachmentTypes.StackTrace)]
+            attached[(incidents[32], AttachmentTypes.StackTrace)],
+            attached[(incidents[33], AttachmentTypes.StackTrace)]
         );
         whole.Value.Signature.ShouldNotBeEmpty();
         whole.Text.ShouldNotBeNull().ShouldNotContain("running task");
@@ -54,17 +139,96 @@ public sealed class KernelEvidenceTests : IEvidenceSink
     }
 
     [Fact]
+    public async Task FullDisk_KeepsLogsInBoundedMemory_AndTheOthersSayWhyTheyAreLost()
+    {
+        budget = new(AvailableMemory: 6L * SpoolSegment.Length) { DiskReserve = long.MaxValue };
+        Restart();
+        Send(agents: 87);
+        files.Flush().ShouldNotBeNull().ShouldContain("MiB free");
+
+        await AttachAsync(attachments: (86 * 2) + 1);
+
+        LogOf(incidents[1]).Value.Summary.ShouldContain("20 of 32 pieces were lost");
+        LogOf(incidents[87])
+            .Value.Summary.ShouldEndWith(
+                "32 of 32 pieces were lost, because the server's disk was full, failing or too slow"
+            );
+        Counted("pieces").ShouldBe(SpoolSegment.SlotCount);
+        files.Flush().ShouldBeNull();
+    }
+
+    [Fact]
+    public async Task WriteThatFailed_IsRepeated()
+    {
+        await File.WriteAllTextAsync(Spool, "in the way");
+        Send(agents: 1);
+        files.Flush().ShouldNotBeNull();
+
+        File.Delete(Spool);
+        files.Flush().ShouldBeNull();
+        Restart();
+        await AttachAsync(attachments: 2);
+
+        LogOf(incidents[1]).Text.ShouldBe(Log);
+    }
+
+    [Fact]
+    public async Task RefusedLog_StaysInTheSpool()
+    {
+        Send(agents: 1);
+        refusal = "no node could store the text";
+        await AttachAsync(attachments: 2);
+        files.Flush().ShouldBeNull();
+
+        attached.Clear();
+        refusal = null;
+        Restart();
+        await AttachAsync(attachments: 2);
+
+        LogOf(incidents[1]).Text.ShouldBe(Log);
+    }
+
+    [Fact]
     public async Task LogThatThrows_CostsNoOther_AndIsAHealthProblem()
     {
-        var (first, second, third) = (site.Panic(1), site.Panic(2), site.Panic(3));
-        failsFor = second;
+        failsFor = incidents[2];
+        Send(agents: 3);
 
-        await AttachAsync(agents: 3, PanicLogSpool.BytesMax, attachments: 4);
+        await AttachAsync(attachments: 4);
 
-        attached.Keys.Select(key => key.Incident).Distinct().ShouldBe([first, third], ignoreOrder: true);
+        attached.Keys.Select(key => key.Incident).Distinct().ShouldBe([incidents[1], incidents[3]], ignoreOrder: true);
         var problem = supervisor.Problems(site.Status()).ShouldHaveSingleItem();
         problem.Code.ShouldBe("feature_failed");
     }
+
+    [Fact]
+    public void Kernel_IsUnackedUntilItsReceiptOrTheEndOfItsWindow()
+    {
+        var (unacked, now) = (new UnackedKernels(), MonotonicClock.Now);
+        unacked.Add(EventOf(1), now + TimeSpan.FromSeconds(60), now);
+        unacked.Add(EventOf(2), now + TimeSpan.FromSeconds(35), now);
+        unacked.Add(EventOf(3), now + TimeSpan.FromSeconds(60), now);
+        unacked.Add(EventOf(4), windowEnds: null, now);
+
+        unacked.Count(now).ShouldBe(3);
+        unacked.Remove(EventOf(3));
+        unacked.Count(now + TimeSpan.FromSeconds(35)).ShouldBe(1);
+    }
+
+    [Theory]
+    [InlineData(384, 1)]
+    [InlineData(384, 2)]
+    [InlineData(1 << 20, 1)]
+    public void Buffers_TakeAtMostHalfOfTheMemory(long mib, int rails)
+    {
+        var sized = new PanicLogBudget(mib << 20);
+        var (tails, heads) = sized.SocketBuffers(rails);
+
+        tails.ShouldBeGreaterThanOrEqualTo(heads);
+        ((((long)tails + heads) * rails) + sized.Unwritten + sized.PageCache).ShouldBeLessThan(mib << 19);
+    }
+
+    public void Dispose() => Directory.Delete(folder, recursive: true);
 
     Task<ClusterView> IEvidenceSink.ViewAsync(CancellationToken stop) => throw new NotSupportedException();
 
@@ -77,7 +241,7 @@ public sealed class KernelEvidenceTests : IEvidenceSink
     {
         attached[(incident.Index.Value, attachment.Type)] =
             incident.Index.Value == failsFor ? throw new FormatException() : (attachment, text);
-        return Task.FromResult<string?>(null);
+        return Task.FromResult(refusal);
     }
 
     IAsyncEnumerable<ClusterView> IEvidenceSink.WatchViewAsync(CancellationToken stop) =>
@@ -94,38 +258,44 @@ public sealed class KernelEvidenceTests : IEvidenceSink
         CancellationToken stop
     ) => throw new NotSupportedException();
 
-    private static byte[] Encrypt(byte[] plain)
+    private static KernelEventId EventOf(int agent) =>
+        new(KnownSite.Agent(agent), Known.LifeOf(KnownSite.Agent(agent).Value + 1), EventKind.Panic, 0);
+
+    private (Attachment Value, string? Text) LogOf(long incident) => attached[(incident, AttachmentTypes.KernelLog)];
+
+    private long Counted(string what) => counters.Read().Single(one => one.What == what).Count;
+
+    [System.Diagnostics.CodeAnalysis.MemberNotNull(nameof(files), nameof(spool))]
+    private void Restart()
     {
-        using var aes = Aes.Create();
-        aes.Key = HMACSHA256.HashData(Key, "clusterras log key 1"u8);
-        var counters = Enumerable.Range(0, (plain.Length / 16) + 1).Select(block => $"{block:x32}");
-        var stream = aes.EncryptEcb(Convert.FromHexString(string.Concat(counters)), PaddingMode.None);
-        return [.. plain.Zip(stream, (left, right) => (byte)(left ^ right))];
+        files = new(Spool, budget);
+        spool = new(files, SignedLog.Keys(), counters);
+        spool.Load();
     }
 
-    private async Task AttachAsync(int agents, long spoolBytes, int attachments)
+    private void Send(int agents)
     {
-        var counters = new EvidenceCounters();
-        var tracker = new PanicReportingTracker(Known.Node(1), [], () => { });
-        var evidence = new KernelEvidence(
-            () => Task.FromResult(site.Status()),
-            this,
-            KernelLogClassifier.BuiltIn,
-            tracker,
-            counters,
-            supervisor,
-            new(counters, spoolBytes)
-        );
-        var bytes = Encrypt(Encoding.ASCII.GetBytes(Log));
-        foreach (var node in KnownSite.Agents(1, agents))
+        foreach (var id in Enumerable.Range(1, agents).Select(EventOf))
         {
-            var id = new KernelEventId(node, Known.LifeOf(node.Value + 1), EventKind.Panic, 0);
-            foreach (var (index, piece) in bytes.Chunk(LogPiece.Length).Index().Reverse())
+            foreach (var piece in Enumerable.Reverse(SignedLog.Pieces(id, Encoding.ASCII.GetBytes(Log))))
             {
-                evidence.Add(new(id, Known.Node(1), index, bytes.Length, piece), Key, MonotonicClock.Now);
+                spool.Add(piece, SignedLog.KeyOf(id), MonotonicClock.Now);
             }
         }
+    }
 
+    private async Task AttachAsync(int attachments)
+    {
+        var status = site.Status();
+        var evidence = new KernelEvidence(
+            () => Task.FromResult(status),
+            this,
+            KernelLogClassifier.BuiltIn,
+            new(Known.Node(1), [], () => { }),
+            counters,
+            supervisor,
+            spool
+        );
         using var stop = new CancellationTokenSource();
         var running = supervisor.RunAsync(KernelEvidence.Feature, evidence.RunAsync, stop.Token);
         SpinWait.SpinUntil(() => attached.Count == attachments, TimeSpan.FromSeconds(30)).ShouldBeTrue();

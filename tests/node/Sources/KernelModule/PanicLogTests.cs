@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text;
 using ClusterRas.Node.Sources.KernelModule;
 
@@ -18,20 +17,20 @@ public sealed class PanicLogTests
             + "e605dc30d8fdabe8515eb4f5496c5679f99b61e901561ffabb737df4741e39c4"
     );
 
-    private static readonly LogPiece Piece = LogPiece.Parse(Datagram)!;
+    private static readonly LogPiece Piece = LogPiece.Parse(Datagram)!.Value;
 
     [Fact]
     public void DocumentedDatagram_IsVerifiedAndDecrypted()
     {
-        var log = new PanicLog(Piece.Event.Nonce, Piece.LogLength, Key);
+        using var log = new PanicLog(Piece.Event.Nonce, Piece.LogLength, Key);
 
         KernelDatagram.IsSigned(Datagram, Key).ShouldBeTrue();
         KernelDatagram.Parse(Datagram).ShouldBeNull();
-        log.Add(Piece).ShouldBeTrue();
+        log.Add(Datagram).ShouldBeTrue();
 
         log.Read().Text.ShouldBe("Kernel panic - not syncing: test\n");
-        log.Add(Piece).ShouldBeFalse();
-        log.Add(Piece with { LogLength = 5000, Index = 4 }).ShouldBeFalse();
+        log.Add(Datagram).ShouldBeFalse();
+        log.Add(SignedLog.Pieces(Piece.Event, new byte[5000])[4]).ShouldBeFalse();
     }
 
     [Theory]
@@ -59,16 +58,15 @@ public sealed class PanicLogTests
                 .Select(number => $"line {number} {new string('x', random.Next(round % 10 == 0 ? 500 : 90))}.")
                 .ToList();
             var plain = Encoding.ASCII.GetBytes(string.Concat(lines.Select(line => line + "\n")));
-            var pieces = Encrypt(plain)
-                .Chunk(LogPiece.Length)
-                .Index()
+            var pieces = SignedLog
+                .Pieces(Piece.Event, plain)
                 .Where(_ => round % 4 == 0 || random.Next(3) > 0)
                 .ToArray();
             random.Shuffle(pieces);
-            var log = new PanicLog(Piece.Event.Nonce, plain.Length, Key);
-            foreach (var (index, bytes) in pieces)
+            using var log = new PanicLog(Piece.Event.Nonce, plain.Length, SignedLog.KeyOf(Piece.Event));
+            foreach (var piece in pieces)
             {
-                log.Add(Piece with { Index = index, LogLength = plain.Length, Bytes = bytes }).ShouldBeTrue();
+                log.Add(piece).ShouldBeTrue();
             }
 
             var (text, afterLastGap) = log.Read();
@@ -87,19 +85,10 @@ public sealed class PanicLogTests
     [Fact]
     public void ControlCharacters_DoNotReachTheText()
     {
-        var bytes = Encrypt([.. "a\u001b[2J\0\tb"u8, 0xff, (byte)'\n']);
-        var log = new PanicLog(Piece.Event.Nonce, bytes.Length, Key);
-        log.Add(Piece with { LogLength = bytes.Length, Bytes = bytes });
+        byte[] plain = [.. "a\u001b[2J\0\tb"u8, 0xff, (byte)'\n'];
+        using var log = new PanicLog(Piece.Event.Nonce, plain.Length, SignedLog.KeyOf(Piece.Event));
+        log.Add(SignedLog.Pieces(Piece.Event, plain)[0]);
 
         log.Read().Text.ShouldBe("a\uFFFD[2J\uFFFD\tb\uFFFD\n");
-    }
-
-    private static byte[] Encrypt(byte[] plain)
-    {
-        using var aes = Aes.Create();
-        aes.Key = HMACSHA256.HashData(Key, "clusterras log key 1"u8);
-        var counters = Enumerable.Range(0, (plain.Length / 16) + 1).Select(block => $"{new string('2', 24)}{block:x8}");
-        var stream = aes.EncryptEcb(Convert.FromHexString(string.Concat(counters)), PaddingMode.None);
-        return [.. plain.Zip(stream, (left, right) => (byte)(left ^ right))];
     }
 }
