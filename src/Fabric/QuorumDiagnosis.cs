@@ -23,6 +23,21 @@ public sealed record QuorumDiagnosis(string Cause, string Fix)
             return WithoutQuorum(facts);
         }
 
+        // This node does not know of changes to the voters that were made while it was down.
+        var down = string.Join(
+            ", ",
+            facts
+                .Members.Where(member => member.Reachability is Reachability.AgentDown or Reachability.Unreachable)
+                .Select(member => member.Name)
+        );
+        if (!hasMaster && voters.Count > 0 && down.Length > 0)
+        {
+            return new(
+                $"{node} reaches a majority of the voters that it knows, but no election has succeeded; the newest ledger may be on {down}",
+                $"start rasd on {down}, beginning with the servers that were stopped last; if that does not help, check each voter's rasd log"
+            );
+        }
+
         return hasMaster ? null
             : voters.Count == 0
                 ? new(

@@ -54,6 +54,14 @@ public sealed class HealthTests
     }
 
     [Fact]
+    public async Task NoMaster_BesideAMajorityOfFormerVoters_NamesTheServersThatAreDown()
+    {
+        status.Master.ClearNode();
+        status.Members[2].Health = Health.Unheard;
+        await ExpectAsync(2, "no_master unreachable", "fix: start rasd on n03, beginning with");
+    }
+
+    [Fact]
     public async Task NoMaster_WithAllNodesUp_NamesTheRootCause()
     {
         status.Master.ClearNode();

@@ -86,6 +86,7 @@ public class GroupKeeperTests
     [Fact]
     public void DeadVoter_BesideOneWhoseAgentHasJustEnded_KeepsItsSeatUntilThatIsBack()
     {
+        bed.Diskless.Add(2);
         bed.Beats(5, 1, 2);
         bed.IsToldToDie(2);
         bed.Silent.Add(2);
@@ -101,6 +102,7 @@ public class GroupKeeperTests
     [Fact]
     public void DeadVoter_BesideAMasterWhoseOwnDiskIsLost_KeepsItsSeat()
     {
+        bed.Diskless.Add(2);
         var lost = new EntryPayload.DiskLost(new NodeId(0), RaftBed.Seat(0).Disk, RaftBed.Seat(0).Disk);
         bed.Master.Does(0, () => bed.Master.Raft.Propose(lost).ShouldBeTrue());
         bed.Beats(5, 1, 2);
@@ -155,8 +157,9 @@ public class GroupKeeperTests
     }
 
     [Fact]
-    public void Voter_IsRemoved_OnceItIsToldToDieAndSilent()
+    public void DisklessVoter_IsRemoved_OnceItIsToldToDieAndSilent()
     {
+        bed.Diskless.Add(2);
         bed.Beats(5, 1, 2);
         bed.IsToldToDie(2);
         bed.Beats(5, 1);

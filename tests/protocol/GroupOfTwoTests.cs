@@ -195,9 +195,7 @@ public class GroupOfTwoTests
     [Fact]
     public void Two_OtherIsGoneWhileAThirdIsSeated_GoOnWithTheThird()
     {
-        var cluster = Joined(3, 3);
-        Dies(cluster, 2);
-        Becomes(cluster, 0, 1).ShouldBeTrue();
+        var cluster = TwoOfThree();
         cluster.Boot[2]++;
         cluster.Start(2);
         var master = cluster.Master;

@@ -32,6 +32,18 @@ public class GroupTests
         );
     }
 
+    /// <summary>Nodes 0 and 1 vote. Node 2 was drained, and is off.</summary>
+    internal static MiniCluster TwoOfThree()
+    {
+        var cluster = Joined(3, 3);
+        var drain = new EntryPayload.StopPlanned(new NodeId(2), cluster.LifeOf(2), false, new Warrant("anna", "", 0));
+        cluster.Give(0, new Input.Asked(1_000, drain));
+        Becomes(cluster, 0, 1).ShouldBeTrue();
+        Dies(cluster, 2);
+        cluster.Run(2);
+        return cluster;
+    }
+
     internal static bool HasMaster(MiniCluster cluster) => cluster.Running.Any(node => cluster.Status(node).IsReady);
 
     internal static bool Becomes(MiniCluster cluster, params int[] group) =>
@@ -197,27 +209,59 @@ public class GroupTests
     }
 
     [Fact]
-    public void G6_ToldDeathsOneAtATime_AreSurvivedDownToTwoAndOne()
+    public void G6_ToldDeathsOneAtATime_AreSurvivedDownToTwoNodes_WithThreeVoters()
     {
         var cluster = Joined();
-        foreach (var left in new[] { 4, 3, 2, 1 })
+        for (var deaths = 0; deaths < 3; deaths++)
         {
-            // In a group of two the master must be the one that stays.
-            var victim = cluster.Running.First(node => node != cluster.Master);
-            Dies(cluster, victim);
-            Becomes(cluster, [.. cluster.Running]).ShouldBeTrue($"with {left} left");
-            cluster.Run(0.5);
+            Dies(cluster, cluster.Running.First(node => node != cluster.Master));
+            cluster.Run(5);
         }
 
-        var last = cluster.Master;
-        cluster.Status(last).Book.Incidents.Values.Count(incident => incident.IsAcked).ShouldBe(4);
+        Group(cluster).Length.ShouldBe(3);
+        cluster.Status(cluster.Master).Book.Incidents.Values.Count(incident => incident.IsAcked).ShouldBe(3);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void G3_ThreeVotersThatShutDownInTurn_StartWithAnyTwo(int missing)
+    {
+        var cluster = Joined(3, 3);
+        var master = cluster.Master;
+        foreach (var node in cluster.Running.Where(node => node != master).ToList())
+        {
+            Dies(cluster, node);
+            cluster.Run(9);
+        }
+
+        cluster.Stop(master);
+        foreach (var node in Enumerable.Range(0, 3).Where(node => node != missing))
+        {
+            cluster.Boot[node]++;
+            cluster.Start(node);
+        }
+
+        Becomes(cluster, 0, 1, 2).ShouldBeTrue();
+    }
+
+    [Fact]
+    public void G5_DeadVoterOfThree_IsRemovedOnlyAfterItsReplacementIsAdded()
+    {
+        var cluster = Joined(4, 3);
+        var victim = Group(cluster).First(node => node != cluster.Master);
+        Dies(cluster, victim);
+
+        Becomes(cluster, [.. cluster.Running]).ShouldBeTrue();
+        Changes(cluster, cluster.Master).Select(change => change.Voters.Count).ShouldBe([4, 3]);
     }
 
     [Fact]
     public void G6_ToldDeathsFromSixteen_KeepFiveSeatsWhileFiveLive()
     {
         var cluster = Joined(16);
-        while (cluster.Running.Count() > 2)
+        while (cluster.Running.Count() > 3)
         {
             Dies(cluster, cluster.Master);
             var live = cluster.Running.Count();
@@ -227,7 +271,7 @@ public class GroupTests
                         HasMaster(cluster)
                         && Group(cluster) is var group
                         && group.All(cluster.Running.Contains)
-                        && group.Length >= Math.Min(5, live % 2 == 0 && live > 2 ? live - 1 : live),
+                        && group.Length >= Math.Min(5, live % 2 == 0 ? live - 1 : live),
                     HealedWithin
                 )
                 .ShouldBeTrue($"with {live} left");

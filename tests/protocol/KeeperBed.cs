@@ -23,6 +23,8 @@ internal sealed class KeeperBed : IPeerView
 
     public HashSet<int> AgentsDown { get; } = [];
 
+    public HashSet<int> Diskless { get; } = [];
+
     public int[] Seats => [.. Master.Raft.Voters.Select(voter => voter.Node.Value).Order()];
 
     public static IncidentBook Fold(IEnumerable<Entry> entries) =>
@@ -91,5 +93,6 @@ internal sealed class KeeperBed : IPeerView
 
     Life? IPeerView.ToldLife(NodeId node) => null;
 
-    VotePreference IPeerView.PreferenceOf(NodeId node) => VotePreference.Unknown;
+    VotePreference IPeerView.PreferenceOf(NodeId node) =>
+        Diskless.Contains(node.Value) ? VotePreference.Fallback : VotePreference.Unknown;
 }

@@ -290,9 +290,7 @@ public class RecoveryTests
     [Fact]
     public void Recover_MasterThatStaysAloneOfTwo_GoesOn()
     {
-        var cluster = Joined(3, 3);
-        Dies(cluster, 2);
-        Becomes(cluster, 0, 1).ShouldBeTrue();
+        var cluster = TwoOfThree();
         Lose(cluster, 0, 1);
         cluster.MoreDelay = message => TimeSpan.FromSeconds(message is Message.AppendEntries ? 600 : 0);
         Array.ForEach([0, 1], cluster.Start);

@@ -146,16 +146,18 @@ public sealed class OwedOracleTests
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void SeatOfADeadVoter_IsTakenSoon(bool isTaken)
+    [InlineData(3, false)]
+    [InlineData(2, true)]
+    public void SeatOfADeadVoter_IsTakenSoon_ButNotOneOfThree(int voters, bool isReported)
     {
         var trace = Founded().Agree(Entry(2, new EntryPayload.Joined(C, LifeOf(C), DiskOf(C)))).Send(A, B, Beat);
         trace.After(0.5).Send(A, B, Beat).Agree(Entry(3, Opened(OfC, C))).Add(new Sighting.Off(trace.At, C, "panic"));
-        if (isTaken)
+        if (voters == 2)
         {
-            EquatableArray<Voter> left = [new Voter(A, DiskOf(A)), new Voter(B, DiskOf(B))];
-            trace.Agree(Entry(4, new EntryPayload.GroupChanged(left, new Voter(C, DiskOf(C)), GroupCause.Died, Third)));
+            EquatableArray<Voter> left = [new Voter(A, DiskOf(A)), new Voter(C, DiskOf(C))];
+            trace.Agree(
+                Entry(4, new EntryPayload.GroupChanged(left, new Voter(B, DiskOf(B)), GroupCause.Stopped, null))
+            );
         }
 
         for (var beats = 0; beats < 8; beats++)
@@ -163,7 +165,7 @@ public sealed class OwedOracleTests
             trace.After(0.5).Send(A, B, Beat);
         }
 
-        IsReported(trace.Judge(new PromptRemoval()), "has not taken its seat").ShouldBe(!isTaken);
+        IsReported(trace.Judge(new PromptRemoval()), "has not taken its seat").ShouldBe(isReported);
     }
 
     [Theory]

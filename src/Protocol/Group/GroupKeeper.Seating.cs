@@ -7,6 +7,8 @@ internal sealed partial class GroupKeeper
     /// <summary>As many seats as give most safety for their price.</summary>
     private const int SeatsMax = 5;
 
+    private const int SeatsMin = 3;
+
     private readonly Queue<(Instant At, LogIndex Index)> marks = new();
 
     /// <summary>G6: five, else the largest odd number of live nodes, and two when two are left. Who is to stop or to leave does not count.</summary>
@@ -31,7 +33,7 @@ internal sealed partial class GroupKeeper
 
     private void TrySeat()
     {
-        var isFull = SeatsKept >= SeatsWanted && !IsSomebodyNeeded;
+        var isFull = SeatsKept - raft.Voters.Count(AwaitsReplacement) >= SeatsWanted && !IsSomebodyNeeded;
         if (raft.IsLostOfTwo || (isFull && !MayExchange))
         {
             return;

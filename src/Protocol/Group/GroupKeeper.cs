@@ -163,6 +163,12 @@ internal sealed partial class GroupKeeper(
             return Remove(voter, GroupCause.DiskLost, null);
         }
 
+        if (AwaitsReplacement(voter))
+        {
+            waits.Remove(voter.Node);
+            return false;
+        }
+
         if (EndOf(voter.Node) is { } incident)
         {
             return NotSilent(voter.Node) is not { } reason ? Remove(voter, GroupCause.Died, incident.Id)
@@ -178,6 +184,15 @@ internal sealed partial class GroupKeeper(
         waits.Remove(voter.Node);
         return false;
     }
+
+    /// <summary>G3 (d): one of three voters is down, and will return with its vote. Two voters would tolerate no more failures, and
+    /// after a shutdown of all three they could not start without the last one.</summary>
+    private bool AwaitsReplacement(Voter voter) =>
+        raft.Voters.Count == SeatsMin
+        && !IsLeaving(voter.Node)
+        && peers.PreferenceOf(voter.Node) != VotePreference.Fallback
+        && EndOf(voter.Node) is not null
+        && NotSilent(voter.Node) is null;
 
     /// <summary>It is to stop, the map has it no more, or it does not vote: in each case it has no seat in the end.</summary>
     private bool IsLeaving(NodeId node) => state.Committed.Group.IsStopping(node) || !map.Has(node) || IsNonVoter(node);

@@ -92,6 +92,12 @@ internal sealed class PromptRemoval : IOracle
             return null;
         }
 
+        // G3 (d): the last three keep their votes.
+        if (voters.Count == 3)
+        {
+            return null;
+        }
+
         // One after the other: whoever of them can go has to.
         var live = voters.Count(voter =>
             !watch.Off.ContainsKey(voter.Node)
