@@ -65,6 +65,7 @@ internal static class AgentHistoryView
             ClosedUnixMs = outage.HasClosedUnixMs ? (long)outage.ClosedUnixMs : null,
             IsFoundAtBoot = outage.FoundAtBoot,
             IsOutlived = outage.Outlived,
+            IsPresumedShutdown = outage.PresumedShutdown,
             Attachments =
             [
                 .. outage.Attachments.Select(static wire => new AttachmentRecord(default, AttachmentOf(wire))),

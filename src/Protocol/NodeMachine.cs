@@ -19,6 +19,9 @@ public sealed record NodeIdentity(NodeId Node, Life Life, ulong Seed)
 
     /// <summary>Whether this node is willing to vote.</summary>
     public VotePreference VotePreference { get; init; }
+
+    /// <summary>The last process on this data directory did not crash, and neither did its machine.</summary>
+    public bool WasStoppedInOrder { get; init; }
 }
 
 /// <summary>One node's whole protocol state. Not thread-safe: one loop alone calls <see cref="Step"/>.</summary>
@@ -129,6 +132,11 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         }
 
         master.NoteLives(raft.EntriesUpTo(raft.CommitIndex));
+        if (self.WasStoppedInOrder && Book.Lives.GetValueOrDefault(self.Node) is { } own && own.Current != self.Life)
+        {
+            master.Shutdown = new SiteShutdown(self, raft.LastIndex, liveness, outlet);
+        }
+
         var appended = stored.Entries.Where(entry => entry.Index.CompareTo(raft.CommitIndex) > 0);
         FileStanding = map.Begin(
             Book.Map,
@@ -302,6 +310,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         if (now is not null && now != followed)
         {
             ledIn = raft.IsLeader ? raft.Term : ledIn;
+            master.Shutdown?.OnMasterKnown();
             TellHandlers();
             reporter.OnMasterChanged();
             presenceDue = outlet.Now;

@@ -44,6 +44,9 @@ internal sealed class MiniCluster
     public Dictionary<int, VotePreference> VotePreferences { get; } = [];
 
     /// <summary>The map of the first start.</summary>
+    /// <summary>What a node that starts believes of its last process.</summary>
+    public bool StopsInOrder { get; set; }
+
     public Topology Topology { get; }
 
     /// <summary>The file that each node is started with.</summary>
@@ -95,6 +98,7 @@ internal sealed class MiniCluster
             {
                 SupportedFeatureLevel = SupportedLevels.GetValueOrDefault(node, FeatureLevels.Supported),
                 VotePreference = VotePreferences.GetValueOrDefault(node),
+                WasStoppedInOrder = StopsInOrder,
             },
             Files[node],
             OwnOptions.GetValueOrDefault(node, Options),

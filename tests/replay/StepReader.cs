@@ -28,6 +28,7 @@ internal static class StepReader
             {
                 SupportedFeatureLevel = FeatureLevelFields.ReadSupported(wire.SupportedFeatureLevel),
                 VotePreference = (VotePreference)wire.VotePreference,
+                WasStoppedInOrder = wire.WasStoppedInOrder,
             },
             Topology(wire.Topology),
             OptionsByName.Read(wire.Options),

@@ -139,6 +139,7 @@ internal sealed class AgentEvidence(CurrentMap map, IEvidenceSink sink, ClusterC
             ClosedIndex = (ulong)(incident.ClosedAt?.Value ?? 0),
             FoundAtBoot = incident.IsFoundAtBoot,
             Outlived = incident.IsOutlived,
+            PresumedShutdown = incident.IsPresumedShutdown,
 
             // The others may name other nodes, or the site's console servers and dump stores.
             Attachments =

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using ClusterRas.Fabric;
 using ClusterRas.Local;
+using ClusterRas.Local.Collectors.Boots;
 using ClusterRas.Protocol;
 using ClusterRas.Storage;
 using ClusterRas.Transport;
@@ -57,6 +58,7 @@ internal sealed record CoreState(
         {
             UsesStore = options.Etcd is not null,
             VotePreference = options.VotePreference,
+            WasStoppedInOrder = BootFile.WasStoppedInOrder(BootFile.PathIn(options.DataFolder)),
         };
         var start = new RunStart(
             identity,

@@ -31,6 +31,16 @@ public static class AgentRules
         && agent.Addresses.Any(address => address.Host == join.Source)
         && book.Lives.GetValueOrDefault(agent.Node)?.Current.Boot == join.Boot;
 
+    /// <summary>The agent whose current boot this join would end; null: none.</summary>
+    internal static NodeId? EndsBootOf(IncidentBook book, Topology members, EntryPayload.AgentJoinRequested join) =>
+        book.Agents.Find(join.Name) is { } agent
+        && book.Lives.GetValueOrDefault(agent.Node) is { } lives
+        && lives.Current.Boot != join.Boot
+        && lives.CurrentIndex == join.After
+        && WhyNot(book, members, join) is null
+            ? agent.Node
+            : null;
+
     /// <returns>Why the master refuses the request; empty: it is appended.</returns>
     internal static MasterReply Decide(
         ClusterState state,

@@ -91,6 +91,13 @@ public sealed partial record Incident
     /// <summary>It was recorded only after the node had booted again: see <see cref="UncleanEnd"/>. A late report still escalates its kind.</summary>
     public bool IsFoundAtBoot { get; init; }
 
+    /// <summary>Nobody saw this boot end: it ended while the servers were shut down.</summary>
+    public bool IsPresumedShutdown
+    {
+        get => field || (Reports is [{ Words: var only }] && EventDetail.TextOf(only) == Shutdowns.PresumedText);
+        init;
+    }
+
     /// <summary>What its silence was found by; null: it was not, or by a master of an older version.</summary>
     public SilenceRecord? Silence { get; init; }
 
@@ -182,13 +189,19 @@ public sealed partial record Incident
             || (record.Attachment.Type == AttachmentTypes.StackTrace && Kind == EventKind.Silent)
         );
 
+    /// <summary>The node's next boot has found that rasd was never stopped.</summary>
+    private bool HasUncleanEnd =>
+        Attachments.Any(static record =>
+            record.Attachment is { Type: AttachmentTypes.Boot, Name: UncleanEnd.Evidence }
+        );
+
     /// <summary>An outage that nobody planned (docs/guides/concepts.md).</summary>
     /// <param name="inMaintenance">Maintenance excuses a reset or a kdump test, but not the panic of a kernel that is being rolled out.</param>
     public bool IsFailure(bool inMaintenance)
     {
         if (!inMaintenance)
         {
-            return IsOutage() && (IsCrash() || Kind == EventKind.Silent);
+            return IsOutage() && (IsCrash() || Kind == EventKind.Silent || (IsPresumedShutdown && HasUncleanEnd));
         }
 
         var isTest = Diagnosis.Of(this).Cause.Contains("sysrq triggered crash", StringComparison.Ordinal);

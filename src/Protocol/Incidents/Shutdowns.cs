@@ -3,6 +3,9 @@ namespace ClusterRas.Protocol;
 /// <summary>Every shutdown is a <see cref="EventKind.KernelReboot"/>; only the texts of its reports tell them apart.</summary>
 public static class Shutdowns
 {
+    /// <summary>The master's own report about an agent that went down during a shutdown of the servers.</summary>
+    public const string PresumedText = "went down while the servers were shut down";
+
     /// <summary><see cref="ShutdownKind.Reboot"/> for an incident of any other kind.</summary>
     public static ShutdownKind KindOf(Incident incident) =>
         incident.Kind == EventKind.KernelReboot ? KindOf(TextsOf(incident)) : ShutdownKind.Reboot;
@@ -48,7 +51,7 @@ public static class Shutdowns
     private static ShutdownKind? OfLogind(string text) =>
         text switch
         {
-            "systemd: poweroff" or "systemd: power-off" => ShutdownKind.PowerOff,
+            "systemd: poweroff" or "systemd: power-off" or PresumedText => ShutdownKind.PowerOff,
             "systemd: halt" => ShutdownKind.Halt,
             "systemd: shutdown" => ShutdownKind.Unspecified,
             _ => text.StartsWith("systemd: ", StringComparison.Ordinal) ? ShutdownKind.Reboot : null,

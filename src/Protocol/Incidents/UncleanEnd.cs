@@ -6,6 +6,9 @@ namespace ClusterRas.Protocol;
 /// <remarks>The result is a <see cref="EventKind.Silent"/> incident without handlers that its own entry closes, so nothing acts on the live node.</remarks>
 public static class UncleanEnd
 {
+    /// <summary>Names the attachment that says how the next boot knows of it.</summary>
+    public const string Evidence = "end";
+
     /// <summary>The request for the master.</summary>
     /// <param name="ageMs">Since the boot was last known to run.</param>
     public static EntryPayload.Opened Request(NodeId node, Life ended, long ageMs) =>

@@ -119,6 +119,11 @@ internal sealed partial class MasterMachine
             return;
         }
 
+        if (claim is null && TryOpenShutdown(node))
+        {
+            return;
+        }
+
         if (claim is null)
         {
             DeclarePendingChannels();

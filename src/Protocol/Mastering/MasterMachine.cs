@@ -53,6 +53,9 @@ internal sealed partial class MasterMachine : IHandlerContext
         orders = new OrderRunner(state, map, raft, conditions, host.PresenceOf);
     }
 
+    /// <summary>Null: this process does not follow an orderly shutdown of its machine.</summary>
+    public SiteShutdown? Shutdown { get; set; }
+
     private IncidentBook Book => state.Committed;
 
     private IncidentBook Appended => state.Appended;
@@ -199,6 +202,11 @@ internal sealed partial class MasterMachine : IHandlerContext
             case EntryPayload.Attached or EntryPayload.Audited:
                 return AttachmentRules.Decide(Appended, wish, entry => raft.Propose(entry));
             case EntryPayload.AgentJoinRequested join:
+                if (AgentRules.EndsBootOf(Appended, map.Topology, join) is { } rebooted)
+                {
+                    TryOpenShutdown(rebooted);
+                }
+
                 return AgentRules.Decide(state, map.Topology, raft, join);
             case EntryPayload.NodesDeclared nodesDeclared:
                 return InventoryRules.Decide(state, map.Topology, raft, nodesDeclared);
@@ -380,6 +388,19 @@ internal sealed partial class MasterMachine : IHandlerContext
     {
         DeclarePendingChannels();
         return raft.Propose(opened with { Handlers = HandlersFor(opened.Kind) });
+    }
+
+    /// <returns>False: the node has not gone down with the servers.</returns>
+    private bool TryOpenShutdown(NodeId node)
+    {
+        if (Shutdown?.EndOf(Appended, node) is not { } opened)
+        {
+            return false;
+        }
+
+        DeclarePendingChannels();
+        raft.Propose(opened with { Claim = ClaimsSurvived(node, opened.Life) });
+        return true;
     }
 
     private void OnSilent(NodeId node, Life life)

@@ -21,6 +21,7 @@ internal static class StepWriter
             Seed = self.Seed,
             SupportedFeatureLevel = (uint)self.SupportedFeatureLevel,
             VotePreference = (V1.VotePreference)self.VotePreference,
+            WasStoppedInOrder = self.WasStoppedInOrder,
             Topology = TopologyFile.Write(start.Topology),
             DiskHigh = LogWriter.High(stored.Disk.Value),
             DiskLow = LogWriter.Low(stored.Disk.Value),

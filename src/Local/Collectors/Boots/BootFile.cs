@@ -12,15 +12,30 @@ internal sealed record UnfinishedBoot(Life Life, long AliveUnixMs);
 
 /// <summary>The file that lists the running boot, and earlier unfinished ones until the cluster has recorded them.</summary>
 /// <remarks>One sector that is overwritten in place, so that neither a full disk nor a power cut loses it.</remarks>
-internal static class BootFile
+public static class BootFile
 {
     /// <summary>The oldest are dropped beyond this.</summary>
     public const int BootsMax = 9;
 
     private const int Length = 512;
 
+    public static string PathIn(string dataFolder) => Path.Combine(dataFolder, "boots");
+
+    /// <summary>rasd has run here before, and was stopped in an orderly way. False if the file cannot be read.</summary>
+    public static bool WasStoppedInOrder(string path)
+    {
+        try
+        {
+            return File.Exists(path) && Read(path).Count == 0;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Oldest first. Damaged lines are skipped.</summary>
-    public static List<UnfinishedBoot> Read(string path)
+    internal static List<UnfinishedBoot> Read(string path)
     {
         // A pipe has no length, and would block.
         if (new FileInfo(path) is not { Exists: true, Length: > 0 })
@@ -34,7 +49,7 @@ internal static class BootFile
         return [.. text.Split('\n').Select(Parse).OfType<UnfinishedBoot>()];
     }
 
-    public static void Write(string path, IEnumerable<UnfinishedBoot> boots, bool sync)
+    internal static void Write(string path, IEnumerable<UnfinishedBoot> boots, bool sync)
     {
         var lines = boots
             .TakeLast(BootsMax)

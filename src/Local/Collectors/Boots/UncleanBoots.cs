@@ -120,13 +120,19 @@ internal sealed partial class UncleanBoots(
             Task? lateReports = null;
             foreach (var boot in isCopied ? [] : boots)
             {
-                if (
-                    (boot.Life == default ? previous : boot.Life) is { } ended
-                    && UncleanEnd.Find(joined.Book, joined.Node, ended) is null
-                )
+                if ((boot.Life == default ? previous : boot.Life) is not { } ended)
+                {
+                    continue;
+                }
+
+                if (UncleanEnd.Find(joined.Book, joined.Node, ended) is not { } known)
                 {
                     await (lateReports ??= Task.Delay(LateReportsWait, stop)).ConfigureAwait(false);
                     await RecordAsync(joined.Node, boot, ended, stop).ConfigureAwait(false);
+                }
+                else if (known.IsPresumedShutdown && boot.Life != default)
+                {
+                    await AttachEvidenceAsync(known.Id, boot, boot.AliveUnixMs, stop).ConfigureAwait(false);
                 }
             }
         }
@@ -148,17 +154,27 @@ internal sealed partial class UncleanBoots(
         }
         else if (UncleanEnd.Find(book, node, ended) is { IsFoundAtBoot: true } incident)
         {
-            var summary =
-                boot.Life == default
-                    ? "The data directory is volatile, so it is not known when or how the boot ended"
-                    : "Last known to be running; rasd was never stopped in this boot";
-            var time = incident.OpenedUnixMs ?? boot.AliveUnixMs;
-            var attachment = new Attachment(AttachmentTypes.Boot, AttachmentSources.Host, time, summary)
-            {
-                Name = "end",
-            };
-            await sink.AttachAsync(incident.Id, attachment, null, stop).ConfigureAwait(false);
+            await AttachEvidenceAsync(incident.Id, boot, incident.OpenedUnixMs ?? boot.AliveUnixMs, stop)
+                .ConfigureAwait(false);
         }
+    }
+
+    private async Task AttachEvidenceAsync(
+        IncidentId incident,
+        UnfinishedBoot boot,
+        long unixMs,
+        CancellationToken stop
+    )
+    {
+        var summary =
+            boot.Life == default
+                ? "The data directory is volatile, so it is not known when or how the boot ended"
+                : "Last known to be running; rasd was never stopped in this boot";
+        var attachment = new Attachment(AttachmentTypes.Boot, AttachmentSources.Host, unixMs, summary)
+        {
+            Name = UncleanEnd.Evidence,
+        };
+        await sink.AttachAsync(incident, attachment, null, stop).ConfigureAwait(false);
     }
 
     /// <summary group="Disk and ledger">An earlier boot of this node ended uncleanly, and the master refused to record

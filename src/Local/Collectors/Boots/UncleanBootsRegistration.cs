@@ -16,7 +16,7 @@ internal static class UncleanBootsRegistration
     ) =>
         services
             .AddSingleton(provider => new UncleanBoots(
-                Path.Combine(options.DataFolder, "boots"),
+                BootFile.PathIn(options.DataFolder),
                 readLife,
                 isDataNew && options.VolatileStorage is not null,
                 provider.GetRequiredService<ILocalEvidenceSink>(),
