@@ -40,9 +40,15 @@ internal sealed class DeathJudge(
     public void Note(AgentObservation seen)
     {
         hasNewObservation = true;
-        foreach (var node in FailedAgents)
+        var book = state.Committed;
+
+        // Only an answer, or the end of one, is a sign. The many nodes that are simply down cost nothing.
+        var answering = seen
+            .Sights.Where(static sight => sight.State is AgentState.Refused or AgentState.Accepted)
+            .Select(static sight => sight.Node);
+        foreach (var node in answering.Union(watch.RefusingAgents).ToList())
         {
-            if (seen.Knows(state.Committed.Lives.GetValueOrDefault(node)))
+            if (book.Open.ContainsKey(node) && seen.Knows(book.Lives.GetValueOrDefault(node)))
             {
                 watch.Note(node, seen.Find(node)?.State);
             }

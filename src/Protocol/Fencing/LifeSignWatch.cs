@@ -14,6 +14,10 @@ internal sealed class LifeSignWatch(ILiveness liveness, Outlet outlet)
     private readonly Dictionary<NodeId, (BootId Boot, Instant At)> claims = [];
     private readonly Dictionary<(NodeId Node, ReportDoor Origin), (BootId Boot, Instant At)> panics = [];
 
+    /// <summary>The agents whose kernel has refused the last probe that was noted.</summary>
+    public IEnumerable<NodeId> RefusingAgents =>
+        refusedSince.Keys.Select(static link => link.Peer).Where(static node => node.IsAgent);
+
     public void Note(Input input)
     {
         switch (input)
