@@ -30,6 +30,9 @@ internal static class Daemon
     public static async Task<int> RunAsync(NodeOptions options)
     {
         ProcessLimits.StartWorkers();
+
+        // Compacting a large site's heap stops all threads for long enough to look dead. Now only a lack of memory causes it.
+        System.Runtime.GCSettings.LatencyMode = System.Runtime.GCLatencyMode.SustainedLowLatency;
         var names = new LogNodeNames();
         using var logs = LineLog.NewFactory(options.IsVerbose, names);
         var log = logs.CreateLogger("rasd");
