@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace ClusterRas.Protocol;
 
 /// <summary>The computations that take too long for a step. At most one of each kind runs at a time.</summary>
@@ -14,14 +16,15 @@ public enum JobKind
 /// <remarks>The result is the same wherever it is computed, so a recording notes only when the job was done.</remarks>
 internal sealed class Job<T>
 {
-    private readonly Lazy<T> result;
+    // Not Lazy<T>, which would make the trimmer keep a default constructor of every T.
+    private readonly Lazy<StrongBox<T>> result;
 
     public Job(JobKind kind, Outlet outlet, Func<T> compute)
     {
-        result = new(compute);
+        result = new(() => new StrongBox<T>(compute()));
         outlet.Emit(new Effect.RunJob(kind, () => _ = result.Value));
     }
 
     /// <summary>Read after <see cref="Input.JobDone"/>. Runs the job if nobody has, and throws what it threw.</summary>
-    public T Result => result.Value;
+    public T Result => result.Value.Value!;
 }
