@@ -62,7 +62,7 @@ public sealed class KernelEvidenceTests : IEvidenceSink, IDisposable
         Directory.GetFiles(Spool).Length.ShouldBe(2);
         foreach (var path in Directory.GetFiles(Spool))
         {
-            (await File.ReadAllTextAsync(path)).ShouldNotContain("ordinary");
+            File.ReadAllText(path).ShouldNotContain("ordinary");
             (OperatingSystem.IsWindows() || File.GetUnixFileMode(path) == Files.AtomicFile.OwnerOnly).ShouldBeTrue();
         }
 
@@ -82,7 +82,7 @@ public sealed class KernelEvidenceTests : IEvidenceSink, IDisposable
             .Pieces(EventOf(1), Encoding.ASCII.GetBytes(Log))
             .Select(piece => $"0100{piece.Length:x4}{1234:x16}{Convert.ToHexString(piece)}".PadRight(2 * 1152, '0'));
         Directory.CreateDirectory(Spool);
-        await File.WriteAllBytesAsync(Path.Combine(Spool, "1.spool"), Convert.FromHexString(string.Concat(slots)));
+        File.WriteAllBytes(Path.Combine(Spool, "1.spool"), Convert.FromHexString(string.Concat(slots)));
 
         Restart();
         await AttachAsync(attachments: 2);
@@ -98,9 +98,9 @@ public sealed class KernelEvidenceTests : IEvidenceSink, IDisposable
         Send(agents: 32);
         files.Flush().ShouldBeNull();
         var path = Directory.GetFiles(Spool).Single();
-        var content = await File.ReadAllBytesAsync(path);
+        var content = File.ReadAllBytes(path);
         content[(5 * SpoolSegment.SlotLength) + 500] ^= 1;
-        await File.WriteAllBytesAsync(path, content[..^100]);
+        File.WriteAllBytes(path, content[..^100]);
 
         if (restarts)
         {
@@ -160,7 +160,7 @@ public sealed class KernelEvidenceTests : IEvidenceSink, IDisposable
     [Fact]
     public async Task WriteThatFailed_IsRepeated()
     {
-        await File.WriteAllTextAsync(Spool, "in the way");
+        File.WriteAllText(Spool, "in the way");
         Send(agents: 1);
         files.Flush().ShouldNotBeNull();
 
