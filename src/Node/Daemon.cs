@@ -2,6 +2,7 @@ using ClusterRas.Local;
 using ClusterRas.Node.Agents;
 using ClusterRas.Node.Archive;
 using ClusterRas.Node.Attachments;
+using ClusterRas.Node.Backups;
 using ClusterRas.Node.Collectors.DumpAnalysis;
 using ClusterRas.Node.Collectors.Dumps;
 using ClusterRas.Node.Collectors.KernelLogs;
@@ -84,6 +85,7 @@ internal static class Daemon
             .AddDoctor()
             .AddFleet(options)
             .AddArchive(options)
+            .AddDailyBackup(options)
             .AddStats()
             .AddSerialConsoles(options.Serial)
             .AddPower(options)

@@ -344,6 +344,8 @@ public static class CoreOptions
         Data,
         ArchiveDays,
         ArchiveMib,
+        BackupOptions.BackupDir,
+        BackupOptions.BackupKeep,
         Vote,
         Sources,
         Tls,

@@ -28,6 +28,13 @@ public sealed class LedgerBackupTests : IDisposable
 
         cluster[1].Kill();
         cluster[2].Kill();
+        await node.StopAsync();
+        node.Start();
+        await cluster.UntilAsync("n3 answers", node.StatusAsync);
+        await ExpectAsync(1, "was not replaced", "backup", backup, "--force", "--node", "n3");
+        await ExpectAsync(1, "n3 had no master", "backup", backup + ".alone", "--node", "n3");
+        await ExpectAsync(1, "n3 had no master", "verify", backup + ".alone");
+
         File.Delete(Path.Combine(cluster[1].Data, "archive.db-wal"));
         await File.WriteAllTextAsync(Path.Combine(cluster[1].Data, "archive.db"), new string('x', 8192));
         await ExpectAsync(1, "the ledger is intact, but archive.db is not", "verify", cluster[1].Data);
@@ -83,12 +90,21 @@ public sealed class LedgerBackupTests : IDisposable
             Directory.Delete(folder, recursive: true);
         }
 
-        await ExpectAsync(0, "no reachable server has 2 of the texts", "backup", backup, "--node", "n3");
-        await ExpectAsync(0, "\"text_count\":0,\"missing_text_count\":2", "verify", backup, "--json");
-        await ExpectAsync(0, "is intact but incomplete", "verify", backup);
+        await ExpectAsync(1, "it lacks 2 of the attachment texts", "backup", backup, "--node", "n3");
+        await ExpectAsync(1, "\"text_count\":0,\"missing_text_count\":2", "verify", backup, "--json");
+        await ExpectAsync(1, "is intact but incomplete", "verify", backup);
+        await ExpectAsync(1, "it lacks 2 of the attachment texts", "verify", "--node", "n3");
+
+        string[] rotate = ["backup", cluster.Folder, "--keep=1", "--node=n3"];
+        await ExpectAsync(1, "no older backup was deleted", rotate);
+        var series = Directory.GetDirectories(cluster.Folder, "n3-*").ShouldHaveSingleItem();
+        File.Move(Path.Combine(series, "incomplete.db"), Path.Combine(series, "accepted.db"));
+        await ExpectAsync(0, "accepted.db accepts this loss", rotate);
         await ExpectAsync(1, "it has 2 of the attachment texts", "backup", whole, "--force", "--node", "n3");
         await ExpectAsync(0, "is intact: ", "verify", whole);
         await ExpectAsync(0, "\"history\":false", "backup", backup + ".small", "--ledger-only", "--json");
+        await ExpectAsync(1, "it has only the ledger", "verify", backup + ".small");
+        await ExpectAsync(0, "is intact: ", "verify", backup + ".small", "--ledger-only");
 
         await store.StoreTextsAsync(texts);
         Directory.GetFiles(Texts(cluster[1]), "pack-*").ShouldHaveSingleItem();
@@ -142,7 +158,10 @@ public sealed class LedgerBackupTests : IDisposable
         var shown = (await node.StatusAsync())!.CommitIndex;
         var backup = await DownloadAsync(node, "after.db");
 
-        var verified = await Rasctl.RunAsync(cluster.TopologyPath, ["ledger", "verify", backup, "--json"]);
+        var verified = await Rasctl.RunAsync(
+            cluster.TopologyPath,
+            ["ledger", "verify", backup, "--json", "--ledger-only"]
+        );
         JsonNode.Parse(verified.Out)!["commit_index"]!.GetValue<ulong>().ShouldBeGreaterThanOrEqualTo(shown);
     }
 

@@ -137,7 +137,7 @@ internal static class DataScenarios
             (await lab.StatusAsync(master)).Master.HasNode.ShouldBeFalse();
         }
 
-        await lab.RasctlAsync(0, "ledger", "backup", lab.PathOf("backup.db"), "--node", master.Name);
+        await lab.RasctlAsync(1, "ledger", "backup", lab.PathOf("backup.db"), "--node", master.Name);
         await lab.StopAsync();
         await lab.RasctlAsync(0, ["ledger", "migrate", lab.PathOf("backup.db"), witness.DataPath, .. lab.EtcdOptions]);
     }

@@ -9,10 +9,11 @@ namespace ClusterRas.Ctl.Commands;
 internal static class BackupReplacement
 {
     /// <param name="draft">The new backup.</param>
+    /// <param name="missing">What the new backup lacks.</param>
     /// <exception cref="RefusedException">The file at <paramref name="path"/> is a backup that holds more.</exception>
-    public static void Check(string path, string draft, LedgerVerification next)
+    public static void Check(string path, string draft, LedgerVerification next, MissingData missing)
     {
-        if (File.Exists(path) && Loss(path, draft, next) is { } loss)
+        if (File.Exists(path) && Loss(path, draft, next, missing) is { } loss)
         {
             throw RefusedException.No(
                 Printable.Of($"{path} was not replaced: {loss}.")
@@ -32,7 +33,7 @@ internal static class BackupReplacement
             ? "it has the archive and attachment texts, and the new backup has only the ledger"
         : null;
 
-    private static string? Loss(string path, string draft, LedgerVerification next)
+    private static string? Loss(string path, string draft, LedgerVerification next, MissingData missing)
     {
         LedgerVerification old;
         try
@@ -44,7 +45,15 @@ internal static class BackupReplacement
             return $"it cannot be compared with the new backup. {error.Message.TrimEnd('.')}";
         }
 
-        return old.Damage is not null || old.Cluster.Length == 0 ? null : Loss(old, next) ?? LossOfExtras(path, draft);
+        if (old.Damage is not null || old.Cluster.Length == 0)
+        {
+            return null;
+        }
+
+        var isWorse = !missing.IsEmpty && MissingData.OfBackup(path, isLedgerOnly: old.Contents is null).IsEmpty;
+        return Loss(old, next)
+            ?? LossOfExtras(path, draft)
+            ?? (isWorse ? $"it is complete, and the new backup is not: {missing}" : null);
     }
 
     private static string? LossOfExtras(string path, string draft)

@@ -50,6 +50,9 @@ internal sealed record NodeOptions : LocalOptions
     /// <summary>What this server's archive keeps.</summary>
     public ArchiveLimits ArchiveLimits { get; init; } = new(int.MaxValue, long.MaxValue);
 
+    /// <summary>Null: this server makes no daily backup.</summary>
+    public Backups.BackupSettings? Backup { get; init; }
+
     /// <summary>The dump directories to watch.</summary>
     public ImmutableArray<Evidence.Dumps.DumpStoreOptions> DumpStores { get; init; } = [];
 

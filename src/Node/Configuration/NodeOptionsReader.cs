@@ -44,6 +44,7 @@ internal static class NodeOptionsReader
             TopologyPath = settings.TopologyPath!,
             Node = node,
             ArchiveLimits = new(values.Get(CoreOptions.ArchiveDays), (long)values.Get(CoreOptions.ArchiveMib) << 20),
+            Backup = Backups.BackupRegistration.ReadOptions(values),
             DumpStores = Collectors.Dumps.DumpRegistration.ReadOptions(values),
             DumpAnalysis = Collectors.DumpAnalysis.DumpAnalysisRegistration.ReadOptions(values),
             Listen = listen,

@@ -43,6 +43,7 @@ public sealed class RasdSettings
             NetconsoleSettings.Read(Values),
             Values.Get(KernelLogOptions.PstoreDirs) is { IsEmpty: false } given ? given : KernelLogOptions.PstoreDefault
         );
+        Values.Require(BackupOptions.BackupKeep, BackupOptions.BackupDir);
         Values.Require(DumpAnalysisOptions.DumpAnalysis, CoreOptions.DumpDirs);
         if (Values.IsSet(CoreOptions.Xalarm) && Values.IsSet(CoreOptions.XalarmClient))
         {

@@ -43,6 +43,9 @@ public sealed class ArchiveReader : IDisposable
 
     public HistoryReader History { get; }
 
+    public static ArchiveReader? OpenIfPresent(string folder) =>
+        new FileInfo(ArchiveFile.PathIn(folder)) is { Exists: true, Length: > 0 } ? new(folder) : null;
+
     /// <summary>Null: it is sound or absent. It changes nothing.</summary>
     /// <exception cref="LedgerException">It cannot be read, which says nothing about its contents.</exception>
     public static string? FindDamage(string folder)
@@ -50,7 +53,7 @@ public sealed class ArchiveReader : IDisposable
         var path = ArchiveFile.PathIn(folder);
         try
         {
-            using var reader = new FileInfo(path) is { Exists: true, Length: > 0 } ? new ArchiveReader(folder) : null;
+            using var reader = OpenIfPresent(folder);
             return reader?.database.Text("PRAGMA integrity_check(1)") is { } check and not "ok" ? check : null;
         }
         catch (Exception error) when (ArchiveFile.IsDamage(error))

@@ -13,6 +13,7 @@ public sealed class BackupExtras
     private const string CreateTables = """
         CREATE TABLE backup_history(id INTEGER PRIMARY KEY, part BLOB NOT NULL) STRICT;
         CREATE TABLE backup_texts(sha256 TEXT NOT NULL, text BLOB) STRICT;
+        CREATE TABLE backup_problems(problem TEXT NOT NULL) STRICT;
         """;
 
     private readonly SqliteConnection database;
@@ -56,7 +57,9 @@ public sealed class BackupExtras
         if (Of(database) is not null)
         {
             database.Execute("PRAGMA journal_mode=OFF; PRAGMA secure_delete=OFF");
-            database.Execute("DROP TABLE backup_history; DROP TABLE backup_texts; VACUUM");
+            database.Execute(
+                "DROP TABLE backup_history; DROP TABLE backup_texts; DROP TABLE IF EXISTS backup_problems; VACUUM"
+            );
         }
     }
 
@@ -80,6 +83,16 @@ public sealed class BackupExtras
 
     public void AddMissingText(string digest) =>
         database.Statement("INSERT INTO backup_texts VALUES(?1, NULL)").Bind(1, digest).Run();
+
+    /// <summary>Records why the backup may lack data, for whoever verifies it later.</summary>
+    public void AddProblem(string problem) =>
+        database.Statement("INSERT INTO backup_problems VALUES(?1)").Bind(1, problem).Run();
+
+    /// <summary>Release 0.4.0 recorded none.</summary>
+    public IEnumerable<string> Problems() =>
+        database.Number("SELECT count(*) FROM sqlite_schema WHERE name = 'backup_problems'") > 0
+            ? database.Statement("SELECT problem FROM backup_problems").Rows(static row => row.Text(0))
+            : [];
 
     public IEnumerable<byte[]> History() => Blobs("SELECT part FROM backup_history ORDER BY id");
 

@@ -6,6 +6,9 @@ namespace ClusterRas.Storage;
 /// <summary>Online backups for <see cref="LedgerRestore"/>.</summary>
 public static class LedgerBackup
 {
+    /// <summary>How the name of an unfinished backup starts. A killed process leaves one behind.</summary>
+    public const string DraftPrefix = ".backup-";
+
     private const long MiB = 1024 * 1024;
 
     /// <summary>Left free for the ledger's own writes.</summary>
@@ -61,7 +64,7 @@ public static class LedgerBackup
     )
     {
         var directory = Path.GetDirectoryName(Path.GetFullPath(path)) ?? "/";
-        var draft = Path.Combine(directory, $".backup-{Guid.NewGuid():N}");
+        var draft = Path.Combine(directory, $"{DraftPrefix}{Guid.NewGuid():N}");
         var options = new FileStreamOptions
         {
             Mode = FileMode.CreateNew,
