@@ -308,6 +308,7 @@ internal static class MessageReader
             Version = check.Text(wire.Version, "version"),
             SupportedFeatureLevel = FeatureLevelFields.ReadSupported(wire.SupportedFeatureLevel),
             VotePreference = (VotePreference)wire.VotePreference,
+            HasLostLedger = wire.HasLostLedger,
             Rhythm = new Rhythm(
                 TimeSpan.FromMilliseconds(check.DurationMs(wire.HeartbeatMs, "heartbeat")),
                 TimeSpan.FromMilliseconds(check.DurationMs(wire.SuspectAfterMs, "suspect after")),

@@ -318,6 +318,7 @@ internal static class MessageWriter
             Version = hello.Version,
             SupportedFeatureLevel = (uint)hello.SupportedFeatureLevel,
             VotePreference = (V1.VotePreference)hello.VotePreference,
+            HasLostLedger = hello.HasLostLedger,
             HeartbeatMs = (uint)hello.Rhythm.HeartbeatEvery.TotalMilliseconds,
             SuspectAfterMs = (uint)hello.Rhythm.SuspectAfter.TotalMilliseconds,
             ProbeMs = (uint)hello.Rhythm.ProbeWithin.TotalMilliseconds,

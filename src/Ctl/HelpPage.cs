@@ -199,10 +199,14 @@ internal sealed class HelpPage : SynchronousCommandLineAction
                 """
             ),
             "rasctl cluster init" => (
-                [("rasctl cluster init --without n03 --why \"no power supply\"", "n03 can join later")],
+                [
+                    ("rasctl cluster init --without n03 --why \"no power supply\"", "n03 can join later"),
+                    ("rasctl cluster init --start-empty --why \"no backup\"", "after health showed ledger_lost"),
+                ],
                 """
-                For a new installation only; a majority of the control nodes must be running. If the cluster has run
-                before, start the missing node instead: it may hold the only copy of the ledger.
+                --without alone is for a new installation; a majority of the control nodes must be running. If the
+                cluster has run before, start the missing node instead: it may hold the only copy of the ledger.
+                After --start-empty, the scheduler controller may resume nodes that the lost cluster had drained.
                 """
             ),
             "rasctl recover" => (

@@ -14,7 +14,7 @@ public sealed record QuorumDiagnosis(string Cause, string Fix)
         {
             return new(
                 $"the cluster has not bootstrapped: {bootstrapWait}",
-                "start rasd on the missing nodes; a new cluster can start without a broken one: rasctl cluster init --without NODE"
+                "start rasd on the missing nodes; only if this cluster has never run, it can start without a broken one: rasctl cluster init --without NODE"
             );
         }
 
@@ -48,6 +48,29 @@ public sealed record QuorumDiagnosis(string Cause, string Fix)
                 $"{node} reaches a majority of the voters, but no election has succeeded",
                 "if this lasts more than a few seconds, check each voter for a full disk, a restored data directory or broken links: "
                     + "rasctl status --links --node NAME, and its rasd log"
+            );
+    }
+
+    /// <summary>An empty start is advised only once every server has answered that it has no ledger.</summary>
+    internal static QuorumDiagnosis? OfLedgerLoss(HealthFacts facts)
+    {
+        if (facts.LedgerLoss is not var (lost, unreachable))
+        {
+            return null;
+        }
+
+        var usesEtcd = facts.EtcdError is not null;
+        var cause = $"the ledger was lost on {string.Join(", ", lost)}{(usesEtcd ? " and is not in etcd" : "")}";
+        var missing = string.Join(", ", unreachable);
+        return unreachable.Count > 0
+            ? new(
+                $"{cause}; waiting for {missing}, which may still have it",
+                $"start rasd on {missing} or repair the network; only if that data is gone too, restore a backup: rasctl ledger restore FILE"
+            )
+            : new(
+                $"{cause}, and no server has a copy; waiting for a restore or an order to start empty",
+                (usesEtcd ? "check etcd_prefix; if it is right, " : "")
+                    + "restore a backup: rasctl ledger restore FILE; without one, give up all incidents and quarantines: rasctl cluster init --start-empty"
             );
     }
 
@@ -98,7 +121,7 @@ public sealed record QuorumDiagnosis(string Cause, string Fix)
         var node = facts.Node;
         if (facts.IsLedgerEmpty)
         {
-            return $"ask a node that has data, because {node} has none: rasctl health --node NAME; if all are empty, restore a backup with rasd --restore";
+            return $"ask a node that has data, because {node} has none: rasctl health --node NAME; if all are empty, restore a backup: rasctl ledger restore FILE";
         }
 
         var names = facts.Members.Select(member => member.Name).Union(facts.Voters.Select(voter => voter.Name));

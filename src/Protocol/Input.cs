@@ -90,7 +90,11 @@ public abstract record Input
 
     /// <summary>An operator has this node found the cluster although control nodes are missing; answered by <see cref="Effect.Granted"/>.</summary>
     /// <param name="Without">All who are missing.</param>
-    public sealed record FoundingOrdered(ulong Nonce, EquatableArray<NodeId> Without, Warrant Warrant) : Input;
+    public sealed record FoundingOrdered(ulong Nonce, EquatableArray<NodeId> Without, Warrant Warrant) : Input
+    {
+        /// <summary>The operator gives up the lost ledger of an earlier cluster (B8).</summary>
+        public bool StartsEmpty { get; init; }
+    }
 
     /// <summary>The fence agent asks for a proof of death; answered by <see cref="Effect.Granted"/>, unless a message is lost.</summary>
     public sealed record DeathAsked(Message.DeathQuery Query) : Input;

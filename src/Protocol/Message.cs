@@ -47,6 +47,9 @@ public abstract record Message
 
         /// <summary>Whether the sender is willing to vote.</summary>
         public VotePreference VotePreference { get; init; }
+
+        /// <summary>The sender has no cluster because its ledger was damaged or deleted.</summary>
+        public bool HasLostLedger { get; init; }
     }
 
     /// <summary>The hello is not accepted; says why, for the other side's log.</summary>

@@ -336,6 +336,7 @@ public sealed partial class NodeMachine
             SupportedFeatureLevel = identity.SupportedFeatureLevel,
             Rhythm = options.Rhythm,
             VotePreference = identity.VotePreference,
+            HasLostLedger = identity.HasLostLedger && raft.Cluster.IsNone,
         };
         LinkTable.Emit(outlet.Now, link, hello, outlet);
     }

@@ -22,6 +22,9 @@ public sealed record NodeIdentity(NodeId Node, Life Life, ulong Seed)
 
     /// <summary>The last process on this data directory did not crash, and neither did its machine.</summary>
     public bool WasStoppedInOrder { get; init; }
+
+    /// <summary>The stored state is empty because the ledger was damaged or deleted, so this is no first start (B8).</summary>
+    public bool HasLostLedger { get; init; }
 }
 
 /// <summary>One node's whole protocol state. Not thread-safe: one loop alone calls <see cref="Step"/>.</summary>

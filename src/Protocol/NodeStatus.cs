@@ -127,6 +127,9 @@ public sealed record NodeStatus(
     /// <summary>Why there is no cluster yet; null: there is one, or somebody here knows it.</summary>
     public string? FirstStartWaits { get; init; }
 
+    /// <summary>Set while there is no cluster because ledgers were lost, and no reachable server or etcd has a copy.</summary>
+    public LedgerLoss? LedgerLoss { get; init; }
+
     /// <summary>Frames that brought words here since this process began, by word and link; of the newest thousand words.</summary>
     /// <remarks>A link to another node than the witness carried relayed ones.</remarks>
     public ImmutableDictionary<ReportId, ImmutableSortedDictionary<LinkId, int>> Frames { get; init; } =

@@ -52,6 +52,12 @@ public static class HealthPicture
             StorageError = status.StorageStalled,
             EtcdError = status.Store is { } store ? store.Problem ?? "" : null,
             BootstrapWait = status.FirstStartWaits,
+            LedgerLoss = status.LedgerLoss is { } loss
+                ? (
+                    [.. loss.Lost.Select(node => status.Of(node))],
+                    [.. loss.Unreachable.Select(node => status.Of(node))]
+                )
+                : null,
             IsLedgerEmpty = status.LastIndex.Value <= 1,
             MasterAge = status.MasterHeardAgo,
         };

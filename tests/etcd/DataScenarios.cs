@@ -142,6 +142,43 @@ internal static class DataScenarios
         await lab.RasctlAsync(0, ["ledger", "migrate", lab.PathOf("backup.db"), witness.DataPath, .. lab.EtcdOptions]);
     }
 
+    public static async Task LedgerLostAsync(Lab lab)
+    {
+        await lab.StartAsync(3);
+        var cluster = (await lab.StatusAsync(lab.Master)).Cluster;
+        await LoseLedgersAsync();
+        await lab.BootAllAsync();
+        (await lab.StatusAsync(lab.Master)).Cluster.ShouldBe(cluster);
+
+        await LoseLedgersAsync();
+        await lab.Etcd.CtlAsync(["del", "--prefix", Lab.Keys]);
+        foreach (var node in lab.Nodes)
+        {
+            lab.Boot(node);
+        }
+
+        foreach (var node in lab.Nodes)
+        {
+            await Lab.UntilAsync(() => node.LogTail().ShouldContain(line => line.Contains("the ledger was lost")));
+        }
+
+        (await lab.RasctlAsync(2, "health")).ShouldContain("is not in etcd, and no server has a copy");
+        (await lab.KeysAsync("head")).ShouldBeEmpty();
+        await lab.RasctlAsync(0, "cluster", "init", "--start-empty");
+        await lab.SettleAsync();
+        (await lab.StatusAsync(lab.Master)).Cluster.ShouldNotBe(cluster);
+        await lab.PanicAsync(lab.Followers[0], lab.Followers[1]);
+
+        async Task LoseLedgersAsync()
+        {
+            await lab.StopAsync();
+            foreach (var node in lab.Nodes)
+            {
+                File.Delete(Path.Combine(node.DataPath, "ledger.db"));
+            }
+        }
+    }
+
     private static async Task<(ulong Id, ulong Term, string Victim)> PanicSeenByAsync(Lab lab, Machine node)
     {
         V1.Incident found = new();

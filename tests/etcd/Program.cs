@@ -20,6 +20,7 @@ using ClusterRas.EtcdE2e;
     ("compaction", true, DataScenarios.CompactionAsync, "snapshots, compacted history and low request limits"),
     ("migration", true, DataScenarios.MigrationAsync, "an embedded cluster moves to etcd with its incidents"),
     ("data-loss", false, DataScenarios.DataLossAsync, "a rolled-back, damaged or foreign log is refused"),
+    ("ledger-lost", false, DataScenarios.LedgerLostAsync, "lost ledgers reload from etcd, or wait if it is empty"),
     ("tls-auth", true, SecurityScenario.RunAsync, "mutual TLS, passwords, lost tokens and wrong credentials"),
 ];
 

@@ -194,6 +194,24 @@ public sealed class LedgerTrustTests : IDisposable
         opening.Notes.ShouldHaveSingleItem().ShouldContain("another program is reading the database");
     }
 
+    [Theory]
+    [InlineData("archive.db", true)]
+    [InlineData("history.db", true)]
+    [InlineData("set-aside-20260101T000000000Z/ledger.db", true)]
+    [InlineData("lost+found/1", false)]
+    public void Open_NoLedger_IsLostIfAnyReleaseHasRunHere_UntilItHasACluster(string left, bool isLost)
+    {
+        Array.ForEach(Directory.GetFiles(folder.Path, "ledger.*"), File.Delete);
+        var file = new FileInfo(Path.Combine(folder.Path, left));
+        file.Directory!.Create();
+        File.WriteAllText(file.FullName, "");
+
+        folder.Look().IsLost.ShouldBe(isLost);
+        folder.Look().IsLost.ShouldBe(isLost);
+        folder.Keep(State(1));
+        folder.Look().IsLost.ShouldBeFalse();
+    }
+
     public void Dispose() => folder.Dispose();
 
     private void ShouldBeWiped(string reason)
@@ -203,6 +221,7 @@ public sealed class LedgerTrustTests : IDisposable
         {
             opening.Condition.ShouldBe(LedgerCondition.TreatedAsWiped);
             opening.Reason.ShouldContain(reason);
+            opening.IsLost.ShouldBeTrue();
             opening.State.ShouldBe(StoredState.Empty(opening.State.Disk));
             opening.State.Disk.ShouldNotBe(kept.Disk);
 
@@ -213,6 +232,9 @@ public sealed class LedgerTrustTests : IDisposable
 
         Directory.GetFiles(opening.SetAside.ShouldNotBeNull()).ShouldNotBeEmpty();
         folder.Look().Condition.ShouldBe(LedgerCondition.Sound);
+
+        Directory.Delete(opening.SetAside, recursive: true);
+        folder.Look().IsLost.ShouldBeTrue();
     }
 
     private void Damage(int slot)

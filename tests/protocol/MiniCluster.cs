@@ -99,6 +99,7 @@ internal sealed class MiniCluster
                 SupportedFeatureLevel = SupportedLevels.GetValueOrDefault(node, FeatureLevels.Supported),
                 VotePreference = VotePreferences.GetValueOrDefault(node),
                 WasStoppedInOrder = StopsInOrder,
+                HasLostLedger = Disks[node].ReplacesLostLedger && Disks[node].State.HardState.Cluster.IsNone,
             },
             Files[node],
             OwnOptions.GetValueOrDefault(node, Options),
@@ -231,6 +232,13 @@ internal sealed class MiniCluster
 
     /// <summary>Another, empty disk for a stopped node.</summary>
     public void Wipe(int node) => Disks[node] = new MiniDisk(new DiskId((UInt128)(2000 + (100 * Boot[node]) + node)));
+
+    /// <summary>A stopped node's ledger is damaged, so it is set aside at the next start.</summary>
+    public void Damage(int node)
+    {
+        Wipe(node);
+        Disks[node].ReplacesLostLedger = true;
+    }
 
     public void Give(int node, Input input) => GiveAfter(TimeSpan.Zero, node, Marked(input));
 
@@ -447,6 +455,8 @@ internal sealed class MiniDisk(DiskId id)
     private Snapshot? snapshot;
 
     public DiskId Id { get; set; } = id;
+
+    public bool ReplacesLostLedger { get; set; }
 
     public StoredState State => new(Id, hardState, snapshot, new([.. entries]), new([.. outbox]), CommitIndex);
 

@@ -29,6 +29,7 @@ internal static class StepReader
                 SupportedFeatureLevel = FeatureLevelFields.ReadSupported(wire.SupportedFeatureLevel),
                 VotePreference = (VotePreference)wire.VotePreference,
                 WasStoppedInOrder = wire.WasStoppedInOrder,
+                HasLostLedger = wire.HasLostLedger,
             },
             Topology(wire.Topology),
             OptionsByName.Read(wire.Options),

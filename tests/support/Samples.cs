@@ -389,6 +389,7 @@ public static class Samples
             Version = "0.2.0-rc.1",
             SupportedFeatureLevel = FeatureLevels.Supported + 1,
             VotePreference = VotePreference.Fallback,
+            HasLostLedger = true,
         },
         new Message.Heartbeat(Life, [])
         {

@@ -7,7 +7,7 @@ using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Commands;
 
-/// <summary><c>rasctl cluster init</c>: a first start that does not wait for broken machines.</summary>
+/// <summary><c>rasctl cluster init</c>: a first start that does not wait for broken machines, or an empty start after the ledger was lost.</summary>
 internal static class ClusterInitCommand
 {
     /// <summary>The node waits so long for a majority.</summary>
@@ -17,30 +17,47 @@ internal static class ClusterInitCommand
     {
         var without = new Option<string>("--without")
         {
-            Description = "All missing control nodes, comma-separated; they must never have joined",
+            Description = "All missing control nodes (with --start-empty, all missing servers), comma-separated",
             HelpName = "NODES",
-            Required = true,
+        };
+        var startEmpty = new Option<bool>("--start-empty")
+        {
+            Description = "Give up a lost ledger, with all its incidents and quarantines",
         };
         var signing = new Signing();
         var command = new Command(
             "init",
-            "Bootstrap without some control nodes (initial voters). Not needed if all are running."
+            "Bootstrap without some control nodes (initial voters), or start empty after the ledger was lost."
         )
         {
             without,
+            startEmpty,
         };
         signing.AddTo(command);
         command.SetAction(
             async (parsed, stop) =>
             {
-                var missing = HostArgument.Servers(parsed.GetValue(without)!);
-                var plan = Plan(asking, parsed, surroundings, missing);
+                var startsEmpty = parsed.GetValue(startEmpty);
+                if (parsed.GetValue(without) is null && !startsEmpty)
+                {
+                    throw RefusedException.Usage(
+                        "give --without or --start-empty; a new cluster whose nodes all run needs neither."
+                    );
+                }
+
+                string[] missing = parsed.GetValue(without) is { } hosts ? [.. HostArgument.Servers(hosts)] : [];
+                var plan = Plan(asking, parsed, surroundings, missing, startsEmpty);
                 using var asked = await Reach.AnyAsync(plan, surroundings, stop);
-                var request = new InitRequest { By = signing.By(parsed), Why = signing.Why(parsed) };
+                var request = new InitRequest
+                {
+                    By = signing.By(parsed),
+                    Why = signing.Why(parsed),
+                    StartEmpty = startsEmpty,
+                };
                 request.WithoutNodeNames.Add(missing);
                 var advice = $"check the node: rasctl --node {asked.Name} status";
                 var reply = await asked.ChangeAsync(asked.Cluster.InitAsync, request, advice, stop, Longer);
-                Write(asking.IsJson(parsed), surroundings, reply);
+                Write(asking.IsJson(parsed), surroundings, reply, missing.Length > 0);
                 return ExitCode.Done;
             }
         );
@@ -52,7 +69,8 @@ internal static class ClusterInitCommand
         AskingOptions asking,
         ParseResult parsed,
         Surroundings surroundings,
-        IReadOnlyCollection<string> missing
+        IReadOnlyCollection<string> missing,
+        bool startsEmpty
     )
     {
         var plan = asking.Plan(parsed, surroundings);
@@ -63,7 +81,7 @@ internal static class ClusterInitCommand
 
         var map = MapFiles.LoadToAsk(path, "");
         string[] group = [.. map.ControlGroup.Select(node => map[node].Name)];
-        if (missing.Except(group).ToArray() is { Length: > 0 } others)
+        if (!startsEmpty && missing.Except(group).ToArray() is { Length: > 0 } others)
         {
             throw RefusedException.Usage(
                 $"--without: not control nodes in {path}: {Printable.Of(string.Join(", ", others))}; choose from {string.Join(", ", group)}"
@@ -84,7 +102,7 @@ internal static class ClusterInitCommand
             : throw RefusedException.Usage("--without: cannot exclude all control nodes; list only the missing ones.");
     }
 
-    private static void Write(bool isJson, Surroundings surroundings, InitReply reply)
+    private static void Write(bool isJson, Surroundings surroundings, InitReply reply, bool areAnyMissing)
     {
         if (isJson)
         {
@@ -100,6 +118,9 @@ internal static class ClusterInitCommand
 
         var page = Page.On(surroundings);
         page.Line($"cluster {reply.Cluster} bootstrapped; master is {Printable.Of(reply.MasterNodeName)}");
-        page.Line("the missing nodes become voters when they start; check with rasctl status");
+        if (areAnyMissing)
+        {
+            page.Line("the missing nodes become voters when they start; check with rasctl status");
+        }
     }
 }

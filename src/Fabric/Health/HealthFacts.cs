@@ -53,6 +53,9 @@ public sealed record HealthFacts(
     /// <summary>What the first start waits for.</summary>
     public string? BootstrapWait { get; init; }
 
+    /// <summary>Set while no reachable server has a ledger: the servers that have lost theirs, and those that do not answer.</summary>
+    public (IReadOnlyList<string> Lost, IReadOnlyList<string> Unreachable)? LedgerLoss { get; init; }
+
     /// <summary>Its ledger has at most the cluster's first entry.</summary>
     public bool IsLedgerEmpty { get; init; }
 

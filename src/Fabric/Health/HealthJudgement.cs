@@ -62,6 +62,11 @@ public static class HealthJudgement
             );
         }
 
+        if (string.IsNullOrEmpty(facts.EtcdError) && QuorumDiagnosis.OfLedgerLoss(facts) is { } loss)
+        {
+            return Critical("ledger_lost", node, loss.Cause, loss.Fix);
+        }
+
         if (facts.EtcdError is { } etcd && QuorumDiagnosis.OfEtcd(node, facts.HasMaster, etcd) is { } outage)
         {
             return etcd.Length > 0

@@ -59,6 +59,7 @@ internal sealed record CoreState(
             UsesStore = options.Etcd is not null,
             VotePreference = options.VotePreference,
             WasStoppedInOrder = BootFile.WasStoppedInOrder(BootFile.PathIn(options.DataFolder)),
+            HasLostLedger = opening.IsLost,
         };
         var start = new RunStart(
             identity,

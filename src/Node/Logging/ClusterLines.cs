@@ -19,13 +19,12 @@ internal static partial class ClusterLines
     public static partial void MasterChanged(this ILogger log, string master, long term);
 
     /// <summary group="Master and control group">This node has not joined a cluster yet. Bootstrap needs all control
-    /// nodes and more than half of all nodes.</summary>
-    /// <remarks>Start rasd on the listed nodes, or bootstrap without them: rasctl cluster init. If this node's data
-    /// directory was replaced, start the other members first.</remarks>
+    /// nodes and more than half of all nodes, and never follows a lost ledger by itself.</summary>
+    /// <remarks>Start rasd on every server, then follow the fix that rasctl health gives.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "cluster.waits",
-        Message = "Waiting to bootstrap the cluster: {Reason}"
+        Message = "Waiting for a cluster: {Reason}; see rasctl health"
     )]
     public static partial void FirstStartWaits(this ILogger log, string reason);
 

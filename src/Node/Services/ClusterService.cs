@@ -212,6 +212,7 @@ internal sealed class ClusterService(
     public override Task<V1.InitReply> Init(V1.InitRequest request, ServerCallContext context) =>
         recovery.FoundAsync(
             [.. request.WithoutNodeNames.Select(name => map.Nodes.Server(name, "only servers vote").Id)],
+            request.StartEmpty,
             Signed(request.By, request.Why),
             context.CancellationToken
         );

@@ -67,12 +67,17 @@ internal sealed class RecoveryDoor(StatusFeed feed, StatusView view, CurrentMap 
         };
     }
 
-    /// <summary>Has this very node found the cluster although control nodes are missing.</summary>
-    public async Task<V1.InitReply> FoundAsync(EquatableArray<NodeId> without, Warrant warrant, CancellationToken stop)
+    /// <summary>Has this very node found the cluster although control nodes are missing, or ledgers were lost.</summary>
+    public async Task<V1.InitReply> FoundAsync(
+        EquatableArray<NodeId> without,
+        bool startsEmpty,
+        Warrant warrant,
+        CancellationToken stop
+    )
     {
         var after = await OrderAsync(
-                nonce => new Input.FoundingOrdered(nonce, without, warrant),
-                "committed by a majority of the control nodes",
+                nonce => new Input.FoundingOrdered(nonce, without, warrant) { StartsEmpty = startsEmpty },
+                "committed",
                 "it may still complete",
                 stop
             )

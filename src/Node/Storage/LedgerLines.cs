@@ -33,12 +33,12 @@ internal static partial class LedgerLines
     public static partial void LedgerNote(this ILogger log, string note);
 
     /// <summary group="Disk and ledger">The ledger failed its integrity checks and was moved aside. This node copies
-    /// the data from its peers.</summary>
-    /// <remarks>Keep the old files, and check the disk and file system.</remarks>
+    /// the data from its peers, or waits for a restore if none has it.</summary>
+    /// <remarks>Keep the old files, check the disk and file system, and run rasctl health.</remarks>
     [LoggerMessage(
         Level = LogLevel.Error,
         EventName = "ledger.wiped",
-        Message = "The ledger is damaged: {Reason}. Starting with an empty one, which catches up from the master; the old files are kept in {SetAside}"
+        Message = "The ledger is damaged: {Reason}. Waiting for a copy from the cluster or a restore; the old files are kept in {SetAside}"
     )]
     public static partial void LedgerWiped(this ILogger log, string reason, string setAside);
 }

@@ -5,23 +5,22 @@ namespace ClusterRas.Protocol;
 /// <summary>Writes the first entry of an embedded Raft cluster, on its own or by an operator's order.</summary>
 internal sealed class ClusterBootstrap(BackendContext context, RaftMachine raft, Prng prng)
 {
-    // As long as machines that were switched on together take to hear each other, and more.
-    private static readonly TimeSpan FirstStartTakes = TimeSpan.FromSeconds(5);
-
     private readonly NodeId self = context.Self;
     private readonly MapInForce map = context.Map;
     private readonly PeerView peers = context.Peers;
     private readonly Outlet outlet = context.Outlet;
-    private (string? Reason, Instant Since, bool IsTold) firstStart;
+    private readonly BootstrapGuard guard = new(context);
     private ulong? foundingOrdered;
 
     /// <summary>Why there is no cluster yet; null: there is one, or a peer knows it.</summary>
-    public string? WaitsFor => firstStart.Reason;
+    public string? WaitsFor => guard.WaitsFor;
+
+    public LedgerLoss? Loss => raft.Cluster.IsNone ? guard.Loss : null;
 
     public void Wake()
     {
         TryFound();
-        TellFirstStart();
+        guard.NoteWait(raft.Cluster.IsNone && !peers.KnowsCluster ? WhyNotFounded(EmptyDisks()) : null);
     }
 
     public void OnPeerLinked(Link link, Message.Hello hello)
@@ -64,7 +63,7 @@ internal sealed class ClusterBootstrap(BackendContext context, RaftMachine raft,
     public void OnOrdered(Input.FoundingOrdered ordered)
     {
         var empty = EmptyDisks();
-        if (WhyNotOrdered(empty, ordered.Without) is { } refusal)
+        if ((guard.WhyNotOrdered(ordered, raft.Cluster) ?? WhyNotOrdered(empty, ordered)) is { } refusal)
         {
             outlet.Emit(new Effect.Granted(ordered.Nonce, refusal));
             return;
@@ -96,22 +95,6 @@ internal sealed class ClusterBootstrap(BackendContext context, RaftMachine raft,
         }
     }
 
-    /// <summary>Tells people why there is no cluster yet, once that has lasted longer than in good order; again when it changes.</summary>
-    private void TellFirstStart()
-    {
-        var reason = raft.Cluster.IsNone && !peers.KnowsCluster ? WhyNotFounded(EmptyDisks()) : null;
-        if (reason != firstStart.Reason)
-        {
-            firstStart = (reason, outlet.Now, false);
-        }
-
-        if (reason is not null && !firstStart.IsTold && outlet.Now - firstStart.Since >= FirstStartTakes)
-        {
-            firstStart.IsTold = true;
-            outlet.Note(new Fact.FirstStartWaits(reason));
-        }
-    }
-
     /// <summary>Nodes of the map that are here, where nobody knows a cluster.</summary>
     private Dictionary<NodeId, DiskId> EmptyDisks()
     {
@@ -130,7 +113,8 @@ internal sealed class ClusterBootstrap(BackendContext context, RaftMachine raft,
     private string? WhyNotFounded(Dictionary<NodeId, DiskId> empty)
     {
         var missing = Missing(empty);
-        return missing.Length > 0 ? $"waiting for control nodes: {Names(missing)}" : WhyTooFew(empty);
+        return guard.LossReason
+            ?? (missing.Length > 0 ? $"waiting for control nodes: {guard.Names(missing)}" : WhyTooFew(empty));
     }
 
     private string? WhyTooFew(Dictionary<NodeId, DiskId> empty)
@@ -139,18 +123,16 @@ internal sealed class ClusterBootstrap(BackendContext context, RaftMachine raft,
         return here * 2 <= all ? $"only {here} of {all} nodes are reachable; more than half are needed" : null;
     }
 
-    private string? WhyNotOrdered(Dictionary<NodeId, DiskId> empty, EquatableArray<NodeId> without)
+    private string? WhyNotOrdered(Dictionary<NodeId, DiskId> empty, Input.FoundingOrdered order)
     {
         var group = map.Topology.ControlGroup;
         var missing = Missing(empty);
         var here = group.Except(missing).ToArray();
-        return !raft.Cluster.IsNone ? $"{map.Name(self)} already belongs to cluster {raft.Cluster}"
-            : peers.KnowsCluster ? "a reachable node already belongs to a cluster; wait for this node to join it"
-            : context.Host.StorageStalled is { } stalled ? $"{map.Name(self)} cannot write its ledger: {stalled}"
-            : without.Except(missing).ToArray() is { Length: > 0 } heard
-                ? $"these nodes are reachable or are not control nodes: {Names(heard)}"
+        var without = order.Without;
+        return !order.StartsEmpty && without.Except(missing).ToArray() is { Length: > 0 } heard
+                ? $"these nodes are reachable or are not control nodes: {guard.Names(heard)}"
             : missing.Except(without).ToArray() is { Length: > 0 } unnamed
-                ? $"more control nodes are unreachable: {Names(unnamed)}; start them, or list them too"
+                ? $"more control nodes are unreachable: {guard.Names(unnamed)}; start them, or list them too"
             : here.Length * 2 <= group.Length
                 ? $"only {here.Length} of {group.Length} control nodes are reachable, and more than half are needed: change the control list in the topology file on every node"
             : here[0] != self ? $"only {map.Name(here[0])} can bootstrap the cluster: send the request to that node"
@@ -159,6 +141,4 @@ internal sealed class ClusterBootstrap(BackendContext context, RaftMachine raft,
 
     private NodeId[] Missing(Dictionary<NodeId, DiskId> empty) =>
         [.. map.Topology.ControlGroup.Where(node => !empty.ContainsKey(node))];
-
-    private string Names(IEnumerable<NodeId> nodes) => string.Join(", ", nodes.Select(map.Name));
 }

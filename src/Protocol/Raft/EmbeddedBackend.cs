@@ -108,6 +108,7 @@ internal sealed class EmbeddedBackend : Backend, IRaftHost
                     .Select(voter => voter.Node),
             ]),
             FirstStartWaits = bootstrap.WaitsFor,
+            LedgerLoss = bootstrap.Loss,
         };
 
     public override void OnMessage(NodeId from, Message message)

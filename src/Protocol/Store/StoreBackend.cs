@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>The back end on an external store (docs/guides/etcd.md). It has no voters, bootstrap order or recovery.</summary>
+/// <summary>The back end on an external store (docs/guides/etcd.md). It has no voters or recovery.</summary>
 internal sealed class StoreBackend : Backend
 {
     private readonly BackendContext context;
@@ -47,14 +47,22 @@ internal sealed class StoreBackend : Backend
         DrainRules.IsCommitted(request, context.State.Committed, log) && (request.IsOff || log.Leader != request.Node);
 
     public override void OnBootstrapOrdered(Input.FoundingOrdered ordered) =>
-        Refuse(ordered.Nonce, "this cluster runs on etcd: it has no voters, and its first node bootstraps it");
+        log.Bootstrap.OnOrdered(ordered, log.Cluster);
+
+    public override void OnWithdrawn(ulong nonce) => log.Bootstrap.OnWithdrawn(nonce);
 
     public override void OnRecoveryOrdered(Input.RecoveryOrdered ordered) =>
         Refuse(ordered.Nonce, StoreStatus.NoRecovery);
 
     public override SurvivorState Survivor(Instant now) => BasicSurvivor(context, [], now);
 
-    public override NodeStatus Describe(NodeStatus status) => status with { Store = log.Status };
+    public override NodeStatus Describe(NodeStatus status) =>
+        status with
+        {
+            Store = log.Status,
+            FirstStartWaits = log.Bootstrap.WaitsFor,
+            LedgerLoss = log.Bootstrap.Loss,
+        };
 
     public override void OnStoreEvent(StoreEvent news) => log.OnEvent(news);
 

@@ -12,9 +12,6 @@ internal sealed class StoreCandidates(BackendContext context)
     private readonly MapInForce map = context.Map;
     private readonly PeerView peers = context.Peers;
 
-    /// <summary>A peer already belongs to a cluster.</summary>
-    public bool PeerHasCluster => peers.KnowsCluster;
-
     /// <summary>The control nodes first.</summary>
     public IEnumerable<NodeId> InOrder => map.Topology.ControlGroup.Union(map.Topology.Nodes.Select(node => node.Id));
 

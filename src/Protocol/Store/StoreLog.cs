@@ -54,10 +54,12 @@ internal sealed class StoreLog : ILogReplica
         session = new StoreSession(options, outlet);
         copy = new StoreCopy(stored, options, outlet);
         rollCall = new RollCall(self, options, outlet, session);
+        Bootstrap = new StoreBootstrap(context);
         Term = copy.Log.LastTerm;
         missedAt = waitingSince = outlet.Now;
     }
 
+    public StoreBootstrap Bootstrap { get; }
     public Term Term { get; private set; }
     public NodeId? Leader { get; private set; }
     public StoreStatus Status => new(session.Problem);
@@ -214,6 +216,7 @@ internal sealed class StoreLog : ILogReplica
     public void Wake(bool isHeartbeat)
     {
         ApplyBacklog();
+        Bootstrap.Wake(hasMaster: Leader is not null);
         if (leader is null)
         {
             SetLeader(outlet.Now - waitingSince > GiveUpAfter ? null : Leader);
@@ -290,7 +293,7 @@ internal sealed class StoreLog : ILogReplica
             return Cluster.IsNone
                 && session.Mismatch is null
                 && waited >= options.SilentAfter + (options.SeatDelay * candidates.Rank(null))
-                && !candidates.PeerHasCluster;
+                && Bootstrap.IsAllowed;
         }
 
         if (isInvited || head.Master is not { } master || master == self)
@@ -319,7 +322,7 @@ internal sealed class StoreLog : ILogReplica
             Topology = Digest,
         };
         EquatableArray<Entry> entries = head is null
-            ? [new(first, term, new EntryPayload.Founded(newCluster, []))]
+            ? [new(first, term, new EntryPayload.Founded(newCluster, [], Bootstrap.Warrant))]
             : [];
         session.Send(new StoreRequest.Swap(head, next, entries));
     }
@@ -327,6 +330,7 @@ internal sealed class StoreLog : ILogReplica
     private void OnLoaded(StoreRequest.Read request, Instant sentAt, StoreEvent.Loaded loaded)
     {
         missedAt = missedAt > sentAt ? missedAt : null;
+        Bootstrap.IsStoreEmpty = loaded.Head is null && Cluster.IsNone;
         session.Mismatch = copy.Mismatch(request, loaded, Digest);
         if (session.Mismatch is not null)
         {

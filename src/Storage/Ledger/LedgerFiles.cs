@@ -8,6 +8,8 @@ internal sealed class LedgerFiles(string folder)
 {
     internal const int PageBytes = 4096;
 
+    private const string SetAsidePrefix = "set-aside-";
+
     internal string Folder { get; } = folder;
 
     /// <summary>The SQLite database; <c>-wal</c> and <c>-shm</c> beside it belong to it.</summary>
@@ -18,6 +20,8 @@ internal sealed class LedgerFiles(string folder)
 
     /// <summary>True if any byte of a database is there.</summary>
     internal bool HasDatabase => new FileInfo(Database) is { Exists: true, Length: > 0 } || File.Exists(Wal);
+
+    internal bool HasSetAside => Directory.EnumerateDirectories(Folder, SetAsidePrefix + "*").Any();
 
     /// <summary>About so many pages the file of the write-ahead log has room for.</summary>
     internal long WalPages => new FileInfo(Wal) is { Exists: true } wal ? wal.Length / PageBytes : 0;
@@ -30,7 +34,7 @@ internal sealed class LedgerFiles(string folder)
     /// <returns>That folder.</returns>
     internal string SetAside(DateTimeOffset now)
     {
-        var name = "set-aside-" + now.UtcDateTime.ToString("yyyyMMdd'T'HHmmssfff'Z'", CultureInfo.InvariantCulture);
+        var name = SetAsidePrefix + now.UtcDateTime.ToString("yyyyMMdd'T'HHmmssfff'Z'", CultureInfo.InvariantCulture);
         var target = Path.Combine(Folder, name);
         for (var again = 2; Directory.Exists(target); again++)
         {

@@ -13,6 +13,8 @@ internal sealed class LedgerOpener(LedgerOptions options)
     private readonly List<string> notes = [];
     private bool isFull;
 
+    private LedgerLossMarker Loss => new(files);
+
     internal LedgerOpening Open()
     {
         MarkFile? marks = null;
@@ -22,6 +24,11 @@ internal sealed class LedgerOpener(LedgerOptions options)
             SqliteLibrary.Require();
             Directory.CreateDirectory(files.Folder);
             marks = MarkFile.Open(files.Mark);
+            if (!marks.Existed && Loss.IsLedgerMissing)
+            {
+                Loss.Set();
+                notes.Add("ledger.db and ledger.mark are missing from a data directory that has been in use");
+            }
 
             var finding = Examine(marks, ref connection);
             if (finding is LedgerFinding.Untrusted untrusted)
@@ -31,6 +38,7 @@ internal sealed class LedgerOpener(LedgerOptions options)
                 connection = null;
                 marks.Dispose();
                 isFull = false;
+                Loss.Set();
                 var setAside = files.SetAside(options.Clock.GetUtcNow());
                 marks = MarkFile.Open(files.Mark);
                 finding = Create(marks, HighWaterMark.Fresh(options.NewDisk(), boot, tag), ref connection);
@@ -173,6 +181,13 @@ internal sealed class LedgerOpener(LedgerOptions options)
             connection.Dispose();
         }
 
+        var hasCluster = !sound.State.HardState.Cluster.IsNone;
+        if (hasCluster && !isFull)
+        {
+            Loss.Clear();
+        }
+
+        var isLost = !hasCluster && Loss.IsSet;
         var writer = new LedgerWriter(files, options, marks, isFull ? null : connection, sound.Mark);
         if (options.RenewDiskId && condition == LedgerCondition.Sound)
         {
@@ -190,7 +205,7 @@ internal sealed class LedgerOpener(LedgerOptions options)
             ledger.Defer(writer.At);
         }
 
-        return new LedgerOpening(ledger, sound.State, condition, reason, setAside, notes);
+        return new LedgerOpening(ledger, sound.State, condition, reason, setAside, notes) { IsLost = isLost };
     }
 
     /// <summary>What was read may be in the page cache alone: the process before this one may have ended because of a failed

@@ -30,4 +30,8 @@ public sealed record LedgerOpening(
     string Reason,
     string? SetAside,
     IReadOnlyList<string> Notes
-);
+)
+{
+    /// <summary>The ledger is empty because an earlier one was damaged or deleted, found at this start or before.</summary>
+    public bool IsLost { get; init; }
+}

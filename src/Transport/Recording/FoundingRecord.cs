@@ -14,6 +14,7 @@ internal static class FoundingRecord
         var wire = new V1.RecordedFounding
         {
             Nonce = input.Nonce,
+            StartsEmpty = input.StartsEmpty,
             Warrant = new V1.Warrant
             {
                 By = by,
@@ -34,6 +35,9 @@ internal static class FoundingRecord
         }
 
         var said = wire.Warrant ?? new V1.Warrant();
-        return new Input.FoundingOrdered(wire.Nonce, [.. without], new Warrant(said.By, said.Why, (long)said.UnixMs));
+        return new Input.FoundingOrdered(wire.Nonce, [.. without], new Warrant(said.By, said.Why, (long)said.UnixMs))
+        {
+            StartsEmpty = wire.StartsEmpty,
+        };
     }
 }

@@ -22,6 +22,7 @@ internal static class StepWriter
             SupportedFeatureLevel = (uint)self.SupportedFeatureLevel,
             VotePreference = (V1.VotePreference)self.VotePreference,
             WasStoppedInOrder = self.WasStoppedInOrder,
+            HasLostLedger = self.HasLostLedger,
             Topology = TopologyFile.Write(start.Topology),
             DiskHigh = LogWriter.High(stored.Disk.Value),
             DiskLow = LogWriter.Low(stored.Disk.Value),

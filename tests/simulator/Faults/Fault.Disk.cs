@@ -115,7 +115,7 @@ internal abstract partial record Fault
             host.KillAgent("crash", closes: true);
             if (cluster.MayLoseDisk(host.Node))
             {
-                host.Disk.Replace();
+                host.Disk.Replace(isDamaged: true);
             }
 
             host.StartAgentAfter(For);

@@ -26,10 +26,10 @@ internal abstract partial record Fault
         host.IsDestroyed = true;
     }
 
-    private static void Wipe(Host host)
+    private static void Wipe(Host host, bool isDamaged = false)
     {
         host.KillAgent("its disk is emptied", closes: true);
-        host.Disk.Replace();
+        host.Disk.Replace(isDamaged);
         host.StartAgentAfter(TimeSpan.FromMilliseconds(100));
     }
 
@@ -37,6 +37,9 @@ internal abstract partial record Fault
     /// <remarks>Struck only where the voters are too few to found a cluster by themselves (B3), and another disk has what is committed.</remarks>
     internal sealed record WipedVoters(TimeSpan At) : Fault(At)
     {
+        /// <summary>The ledgers are damaged, not gone. The voters must then wait, however many they are (B8).</summary>
+        public bool IsDamage { get; init; }
+
         internal override string Kind => "wiped voters";
 
         internal override TimeSpan Lasts => TimeSpan.FromSeconds(12);
@@ -44,12 +47,13 @@ internal abstract partial record Fault
         internal override bool Begin(Cluster cluster)
         {
             var voters = cluster.Voters.Select(static voter => voter.Node).ToArray();
-            if (voters.Length * 2 > cluster.Plan.Shape.NodeCount || !cluster.IsKeptWithout(voters))
+            var couldBootstrap = !IsDamage && voters.Length * 2 > cluster.Plan.Shape.NodeCount;
+            if (couldBootstrap || !cluster.IsKeptWithout(voters))
             {
                 return false;
             }
 
-            Array.ForEach(voters, node => Wipe(cluster.Host(node)));
+            Array.ForEach(voters, node => Wipe(cluster.Host(node), IsDamage));
             cluster.Operator.Recover([], cluster.Now + Lasts, static () => { });
             return true;
         }

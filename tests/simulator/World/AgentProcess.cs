@@ -40,7 +40,11 @@ internal sealed class AgentProcess
     public AgentProcess(Cluster cluster, Host host, HostKernel kernel, Prng chance)
     {
         (this.cluster, this.host, this.chance) = (cluster, host, chance);
-        identity = new NodeIdentity(host.Node, host.Life, chance.NextBits()) { UsesStore = cluster.Plan.UsesStore };
+        identity = new NodeIdentity(host.Node, host.Life, chance.NextBits())
+        {
+            UsesStore = cluster.Plan.UsesStore,
+            HasLostLedger = host.Disk.HasLostLedger,
+        };
         stored = host.Disk.Read();
         steps = new StepSightings(cluster, host.Node);
         order = new EffectOrder(cluster.Plan.Shape, chance.Fork());

@@ -14,6 +14,7 @@ internal sealed class Disk(Cluster cluster, Host host, DiskId id, Prng chance)
     private LogIndex commitSeen;
     private LogIndex commitKept;
     private int writer;
+    private bool replacesDamaged;
     private Action? duringNextWrite;
 
     public DiskImage Image { get; private set; } = new(id);
@@ -109,9 +110,14 @@ internal sealed class Disk(Cluster cluster, Host host, DiskId id, Prng chance)
     /// <summary>The tag of the last boot, as a ledger keeps it; 0: none has run on this disk.</summary>
     public int LastTag { get; set; }
 
+    /// <summary>Its ledger was found damaged, and it has not got a cluster since (B8).</summary>
+    public bool HasLostLedger => replacesDamaged && Image.HardState.Cluster.IsNone;
+
     /// <summary>Another, empty disk stands in its place; nothing runs on it.</summary>
-    public void Replace()
+    /// <param name="isDamaged">The ledger was set aside instead, which the next process knows.</param>
+    public void Replace(bool isDamaged = false)
     {
+        replacesDamaged = isDamaged;
         Image = new DiskImage(new DiskId(chance.NextWide()));
         (commitSeen, commitKept) = (default, default);
 

@@ -38,6 +38,7 @@ public sealed class StepCodecTests
             new Input.DeathAsked(new(9, new IncidentId(new LogIndex(42)), 60_000)),
             new Input.WallClockSet(1_800_000_000_000),
             new Input.FoundingOrdered(9, [new NodeId(2), new NodeId(4)], new Warrant("anna", "no power supply", 5)),
+            new Input.FoundingOrdered(9, [], new Warrant("anna", "no backup", 5)) { StartsEmpty = true },
             new Input.RecoveryOrdered(9, Order),
             new Input.Returned(Given),
         ];

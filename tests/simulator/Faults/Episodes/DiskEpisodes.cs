@@ -19,6 +19,7 @@ internal static class DiskEpisodes
         StuckUnderATrickle,
         LostDiskUnderANewMaster,
         AllVotersWiped,
+        DamagedLedgers,
         SnapshotsForAStalledDisk,
         AnswerOfAFormerDisk,
     ];
@@ -80,6 +81,19 @@ internal static class DiskEpisodes
         {
             Fits = cast.Spares.Count() >= cast.Dice.Shape.VoterCount,
             IsSlow = true,
+        };
+
+    // The voters are enough to bootstrap, and for a while they reach no node that knows the cluster (B8).
+    private static Episode DamagedLedgers(Cast cast) =>
+        new(
+            "damaged ledgers",
+            [
+                .. cast.Spares.Select(spare => cast.Isolate(spare, cast.Between(900, 950), cast.Between(2_000, 3_000))),
+                new Fault.WipedVoters(cast.Between(1_000, 1_050)) { IsDamage = true },
+            ]
+        )
+        {
+            Fits = cast.HasSpare && cast.Spares.Count() < cast.Dice.Shape.VoterCount,
         };
 
     // Only the log tells the next master that this disk went back, and nobody else can have its seat (B5).

@@ -1,0 +1,59 @@
+namespace ClusterRas.Protocol;
+
+/// <summary>Decides whether a node may write the first entry to an empty store: not after a lost ledger, unless an operator orders it (B8).</summary>
+internal sealed class StoreBootstrap(BackendContext context)
+{
+    private readonly BootstrapGuard guard = new(context);
+    private Input.FoundingOrdered? order;
+
+    /// <summary>The last read found no log, and this node has no cluster.</summary>
+    public bool IsStoreEmpty { get; set; }
+
+    public string? WaitsFor => guard.WaitsFor;
+
+    public LedgerLoss? Loss => IsStoreEmpty ? guard.Loss : null;
+
+    public bool IsAllowed => !context.Peers.KnowsCluster && (order is not null || guard.Loss is null);
+
+    /// <summary>For the first entry; null: nobody has ordered it.</summary>
+    public Warrant? Warrant => order?.Warrant;
+
+    public void OnOrdered(Input.FoundingOrdered ordered, ClusterId cluster)
+    {
+        if (WhyNot(ordered, cluster) is { } refusal)
+        {
+            context.Outlet.Emit(new Effect.Granted(ordered.Nonce, refusal));
+            return;
+        }
+
+        order = ordered;
+    }
+
+    public void OnWithdrawn(ulong nonce) => order = order?.Nonce == nonce ? null : order;
+
+    /// <summary>Called in each timer step.</summary>
+    public void Wake(bool hasMaster)
+    {
+        guard.NoteWait(IsStoreEmpty ? guard.LossReason : null);
+        if (order is not null && hasMaster)
+        {
+            context.Outlet.Emit(new Effect.Granted(order.Nonce, ""));
+            order = null;
+        }
+    }
+
+    private string? WhyNot(Input.FoundingOrdered ordered, ClusterId cluster)
+    {
+        if (!ordered.StartsEmpty && Loss is null)
+        {
+            return "this cluster runs on etcd: it has no voters, and its first node bootstraps it";
+        }
+
+        return guard.WhyNotOrdered(ordered, cluster)
+            ?? (
+                IsStoreEmpty
+                    ? null
+                    : "etcd is not known to be empty, so it may still have the ledger; see rasctl health"
+            );
+    }
+}
