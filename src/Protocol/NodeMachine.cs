@@ -105,6 +105,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         watch = new SilenceWatch(links, echo, options, outlet, nonce)
         {
             IsMaster = () => raft.IsReady,
+            ProbeGrace = context.ProbeGrace,
             IsKnown = node => master!.IsKnownSilent(node),
             TellVector = TellVector,
             BeatToSelf = BeatToSelf,

@@ -37,6 +37,7 @@ public class SilenceWatchTests
         outlet.Begin(now, effects);
         watch = new SilenceWatch(links, echo, new ProtocolOptions(), outlet, Process)
         {
+            ProbeGrace = _ => TimeSpan.Zero,
             IsMaster = () => isMaster,
             IsKnown = _ => isKnown,
             TellVector = () => vectorsTold++,

@@ -1,3 +1,5 @@
+using ClusterRas.Fabric;
+
 namespace ClusterRas.Protocol.Tests;
 
 /// <summary>More than a thousand agents panic at once.</summary>
@@ -24,6 +26,23 @@ public sealed class SiteStormTests
         Cluster.Stop(master);
         Cluster.Run(4.5);
         Cluster.Master.ShouldNotBe(master);
+    }
+
+    [Fact]
+    public void AServerThatPausesForTwoSeconds_IsNotUnresponsive_AndADeadOneIs()
+    {
+        Storm();
+        var follower = (Cluster.Master + 1) % 3;
+
+        Cluster.Freeze(follower);
+        Cluster.Run(2);
+        Cluster.Thaw(follower);
+        Cluster.Run(1);
+        site.Book.Incidents.Values.ShouldNotContain(one => one.Victim == new NodeId(follower));
+
+        Cluster.Stop(follower);
+        Cluster.Run(5);
+        site.Book.Incidents.Values.ShouldContain(one => one.Victim == new NodeId(follower));
     }
 
     [Fact]

@@ -21,4 +21,11 @@ internal sealed record BackendContext(
     /// <summary>How much longer than the election timeout a master may be unheard, unless it is reported to be going down.</summary>
     /// <remarks>With much of a site down, every server is busy, and an election only adds to the work of the next master.</remarks>
     public TimeSpan MasterGrace => State.Committed.Open.Count > AgentTurns.PerRound ? GraceInAStorm : TimeSpan.Zero;
+
+    /// <summary>How much longer than usual a server may take to answer a probe, unless it is reported to be going down.</summary>
+    /// <remarks>A server that is short of memory stops for a second or more to compact the state of a large site.</remarks>
+    public TimeSpan ProbeGrace(NodeId server) =>
+        State.Committed.Agents.Active.Count > AgentTurns.PerRound && State.Appended.OpenFatal(server) is null
+            ? GraceInAStorm
+            : TimeSpan.Zero;
 }

@@ -27,6 +27,9 @@ internal sealed class SilenceWatch(
     /// <summary>The log has an open claim that this node is silent.</summary>
     public required Func<NodeId, bool> IsKnown { get; init; }
 
+    /// <inheritdoc cref="BackendContext.ProbeGrace"/>
+    public required Func<NodeId, TimeSpan> ProbeGrace { get; init; }
+
     /// <summary>Tells the master now whom this node hears.</summary>
     public required Action TellVector { get; init; }
 
@@ -165,7 +168,7 @@ internal sealed class SilenceWatch(
 
         if (!suspicions.TryGetValue(peer, out var suspicion))
         {
-            suspicion = suspicions[peer] = new Suspicion(rhythm.ProbeWithin);
+            suspicion = suspicions[peer] = new Suspicion(rhythm.ProbeWithin + ProbeGrace(peer));
             Ask(peer, suspicion);
             outlet.Note(new Fact.NodeSuspected(peer, outlet.Now - sign, suspicion.Through));
         }
