@@ -108,6 +108,31 @@ public sealed class FullDiskTests : IDisposable
     }
 
     [Fact]
+    public async Task IdleServer_ShowsThatItsInodesAreUsedUp_AndThatItsLedgerIsGone()
+    {
+        Assert.SkipWhen(SmallDisk.WhyNot is not null, SmallDisk.WhyNot ?? "");
+        using var alone = new RealCluster(nodeCount: 1);
+        var node = alone[1];
+        node.Around = SmallDisk.Around(node, "size=400m,nr_inodes=100");
+        await alone.StartAsync();
+        var data = $"/proc/{node.ProcessId}/root{node.Data}";
+
+        Should.Throw<IOException>(() =>
+            Enumerable.Range(0, 100).ToList().ForEach(n => File.Create($"{data}/{n}").Dispose())
+        );
+        await ShowsAsync("free inodes");
+
+        File.Delete($"{data}/ledger.db");
+        await ShowsAsync("has disappeared");
+
+        Task ShowsAsync(string text) =>
+            alone.UntilAsync(
+                text,
+                async () => (await node.StatusAsync())?.Health.Problems.Any(one => one.Message.Contains(text)) == true
+            );
+    }
+
+    [Fact]
     public async Task ReadOnlyData_AtStart_IsRefused()
     {
         Assert.SkipWhen(SmallDisk.WhyNot is not null, SmallDisk.WhyNot ?? "");

@@ -1,6 +1,7 @@
 using ClusterRas.Evidence;
 using ClusterRas.Evidence.Store;
 using ClusterRas.Fabric;
+using ClusterRas.Files;
 using ClusterRas.Local;
 using ClusterRas.Node.Archive;
 
@@ -10,6 +11,8 @@ internal static class DiskSpaceRegistration
 {
     /// <summary>About what the ledger's write-ahead log needs between two checkpoints.</summary>
     private const long FreeBytesMin = 4 << 20;
+
+    private const ulong FreeInodesMin = 16;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
@@ -25,10 +28,16 @@ internal static class DiskSpaceRegistration
                 "disk space check",
                 async (_, stop) =>
                 {
+                    var (ledger, hasExisted) = (Path.Combine(options.DataFolder, "ledger.db"), false);
                     using var timer = new PeriodicTimer(Interval);
                     do
                     {
-                        var check = BlockingCall.StartAsync(() => Check(options));
+                        var check = BlockingCall.StartAsync(() =>
+                        {
+                            var exists = File.Exists(ledger);
+                            hasExisted |= exists;
+                            return hasExisted && !exists ? Deleted(options.Node.Name, ledger) : Check(options);
+                        });
                         Volatile.Write(ref found, await check.WaitAsync(stop).ConfigureAwait(false));
                     } while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
                 }
@@ -42,6 +51,14 @@ internal static class DiskSpaceRegistration
             node,
             $"{node} cannot store {what}: {reason}",
             $"check the free space and the permissions of the data directory on {node}"
+        );
+
+    private static HealthProblem Deleted(string node, string ledger) =>
+        HealthProblem.Critical(
+            "ledger_deleted",
+            node,
+            $"{ledger} on {node} has disappeared while rasd runs",
+            $"if it was moved, put it back; otherwise restart rasd on {node}, which copies it from a server that has it or needs a restore"
         );
 
     private static HealthProblem? Check(NodeOptions options)
@@ -58,6 +75,12 @@ internal static class DiskSpaceRegistration
                     $"{options.DataFolder} on {node} has under {FreeBytesMin >> 20} MiB free, so its next ledger write may stall",
                     $"free space in the data directory on {node}"
                 ),
+                _ when Inodes.FreeAt(options.DataFolder) < FreeInodesMin => HealthProblem.Warning(
+                    "disk_full",
+                    node,
+                    $"{options.DataFolder} on {node} has under {FreeInodesMin} free inodes, so it may take no new file",
+                    $"delete files on that file system of {node}; df -i shows its inodes"
+                ),
                 { TotalSize: > 0, AvailableFreeSpace: < ArchiveKeeper.FreeBytesMin and var free } => StoreFailed(
                     node,
                     free < TextStore.ReserveBytes ? "the archive or attachment texts" : "the archive",
@@ -68,7 +91,7 @@ internal static class DiskSpaceRegistration
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // The ledger reports a directory that is gone.
+            // A directory that is gone is reported as a deleted ledger.
             return null;
         }
     }
