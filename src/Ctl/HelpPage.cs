@@ -97,6 +97,7 @@ internal sealed class HelpPage : SynchronousCommandLineAction
             ),
             "rasctl fleet status" => Commands.FleetCommands.Help,
             "rasctl fleet events" => (Commands.FleetCommands.Help.Examples, ""),
+            "rasctl ledger restore" => Commands.LedgerRestoreCommand.Help,
             "rasctl ledger migrate" => (Commands.LedgerCommands.Help.Examples, ""),
             "rasctl nodes" or "rasctl nodes list" or "rasctl nodes label" or "rasctl nodes remove" => Commands
                 .NodesCommands
@@ -206,7 +207,7 @@ internal sealed class HelpPage : SynchronousCommandLineAction
                 """
                 --without alone is for a new installation; a majority of the control nodes must be running. If the
                 cluster has run before, start the missing node instead: it may hold the only copy of the ledger.
-                After --start-empty, the scheduler controller may resume nodes that the lost cluster had drained.
+                After --start-empty, the nodes that the lost cluster had drained stay so until you resume them.
                 """
             ),
             "rasctl recover" => (

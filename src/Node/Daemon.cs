@@ -1,3 +1,4 @@
+using ClusterRas.Fabric;
 using ClusterRas.Local;
 using ClusterRas.Node.Agents;
 using ClusterRas.Node.Archive;
@@ -28,7 +29,11 @@ namespace ClusterRas.Node;
 internal static class Daemon
 {
     /// <summary>Runs until a signal arrives, and returns the exit code.</summary>
-    public static async Task<int> RunAsync(NodeOptions options)
+    public static async Task<int> RunAsync(NodeOptions options) =>
+        await RunOnceAsync(options).ConfigureAwait(false) ?? ProcessImage.Restart();
+
+    /// <returns>Null: a restore has asked for a restart.</returns>
+    private static async Task<int?> RunOnceAsync(NodeOptions options)
     {
         ProcessLimits.StartWorkers();
 
@@ -45,6 +50,11 @@ internal static class Daemon
         using var signal = new StopSignal(log);
         try
         {
+            if (new LedgerReplacement(options.DataFolder).Finish(ClusterTime.Now) is { } setAside)
+            {
+                log.LedgerRestored(setAside);
+            }
+
             var app = Build(
                 options,
                 CoreState.Open(options, new ArchiveProgress(), log, signal.Received),
@@ -52,10 +62,13 @@ internal static class Daemon
                 logs
             );
             names.Resolve = app.Services.GetRequiredService<CurrentMap>().Name;
+            int exitCode;
             await using (app.ConfigureAwait(false))
             {
-                return await RasdHost.RunAsync(app, signal, log).ConfigureAwait(false);
+                exitCode = await RasdHost.RunAsync(app, signal, log).ConfigureAwait(false);
             }
+
+            return signal.Restarts ? null : exitCode;
         }
         catch (Exception error) when (error is LedgerException or IOException or UnauthorizedAccessException)
         {

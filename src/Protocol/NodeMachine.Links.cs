@@ -437,7 +437,7 @@ public sealed partial class NodeMachine
         }
 
         return !hello.Cluster.IsNone && !raft.Cluster.IsNone && hello.Cluster != raft.Cluster
-            ? $"cluster id mismatch: theirs {hello.Cluster}, ours {raft.Cluster}; check that both nodes use the right data directory"
+            ? $"cluster id mismatch: theirs {hello.Cluster}, ours {raft.Cluster}; check that both nodes use the right data directory, or repeat an interrupted rasctl ledger restore"
             : backend.RefusalOf(hello) ?? features.RefusalOf(hello, Book.FeatureLevel);
     }
 

@@ -57,7 +57,7 @@ public sealed class RestoreTests : IDisposable
         await RecoverAsync(alone, "n1");
     }
 
-    private static async Task RecoverAsync(RealCluster cluster, string lost)
+    internal static async Task RecoverAsync(RealCluster cluster, string lost)
     {
         string[] names = ["--lost", lost];
         var word = "";

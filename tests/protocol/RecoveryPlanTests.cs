@@ -86,7 +86,7 @@ public class RecoveryPlanTests
     {
         var empty = Says(3, 4) with { Cluster = default };
         Plan(empty, Says(4)).Chosen.Node.ShouldBe(new NodeId(4));
-        Problem(empty).ShouldBe("every survivor's ledger is empty; restore a backup with rasd --restore first");
+        Problem(empty).ShouldBe("every survivor's ledger is empty; restore a backup: rasctl ledger restore FILE");
     }
 
     [Theory]

@@ -113,7 +113,7 @@ public class RecoveryRefusedTests
     {
         var cluster = Joined(3, 3);
         Problems(cluster, [], [0, 1, 2])
-            .ShouldBe(["every survivor's ledger is empty; restore a backup with rasd --restore first"]);
+            .ShouldBe(["every survivor's ledger is empty; restore a backup: rasctl ledger restore FILE"]);
     }
 
     [Fact]

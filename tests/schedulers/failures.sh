@@ -121,12 +121,17 @@ passed "marks of another cluster's node, or of an incident that rasd does not kn
 
 admit_agents
 join_agent
+eventually is_blocked other1 "not in this server's log"
+admin nodes quarantine other1 --why 'to have an incident of its own' >>report.log
+own=$(admin events list --victim other1 --count 1 --json | jq -e '(.incidents // [.])[0].id')
+admin nodes release other1 --why fine >>report.log
+plant other1 "$own"
 eventually is_free other1
 stop other1
 eventually shows '.nodes[0].state == "agent_down"' nodes other1
-plant other1 1
+plant other1 "$own"
 eventually is_blocked other1 'no heartbeats'
-is_marked other1 1 panic
+is_marked other1 "$own" panic
 admin nodes remove other1 --force >>report.log
 passed "an agent's mark is removed only while the agent is up"
 

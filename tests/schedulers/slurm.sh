@@ -105,7 +105,7 @@ further_steps() {
     scontrol update NodeName=n2,other1 State=POWER_DOWN
     eventually state_matches n2 'idle[%~]|none'
     next_pass
-    state_matches other1 'down[%~]|ClusterRas incident 1: *'
+    state_matches other1 'down[%~]|ClusterRas incident *: *'
     passed "a marked node of this cluster is released once power saving has shut it down"
 
     boot n3

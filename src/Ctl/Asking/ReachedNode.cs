@@ -36,6 +36,8 @@ internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status,
 
     public Readiness.ReadinessClient Readiness => new(channel);
 
+    public Restore.RestoreClient Restore => new(channel);
+
     public Scheduler.SchedulerClient Scheduler => new(channel);
 
     public SentryDrivers.SentryDriversClient Sentry => new(channel);

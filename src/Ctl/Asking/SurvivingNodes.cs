@@ -59,7 +59,7 @@ internal sealed record SurvivingNodes(ImmutableArray<string> Survivors, Immutabl
     /// <exception cref="RefusedException">Somebody does not answer; all who do not are told.</exception>
     public async Task<AskedSurvivors> AskAsync(CancellationToken stop)
     {
-        var attempts = await Task.WhenAll(Survivors.Select(name => TryAsync(name, stop))).ConfigureAwait(false);
+        var attempts = await Task.WhenAll(Survivors.Select(new EachServer(Plan, stop).TryAsync)).ConfigureAwait(false);
         stop.ThrowIfCancellationRequested();
         var silent = attempts
             .Where(attempt => attempt.Reached is null)
@@ -79,21 +79,6 @@ internal sealed record SurvivingNodes(ImmutableArray<string> Survivors, Immutabl
         }
 
         return asked;
-    }
-
-    private async Task<(ReachedNode? Reached, string Found)> TryAsync(string name, CancellationToken stop)
-    {
-        var failed = new List<Attempt>();
-        var own = Plan with { Doors = [.. Plan.Doors.Where(door => door.NodeName == name)], IsOneNode = true };
-        var reached = await Reach.TryAsync(own, failed, stop).ConfigureAwait(false);
-        if (reached is not null && reached.Status.NodeName != name)
-        {
-            var found = $"{reached.Door} calls itself {reached.Name}: the topology file and the address do not agree";
-            reached.Dispose();
-            return (null, found);
-        }
-
-        return (reached, string.Join("; ", failed.Select(attempt => $"{attempt.Door}: {attempt.Found}")));
     }
 
     private static ImmutableArray<string> Names(string text) =>

@@ -28,16 +28,18 @@ internal static class LedgerCommands
                 ("rasctl ledger backup /mnt/backups --keep 7", "add a backup there, and keep the newest seven"),
                 ("rasctl ledger verify ras.db", "check a backup"),
                 ("rasctl ledger verify --node n03", "check a running node"),
+                ("rasctl ledger restore ras.db", "restore a backup into new servers"),
                 ("rasctl ledger migrate /var/lib/clusterras", "copy a stopped node's ledger into etcd"),
             ],
-            "Restore with rasd --restore FILE. Exit codes: 0 complete, 1 incomplete, damaged or no answer, 2 unusable path."
+            "Exit codes: 0 complete, 1 incomplete, damaged or no answer, 2 unusable path."
         );
 
     public static Command Create(AskingOptions asking, Surroundings surroundings) =>
-        new("ledger", "Back up, verify and migrate a node's ledger.")
+        new("ledger", "Back up, verify, restore and migrate a node's ledger.")
         {
             LedgerBackupCommand.Create(asking, surroundings),
             Verify(asking, surroundings),
+            LedgerRestoreCommand.Create(asking, surroundings),
             LedgerMigrateCommand.Create(asking, surroundings),
         };
 

@@ -36,7 +36,7 @@ internal static class TopologyApplyCommand
                 var next = MapFiles.Load(path, surroundings);
                 var wanted = OntoOf(parsed.GetValue(onto));
                 var plan = asking.Plan(parsed, surroundings);
-                using var asked = await Reach.AnyAsync(plan, surroundings, stop).ConfigureAwait(false);
+                using var asked = await ReachMemberAsync(plan, surroundings, stop).ConfigureAwait(false);
                 var live = await LiveMap.OfAsync(asked, stop).ConfigureAwait(false);
                 var (now, version, _) = live;
                 var isOntoOther =
@@ -110,6 +110,27 @@ internal static class TopologyApplyCommand
 
     /// <param name="Version">Of <paramref name="Before"/>.</param>
     private sealed record MapChange(Topology Before, ulong Version, Topology After, TopologyDiff Diff, bool UsesTls);
+
+    /// <summary>Prefers a server that belongs to a cluster: empty ones may be unable to join until this very file is applied.</summary>
+    private static async Task<ReachedNode> ReachMemberAsync(
+        AskPlan plan,
+        Surroundings surroundings,
+        CancellationToken stop
+    )
+    {
+        var asked = await Reach.AnyAsync(plan, surroundings, stop).ConfigureAwait(false);
+        if (asked.Status.Cluster.Length > 0 || plan.IsOneNode || plan.Map is null)
+        {
+            return asked;
+        }
+
+        var servers = new EachServer(plan, stop);
+        var answers = await Task.WhenAll(servers.Names.Select(servers.TryAsync)).ConfigureAwait(false);
+        List<ReachedNode> all = [asked, .. answers.Select(static answer => answer.Reached).OfType<ReachedNode>()];
+        var chosen = all.Find(static node => node.Status.Cluster.Length > 0) ?? asked;
+        all.FindAll(node => node != chosen).ForEach(static node => node.Dispose());
+        return chosen;
+    }
 
     private static void RefuseNewLinkLocal(Topology now, Topology next)
     {

@@ -16,6 +16,7 @@ public sealed class EtcdLog(EtcdConnection etcd, string cluster, EtcdLogCodec co
     private const int BatchBytesMax = 256 * 1024;
     private const int ChunkBytes = 32 * 1024;
     private const int PageKeys = 500;
+    private const int ImportAttemptsMax = 5;
     private static readonly TimeSpan BulkTimeout = TimeSpan.FromSeconds(10);
 
     private int batchMax = 120;
@@ -44,25 +45,45 @@ public sealed class EtcdLog(EtcdConnection etcd, string cluster, EtcdLogCodec co
         }
         catch (InvalidDataException error)
         {
-            throw new EtcdException(
-                $"the log under {Directory} in etcd is damaged or from a newer release: {error.Message}"
-            );
+            throw Unreadable(error);
         }
     }
 
     /// <summary>Creates the cluster's log from a ledger. It appears in one transaction, or not at all.</summary>
     /// <returns>False: etcd already has another log under this name, which was not changed.</returns>
-    public async Task<bool> ImportAsync(ClusterId id, Term term, Snapshot whole, CancellationToken stop)
+    public Task<bool> ImportAsync(ClusterId id, Term term, Snapshot whole, CancellationToken stop) =>
+        ImportAsync(id, term, whole, replaced: default, stop);
+
+    /// <param name="replaced">A cluster whose log may be overwritten, even while its master runs.</param>
+    /// <inheritdoc cref="ImportAsync(ClusterId, Term, Snapshot, CancellationToken)"/>
+    public async Task<bool> ImportAsync(
+        ClusterId id,
+        Term term,
+        Snapshot whole,
+        ClusterId replaced,
+        CancellationToken stop
+    )
     {
         var head = new StoreHead(id, 1, term, whole.LastIndex)
         {
             Snapshot = new(whole.LastIndex, Hash(codec.WriteSnapshot(whole))),
         };
         var request = new RangeRequest { Key = HeadKey };
-        if ((await etcd.RangeAsync(request, stop).ConfigureAwait(false)).Kvs.Count == 0)
+        for (var attempt = 0; attempt < ImportAttemptsMax; attempt++)
         {
+            if (!IsReplaceable(await ReadHeadAsync().ConfigureAwait(false)))
+            {
+                break;
+            }
+
             await UploadAsync(whole, stop).ConfigureAwait(false);
-            if (await SwapAsync(new(null, head, []), stop).ConfigureAwait(false) is StoreEvent.Changed)
+
+            // Read again, because a running master keeps changing the head.
+            var present = await ReadHeadAsync().ConfigureAwait(false);
+            if (
+                IsReplaceable(present)
+                && await SwapAsync(new(present, head, []), stop).ConfigureAwait(false) is StoreEvent.Changed
+            )
             {
                 return true;
             }
@@ -71,6 +92,21 @@ public sealed class EtcdLog(EtcdConnection etcd, string cluster, EtcdLogCodec co
         // An earlier attempt may have succeeded without an answer.
         return (await etcd.RangeAsync(request, stop).ConfigureAwait(false)).Kvs is [var found]
             && found.Value == StoreValues.Write(head);
+
+        bool IsReplaceable(StoreHead? present) => present is null || present.Cluster == replaced;
+
+        async Task<StoreHead?> ReadHeadAsync()
+        {
+            var reply = await etcd.RangeAsync(request, stop).ConfigureAwait(false);
+            try
+            {
+                return reply.Kvs is [var pair] ? StoreValues.ReadHead(pair) : null;
+            }
+            catch (InvalidDataException error)
+            {
+                throw Unreadable(error);
+            }
+        }
     }
 
     /// <summary>Passes on changes and signals from now on. It never resumes at a revision, so etcd may compact at any time.</summary>
@@ -109,6 +145,9 @@ public sealed class EtcdLog(EtcdConnection etcd, string cluster, EtcdLogCodec co
         {
             RequestDeleteRange = new() { Key = from, RangeEnd = end },
         };
+
+    private EtcdException Unreadable(InvalidDataException error) =>
+        new($"the log under {Directory} in etcd is damaged or from a newer release: {error.Message}");
 
     private ByteString Key(string name) => ByteString.CopyFromUtf8(Directory + name);
 

@@ -18,7 +18,7 @@ public static class HostingRegistration
             .AddSingleton<FeatureSupervisor>()
             .AddProblemSource(provider => provider.GetRequiredService<FeatureSupervisor>().Problems)
             // Not AddSystemd(), which does nothing unless it recognises systemd as the parent process.
-            .AddSingleton<ISystemdNotifier, SystemdNotifier>()
+            .AddSingleton<ISystemdNotifier>(_ => new RestartAwareNotifier(new SystemdNotifier(), signal))
             .AddSingleton<IHostLifetime, SystemdLifetime>()
             // Kestrel must not wait for streams, which never end. Our services keep their own time limits.
             .Configure<HostOptions>(host => host.ShutdownTimeout = TimeSpan.Zero);

@@ -7,15 +7,24 @@ public sealed class StopSignal : IDisposable
 {
     private readonly TaskCompletionSource received = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly PosixSignalRegistration[] registrations;
+    private volatile bool isStopped;
 
     public StopSignal(ILogger log) =>
         registrations = [On(PosixSignal.SIGTERM, log), On(PosixSignal.SIGINT, log), On(PosixSignal.SIGHUP, log)];
 
     public Task Received => received.Task;
 
+    /// <summary>The process is stopping only to start again.</summary>
+    public bool Restarts => Received.IsCompleted && !isStopped;
+
     /// <summary>Stops the process as a signal would.</summary>
+    /// <param name="restarts">The process then starts again, unless a signal arrives.</param>
     /// <returns>False: it is stopping already.</returns>
-    public bool Raise() => received.TrySetResult();
+    public bool Raise(bool restarts = false)
+    {
+        isStopped |= !restarts;
+        return received.TrySetResult();
+    }
 
     public void Dispose() => Array.ForEach(registrations, registration => registration.Dispose());
 
@@ -26,7 +35,7 @@ public sealed class StopSignal : IDisposable
             {
                 context.Cancel = true;
                 log.Stopping(signal);
-                received.TrySetResult();
+                Raise();
             }
         );
 }

@@ -7,6 +7,9 @@ namespace ClusterRas.Node;
 /// <summary>Creates a core's etcd back end and logs its state.</summary>
 internal static partial class EtcdWiring
 {
+    public static EtcdLogCodec Codec { get; } =
+        new(EntryCodec.Encode, EntryCodec.Decode, SnapshotCodec.Encode, SnapshotCodec.Decode);
+
     /// <summary>Null with the embedded Raft.</summary>
     /// <param name="cluster">The cluster of the node's ledger.</param>
     public static EtcdBackend? Create(NodeOptions options, ClusterId cluster, Action<Input> post)
@@ -17,8 +20,7 @@ internal static partial class EtcdWiring
         }
 
         var isMarked = false;
-        var codec = new EtcdLogCodec(EntryCodec.Encode, EntryCodec.Decode, SnapshotCodec.Encode, SnapshotCodec.Decode);
-        return new EtcdBackend(settings, options.Topology.Cluster, options.Protocol, codec)
+        return new EtcdBackend(settings, options.Topology.Cluster, options.Protocol, Codec)
         {
             Post = news =>
             {

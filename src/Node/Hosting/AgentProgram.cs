@@ -1,12 +1,11 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
-using System.Runtime.InteropServices;
 using ClusterRas.Local;
 
 namespace ClusterRas.Node;
 
 /// <summary><c>rasd agent</c>, which is a program of its own: the server's code would double an agent's resident memory.</summary>
-internal static partial class AgentProgram
+internal static class AgentProgram
 {
     // It is also called rasd, so that the process keeps its name.
     private const string RelativePath = "../libexec/clusterras/agent/rasd";
@@ -16,8 +15,7 @@ internal static partial class AgentProgram
     public static int Run(string[] arguments)
     {
         var path = Path.GetFullPath(RelativePath, AppContext.BaseDirectory);
-        _ = Exec(path, [Environment.ProcessPath, .. arguments, null]);
-        var reason = Marshal.GetLastPInvokeErrorMessage();
+        var reason = ProcessImage.Replace(path, [Environment.ProcessPath, .. arguments]);
         System.Console.Error.WriteLine(
             $"rasd: cannot run the agent's program {path}: {reason}; install the whole package, or copy libexec/clusterras/agent with rasd"
         );
@@ -41,7 +39,4 @@ internal static partial class AgentProgram
         });
         return command;
     }
-
-    [LibraryImport("libc", EntryPoint = "execv", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Exec(string path, string?[] arguments);
 }

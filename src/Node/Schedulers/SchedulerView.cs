@@ -82,7 +82,22 @@ internal static class SchedulerView
             FindSuspect = () => crash is null ? null : JobToHold(crash, repeats),
             Conditions = [.. known.Conditions.Select(one => one with { HadReboot = rebootedFor.Contains(one.Type) })],
             InMaintenance = book.NoticeRules.IsInMaintenance(node.Id, now),
+            IsForeignIncident = incident => IsForeign(status, node, incident),
         };
+    }
+
+    // New servers that replace lost ones count from 1 again, and soon pass the numbers in the scheduler's marks.
+    private static bool IsForeign(NodeStatus status, TopologyNode node, ulong number)
+    {
+        var incidents = status.Book.Incidents;
+        if (incidents.GetValueOrDefault(new(new((long)number))) is { } incident)
+        {
+            return status.Nodes.NameOf(incident.Victim) != node.Name;
+        }
+
+        // Below this limit none has been dropped.
+        var closedMax = status.Map.Topology.Tuning[ClusterOption.ClosedIncidentsMax];
+        return incidents.Values.Where(static one => !one.IsOngoing).Take(closedMax).Count() < closedMax;
     }
 
     // One hold for a series of crashes, so that an administrator's release stands.

@@ -43,6 +43,7 @@ internal static class AccessRules
             ["clusterras.v1.Link", "Open" or "Bulk"] => AccessRole.Node,
             ["clusterras.v1.Events", "Report" or "Subscribe" or "Complete"] => AccessRole.Reporter,
             ["clusterras.v1.Readiness", "CheckNode" or "CheckCluster"] => AccessRole.Viewer,
+            ["clusterras.v1.Restore", _] => AccessRole.Admin,
             ["clusterras.v1.Scheduler", "GetScheduler"] => AccessRole.Viewer,
             ["clusterras.v1.Statistics", "GetStats"] => AccessRole.Viewer,
             ["clusterras.v1.Statistics", "GetHistory"] => AccessRole.Admin,

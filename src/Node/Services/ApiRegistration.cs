@@ -38,6 +38,7 @@ internal static class ApiRegistration
             .AddSingleton<RecoveryDoor>()
             .AddSingleton<ClusterService>()
             .AddSingleton<NodesService>()
+            .AddSingleton<Restoring.RestoreService>()
             .AddSingleton(provider => new EventsService(
                 provider.GetRequiredService<NodeOptions>().Node.Id,
                 provider.GetRequiredService<CurrentMap>(),
@@ -65,6 +66,7 @@ internal static class ApiRegistration
         routes.MapGrpcService<NodesService>();
         routes.MapGrpcService<ReadinessService>();
         routes.MapGrpcService<NotificationsService>();
+        routes.MapGrpcService<Restoring.RestoreService>();
         routes.MapGrpcService<Schedulers.SchedulerService>();
         routes.MapGrpcService<Sources.SentryDriversService>();
         routes.MapGrpcService<LinkService>();
@@ -88,6 +90,7 @@ internal static class ApiRegistration
             Wire.V1.Nodes.Descriptor,
             Wire.V1.Readiness.Descriptor,
             Wire.V1.Notifications.Descriptor,
+            Wire.V1.Restore.Descriptor,
             Wire.V1.Scheduler.Descriptor,
             Wire.V1.SentryDrivers.Descriptor,
             Wire.V1.SerialConsoles.Descriptor,

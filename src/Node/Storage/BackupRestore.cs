@@ -5,7 +5,7 @@ using ClusterRas.Storage.Archive;
 
 namespace ClusterRas.Node;
 
-/// <summary><c>rasd --restore</c>: makes a data directory of a backup.</summary>
+/// <summary>Makes a data directory of a backup.</summary>
 internal static class BackupRestore
 {
     private const int PackTextsMax = 32;
@@ -37,14 +37,7 @@ internal static class BackupRestore
     /// <summary>The master answers a report to its witness, so another node would resend it forever.</summary>
     private static string? OtherNodeWarning(StoredState state, NodeOptions options)
     {
-        var origin = (state.Snapshot?.Entries ?? [])
-            .Concat(state.Entries)
-            .Select(static entry => entry.Payload)
-            .OfType<EntryPayload.Joined>()
-            .Where(joined => joined.Disk == state.Disk)
-            .Select(static joined => joined.Node)
-            .Concat(state.Outbox.Select(static stored => stored.Report.Id.Witness))
-            .LastOrDefault(options.Node.Id);
+        var origin = BackupLog.OriginOf(state) ?? options.Node.Id;
         if (origin == options.Node.Id)
         {
             return null;

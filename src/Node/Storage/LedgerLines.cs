@@ -28,6 +28,15 @@ internal static partial class LedgerLines
     )]
     public static partial void LedgerVolatile(this ILogger log, string folder, string storage);
 
+    /// <summary group="Disk and ledger">rasctl ledger restore has replaced this server's data.</summary>
+    /// <remarks>Delete the folder once you no longer need it.</remarks>
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        EventName = "ledger.restored",
+        Message = "Restarted for a restore; the former data is kept in {SetAside}"
+    )]
+    public static partial void LedgerRestored(this ILogger log, string setAside);
+
     /// <summary group="Disk and ledger">rasd found something unusual while opening the ledger.</summary>
     [LoggerMessage(Level = LogLevel.Warning, EventName = "ledger.note", Message = "Ledger: {Note}")]
     public static partial void LedgerNote(this ILogger log, string note);

@@ -35,14 +35,32 @@ internal sealed class MapDesk(MapInForce map, IReplicatedLog raft, ClusterState 
             return reason;
         }
 
-        var entry = new EntryPayload.MapChanged(
-            map.Version + 1,
-            new([.. map.Ancestors.TakeLast(MapRecord.AncestorsMax - 1), map.Digest]),
-            wish.Text,
-            FormerOf(next),
-            wish.Warrant
-        );
+        var entry = Change(map.Topology, map.Version, map.Ancestors, map.Former, next, wish.Text, wish.Warrant);
         return raft.Propose(entry) ? "" : MasterReply.Busy;
+    }
+
+    /// <summary>The entry that replaces the topology <paramref name="now"/>, whose version, ancestors and former nodes are given.</summary>
+    public static EntryPayload.MapChanged Change(
+        Topology now,
+        long version,
+        EquatableArray<string> ancestors,
+        EquatableArray<FormerNode> former,
+        Topology next,
+        string text,
+        Warrant warrant
+    )
+    {
+        var gone = former
+            .Concat(now.Nodes.Select(node => new FormerNode(node.Id, node.Name)))
+            .Where(node => next.FindNode(node.Node) is null)
+            .OrderBy(node => node.Node);
+        return new(
+            version + 1,
+            [.. ancestors.TakeLast(MapRecord.AncestorsMax - 1), now.Digest.ToString()],
+            text,
+            [.. gone],
+            warrant
+        );
     }
 
     private string? WhyNotNow(EntryPayload.MapChanged wish)
@@ -98,12 +116,4 @@ internal sealed class MapDesk(MapInForce map, IReplicatedLog raft, ClusterState 
 
         return MemberIds.WhyNot(now, map.Former, next) ?? backendRules?.WhyNot(next);
     }
-
-    private EquatableArray<FormerNode> FormerOf(Topology next) =>
-        new([
-            .. map
-                .Former.Concat(map.Topology.Nodes.Select(node => new FormerNode(node.Id, node.Name)))
-                .Where(node => next.FindNode(node.Node) is null)
-                .OrderBy(node => node.Node),
-        ]);
 }

@@ -7,7 +7,7 @@ internal sealed partial class RaftMachine
 {
     /// <summary>The lost ones may have had masters of whom no survivor has heard, and a term has one master only (S1), also for those
     /// outside who are fenced by it. More elections than this take days.</summary>
-    private const long TermsApart = 1_000_000;
+    internal const long TermsApart = 1_000_000;
 
     /// <summary>The recoveries of this cluster: those on the own disk, or what a peer told before the log has it. Never fewer.</summary>
     /// <remarks>One that is not on the own disk yet is told to nobody: after a crash it never was.</remarks>

@@ -40,7 +40,7 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
         FindMistakes(Name, newest, said, lost, problems);
         if (newest is null)
         {
-            problems.Add("every survivor's ledger is empty; restore a backup with rasd --restore first");
+            problems.Add("every survivor's ledger is empty; restore a backup: rasctl ledger restore FILE");
             return (null, new([.. problems]));
         }
 

@@ -46,6 +46,9 @@ public sealed record ClusterNode(string Name, Presence Presence)
     /// <summary>The Slurm job that has just been running in the same crash here as elsewhere, unless it has had its hold. It searches all incidents.</summary>
     public Func<Protocol.Workload?> FindSuspect { get; init; } = static () => null;
 
+    /// <summary>This cluster has never had the incident of that number for this node, so the mark is from a lost ledger.</summary>
+    public Func<ulong, bool> IsForeignIncident { get; init; } = static _ => false;
+
     public static ClusterNode Of(V1.NodeView view) =>
         new(view.Name, PresenceOf(view))
         {

@@ -37,6 +37,8 @@ internal sealed class NodeRules
         return rules.Select(static rule => rule()).OfType<Step>();
     }
 
+    private bool IsUnknown(Mark mark) => mark.Incident > cluster.Index || node.IsForeignIncident(mark.Incident);
+
     private Step? MarkFailure()
     {
         if (Failure is not { IsMarked: false } failure)
@@ -91,7 +93,7 @@ internal sealed class NodeRules
             return Wait($"{target.Name} is marked for the node {PlainText.Of(target.MarkedFor!)}");
         }
 
-        if (mark.Incident > cluster.Index && !(mark.IsFailure && target.IsPoweredDown))
+        if (IsUnknown(mark) && !(mark.IsFailure && target.IsPoweredDown))
         {
             return Wait($"it is marked for {mark}, which is not in this server's log");
         }
@@ -179,7 +181,7 @@ internal sealed class NodeRules
 
     private Step? Eviction()
     {
-        if (target.Mark is not { IsFailure: true } mark || mark.Incident > cluster.Index || IsAnothersMark)
+        if (target.Mark is not { IsFailure: true } mark || IsUnknown(mark) || IsAnothersMark)
         {
             return null;
         }

@@ -36,9 +36,7 @@ public static class LedgerExport
                 throw new LedgerException($"{path} is damaged: {damage}.");
             }
 
-            using var connection = SqliteConnection.OpenForReading(copy.Database, LedgerWriter.BusyTimeout);
-            connection.Execute("PRAGMA trusted_schema=OFF");
-            return ((LedgerFinding.Sound)new LedgerExam(connection).Run(null)).State;
+            return ReadVerified(copy.Database);
         }
         catch (Exception error)
             when (error is SqliteException or IOException or UnauthorizedAccessException or ArgumentException)
@@ -49,6 +47,14 @@ public static class LedgerExport
         {
             scratch?.Delete(recursive: true);
         }
+    }
+
+    /// <summary>Reads a database in place that has passed <see cref="LedgerVerifier"/>.</summary>
+    public static StoredState ReadVerified(string path)
+    {
+        using var connection = SqliteConnection.OpenForReading(path, LedgerWriter.BusyTimeout);
+        connection.Execute("PRAGMA trusted_schema=OFF");
+        return ((LedgerFinding.Sound)new LedgerExam(connection).Run(null)).State;
     }
 
     /// <summary>Null for a backup. A node's database file stands for its directory.</summary>

@@ -70,6 +70,8 @@ internal sealed class RealNode : IDisposable
 
     public Events.EventsClient Programs => new(channel);
 
+    public Restore.RestoreClient Restore => new(channel);
+
     public Probe.HealthClient Health => new(channel);
 
     /// <summary>The process is there, frozen or not.</summary>

@@ -249,6 +249,25 @@ public sealed class SchedulerTests : IDisposable
     }
 
     [Fact]
+    public void AMarkOfALostLedger_IsNotReleased_EvenOnceTheLogHasPassedItsNumber()
+    {
+        var site = new SickSite(racks: 3);
+        var condition = new Condition("oops", "", ConditionSeverity.Info, "BUG", ConditionClearing.Reboot);
+        var (own, ofAnother) = (site.Set(1, condition), site.Set(2, condition));
+
+        IsReleased(own).ShouldBeTrue();
+        IsReleased(ofAnother).ShouldBeFalse();
+        IsReleased(5).ShouldBeFalse();
+
+        bool IsReleased(long incident)
+        {
+            var target = new SchedulerNode("cn1") { Mark = new(false, (ulong)incident, "x"), IsOutOfService = true };
+            var plan = Planner.Make(SchedulerView.Of(site.Site.Status(), null, 0), [target], Settings);
+            return plan.Steps.Any(step => step.Kind == StepKind.Release);
+        }
+    }
+
+    [Fact]
     public void TheSettingsOfRelease030_AreAllRead()
     {
         var read = SchedulerSettings.Read(

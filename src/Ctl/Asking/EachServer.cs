@@ -1,0 +1,36 @@
+using System.Collections.Immutable;
+
+namespace ClusterRas.Ctl.Asking;
+
+/// <summary>Reaches the servers of a topology one by one, by name.</summary>
+internal sealed class EachServer(AskPlan plan, CancellationToken stop)
+{
+    public ImmutableArray<string> Names { get; } =
+    [.. plan.Doors.Select(door => door.NodeName!).Distinct().Order(StringComparer.Ordinal)];
+
+    public CancellationToken Stop => stop;
+
+    /// <returns>The connection, or null and what was found instead.</returns>
+    public async Task<(ReachedNode? Reached, string Found)> TryAsync(string name)
+    {
+        var failed = new List<Attempt>();
+        var own = plan with { Doors = [.. plan.Doors.Where(door => door.NodeName == name)], IsOneNode = true };
+        var reached = await Reach.TryAsync(own, failed, stop).ConfigureAwait(false);
+        if (reached is not null && reached.Status.NodeName != name)
+        {
+            var found = $"{reached.Door} calls itself {reached.Name}: the topology file and the address do not agree";
+            reached.Dispose();
+            return (null, found);
+        }
+
+        return (reached, string.Join("; ", failed.Select(attempt => $"{attempt.Door}: {attempt.Found}")));
+    }
+
+    /// <exception cref="RefusedException">It does not answer.</exception>
+    public async Task<ReachedNode> ConnectAsync(string name, string advice)
+    {
+        var (reached, found) = await TryAsync(name).ConfigureAwait(false);
+        stop.ThrowIfCancellationRequested();
+        return reached ?? throw RefusedException.No($"{found}\n  {advice}");
+    }
+}

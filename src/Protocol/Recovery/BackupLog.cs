@@ -1,0 +1,138 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>The log of a backup, and the entries with which one server continues it on a new topology.</summary>
+/// <remarks>As in a quorum recovery, entries beyond the stored commit index count: they may have been acked.</remarks>
+public sealed class BackupLog
+{
+    private readonly StoredState stored;
+    private readonly RaftLog log;
+
+    /// <summary>Replays a verified backup.</summary>
+    public BackupLog(StoredState stored)
+    {
+        this.stored = stored;
+        log = new RaftLog(stored);
+        Book = Replay(log.UpTo(log.LastIndex));
+    }
+
+    /// <summary>The state after its last entry.</summary>
+    public IncidentBook Book { get; }
+
+    /// <summary>Its last entry's term and index.</summary>
+    public (Term Term, LogIndex Index) Last => (log.LastTerm, log.LastIndex);
+
+    /// <summary>When its last dated entry was written; null: it has none.</summary>
+    public long? LastUnixMs => log.UpTo(log.LastIndex).Max(static entry => entry.UnixMs);
+
+    /// <summary>The topology that it has; null: none was ever applied, or it cannot be read.</summary>
+    private Topology? Topology => Book.Map.Change is { } change ? MapInForce.Read(change.Text, out _) : null;
+
+    /// <summary>The state that these entries leave.</summary>
+    public static IncidentBook Replay(IEnumerable<Entry> entries) =>
+        entries.Aggregate(IncidentBook.Empty, static (book, entry) => book.Apply(entry, default));
+
+    /// <summary>The node that a ledger came from; null: it does not say.</summary>
+    public static NodeId? OriginOf(StoredState state) =>
+        (state.Snapshot?.Entries ?? [])
+            .Concat(state.Entries)
+            .Select(static entry => entry.Payload)
+            .OfType<EntryPayload.Joined>()
+            .Where(joined => joined.Disk == state.Disk)
+            .Select(static joined => (NodeId?)joined.Node)
+            .Concat(state.Outbox.Select(static stored => (NodeId?)stored.Report.Id.Witness))
+            .LastOrDefault();
+
+    /// <summary>The server that gets the backup. Only the one that it came from can send its pending reports.</summary>
+    public NodeId FirstServer(Topology next) =>
+        OriginOf(stored) is { } origin && next.ControlGroup.Contains(origin) ? origin : next.ControlGroup[0];
+
+    /// <summary>Whether the restore records <paramref name="next"/> as a new version of the topology.</summary>
+    public bool ChangesTopology(Topology next) => Topology is { } old && old.Digest != next.Digest;
+
+    /// <summary>Why it cannot be restored into servers with this topology; null: it can.</summary>
+    public string? WhyNot(Topology next)
+    {
+        if (Book.Founding is null || stored.HardState.RetiredBy != 0)
+        {
+            return $"its server {(Book.Founding is null ? "had not joined a cluster" : "was excluded by a recovery")}; use another backup";
+        }
+
+        if (log.Epoch >= RecoveryPlan.EpochMax)
+        {
+            return $"its cluster has reached the limit of {RecoveryPlan.EpochMax} recoveries";
+        }
+
+        if (next.Nodes.FirstOrDefault(node => Book.Agents.IdOf(node.Name) is not null) is { } agent)
+        {
+            return $"{agent.Name} is an agent in the backup; give the server another name in the topology";
+        }
+
+        if (Book.Map.Change is not { } change)
+        {
+            return null;
+        }
+
+        if (Topology is not { } old)
+        {
+            return "this release cannot read its topology; use the release that wrote it";
+        }
+
+        if (old.Cluster != next.Cluster)
+        {
+            return $"it is of cluster \"{old.Cluster}\", but the topology is for \"{next.Cluster}\"";
+        }
+
+        if (old.DieCount != next.DieCount)
+        {
+            return $"its servers have {old.DieCount} rails, and those of the topology {next.DieCount}; keep that number";
+        }
+
+        return MemberIds.WhyNot(old, change.Former, next);
+    }
+
+    /// <summary>A quorum recovery that leaves <paramref name="self"/> as the only voter, and then the new topology.</summary>
+    public DiskWrite Continuation(Voter self, Topology next, Warrant warrant)
+    {
+        var term = new Term(stored.HardState.Term.Value + RaftMachine.TermsApart);
+        List<EntryPayload> payloads =
+        [
+            new EntryPayload.Recovered(log.Epoch + 1, log.LastTerm, self, log.Voters, warrant),
+        ];
+        if (Book.Map.Change is { } change && Topology is { } old && old.Digest != next.Digest)
+        {
+            payloads.Add(
+                MapDesk.Change(
+                    old,
+                    change.Version,
+                    change.Ancestors,
+                    change.Former,
+                    next,
+                    TopologyFile.Write(next),
+                    warrant
+                )
+            );
+        }
+
+        return DiskWrite.Nothing with
+        {
+            HardState = new(stored.HardState.Cluster, term, null),
+            Append =
+            [
+                .. payloads.Select(
+                    (payload, at) =>
+                        new Entry(new(log.LastIndex.Value + 1 + at), term, payload) { UnixMs = warrant.UnixMs }
+                ),
+            ],
+        };
+    }
+
+    /// <summary>The whole log with its <see cref="Continuation"/>, for an external store.</summary>
+    public Snapshot Whole(DiskWrite continuation) =>
+        new(
+            continuation.Append[^1].Index,
+            continuation.Append[^1].Term,
+            [.. log.UpTo(log.LastIndex), .. continuation.Append]
+        );
+}

@@ -1,0 +1,91 @@
+namespace ClusterRas.Protocol;
+
+/// <summary>What a restore finds in a server's ledger, or in etcd.</summary>
+/// <param name="IsRestored">The log continues from this backup.</param>
+/// <param name="Refusal">Why it must not be overwritten, and what to do; null: it may be.</param>
+/// <param name="Discarded">What the operator has agreed to give up; null: nothing.</param>
+public sealed record RestoreFinding(bool IsRestored = false, string? Refusal = null, string? Discarded = null);
+
+/// <summary>Decides whether a log may be replaced by a backup.</summary>
+/// <param name="Cluster">The backup's.</param>
+/// <param name="Last">The term and index of the backup's last entry.</param>
+/// <param name="Discard">The short id of another cluster whose data may be given up; empty: none.</param>
+public sealed record RestoreGuard(ClusterId Cluster, (Term Term, LogIndex Index) Last, string Discard)
+{
+    /// <summary>Judges a server's ledger.</summary>
+    public RestoreFinding OfServer(ClusterId cluster, LogIndex last, IncidentBook book) =>
+        Of(cluster, last, book, "start the other servers, or see rasctl health if there is no master");
+
+    /// <summary>Judges a server on etcd. Its ledger is only a copy, so the restore is done once etcd has it.</summary>
+    /// <param name="inStore">Null: etcd has no log.</param>
+    public RestoreFinding OfServerOnStore(
+        ClusterId cluster,
+        LogIndex last,
+        IncidentBook book,
+        (StoreHead Head, IncidentBook Book)? inStore
+    )
+    {
+        var store = inStore is var (head, stored)
+            ? Of(head.Cluster, head.LastIndex, stored, "the servers load it from there")
+            : new();
+        if (store.Refusal is not null)
+        {
+            return new(Refusal: $"uses an etcd that {store.Refusal}");
+        }
+
+        if (store.IsRestored && cluster == Cluster)
+        {
+            return store;
+        }
+
+        const string Migrate = "copy it into etcd with rasctl ledger migrate";
+        var copy = Of(cluster, last, book, Migrate);
+        if (copy.IsRestored)
+        {
+            // With only the restore's own two entries, it was interrupted before etcd had the log.
+            return new(Refusal: last.Value <= Last.Index.Value + 2 ? null : StillHas(last, Migrate));
+        }
+
+        return new(store.IsRestored, copy.Refusal, copy.Discarded ?? store.Discarded);
+    }
+
+    /// <summary>New servers bootstrap by themselves, and agents join them. All that they report again is no data.</summary>
+    private static string? DataOf(IncidentBook book)
+    {
+        var incidents = book.Incidents.Values.Count(static one =>
+            !one.IsDrill && one.Condition is null or { Condition.Type: Condition.Quarantine }
+        );
+        var orders = book.Audit.Acts.Count(static act => act.Payload is EntryPayload.Ordered or EntryPayload.Muted);
+        return incidents + orders == 0 ? null : $"incidents: {incidents}, operator orders: {orders}";
+    }
+
+    private static string StillHas(LogIndex last, string advice) =>
+        $"still has the ledger of the backup's cluster, up to entry {last}; {advice}";
+
+    private RestoreFinding Of(ClusterId cluster, LogIndex last, IncidentBook book, string adviceIfSame)
+    {
+        if (cluster == Cluster)
+        {
+            return book.Group.Recoveries.Exists(IsRestore)
+                ? new(IsRestored: true)
+                : new(Refusal: last.Value > 1 ? StillHas(last, adviceIfSame) : null);
+        }
+
+        if (DataOf(book) is not { } data)
+        {
+            return new();
+        }
+
+        var other = $"cluster {cluster} ({data})";
+        return Discard == cluster.ToString()
+            ? new(Discarded: other)
+            : new(
+                Refusal: $"holds data of {other}; check the topology file, or give that data up with --discard {cluster}"
+            );
+    }
+
+    private bool IsRestore(Entry entry) =>
+        entry.Index == Last.Index.Next
+        && entry.Payload is EntryPayload.Recovered { BaseTerm: var term }
+        && term == Last.Term;
+}
