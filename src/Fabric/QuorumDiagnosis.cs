@@ -51,6 +51,21 @@ public sealed record QuorumDiagnosis(string Cause, string Fix)
             );
     }
 
+    /// <summary>A majority of the voters answers, but too few of them can write.</summary>
+    internal static QuorumDiagnosis? OfStalledDisks(HealthFacts facts, IReadOnlyCollection<HealthProblem> found)
+    {
+        var available = facts.Voters.Where(CanVote).Select(voter => voter.Name).ToList();
+        var stalled = available.FindAll(name => found.Any(one => one.Code == "storage_stalled" && one.Node == name));
+        var (writing, majority) = (available.Count - stalled.Count, (facts.Voters.Count / 2) + 1);
+        var names = string.Join(", ", stalled);
+        return available.Count >= majority && writing < majority
+            ? new(
+                $"only {writing} of {facts.Voters.Count} voters can write, {majority} needed; storage is stalled on {names}",
+                $"free space in the data directory on {names}, or repair the disk"
+            )
+            : null;
+    }
+
     /// <summary>An empty start is advised only once every server has answered that it has no ledger.</summary>
     internal static QuorumDiagnosis? OfLedgerLoss(HealthFacts facts)
     {

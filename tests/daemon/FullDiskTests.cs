@@ -43,6 +43,25 @@ public sealed class FullDiskTests : IDisposable
     }
 
     [Fact]
+    public async Task MastersDisk_NearlyFull_ItHandsOverBeforeAWriteFails()
+    {
+        Assert.SkipWhen(SmallDisk.WhyNot is not null, SmallDisk.WhyNot ?? "");
+        RealNode[] servers = [cluster[1], cluster[2], cluster[3]];
+        foreach (var node in servers)
+        {
+            node.Around = SmallDisk.Around(node, DiskSize);
+            node.Options.Add("--vote=always");
+        }
+
+        var poor = await cluster.StartAsync(servers);
+        SmallDisk.FillUpTo(poor, freeBytes: 3 << 20);
+
+        await cluster.SaidAsync(poor, "its disk is nearly full");
+        await cluster.UntilAsync("another server is master", async () => await cluster.MasterAsync() != poor);
+        poor.HasSaid("storage.stalled").ShouldBeFalse();
+    }
+
+    [Fact]
     public async Task TheOnlyDisk_Full_LetsNoAckOutUntilItHasSpace()
     {
         Assert.SkipWhen(SmallDisk.WhyNot is not null, SmallDisk.WhyNot ?? "");

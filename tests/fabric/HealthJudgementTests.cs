@@ -19,4 +19,27 @@ public sealed class HealthJudgementTests
         problems[0].Code.ShouldBe("no_master");
         problems[0].Fix.ShouldStartWith(fix);
     }
+
+    [Theory]
+    [InlineData("n2", true, false)]
+    [InlineData("n2", false, true)]
+    [InlineData("n2 n3", true, true)]
+    public void StalledVoters_AreCritical_OnceTooFewCanWrite(string stalled, bool isThirdUp, bool isCritical)
+    {
+        var facts = new HealthFacts(
+            "n1",
+            true,
+            [],
+            [new("n1", true, false), new("n2", true, false), new("n3", isThirdUp, false)]
+        );
+
+        var first = HealthJudgement.Of(
+            facts,
+            [.. stalled.Split(' ').Select(node => HealthProblem.Warning("storage_stalled", node, "", ""))]
+        )[0];
+
+        (first.Level, first.Code).ShouldBe(
+            isCritical ? (HealthLevel.Critical, "no_quorum") : (HealthLevel.Warning, "storage_stalled")
+        );
+    }
 }

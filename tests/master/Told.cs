@@ -27,6 +27,8 @@ internal sealed class Told
 
     public void WaitForStalled() => Wait(() => stalled.Count > 0, "a stall");
 
+    public void WaitForResumed() => Wait(() => persisted.Count > 0, "the end of a stall");
+
     public void WaitForFailed() => Wait(() => failed.Count > 0, "a failure");
 
     /// <summary>Null: persisted; else why it failed before.</summary>

@@ -162,6 +162,38 @@ public sealed class HealthTests
         here.ProblemsOf(known.Status()).ShouldBeEmpty();
     }
 
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("store_failed", true)]
+    [InlineData("disk_full", false)]
+    [InlineData("storage_stalled", false)]
+    [InlineData("a b c d disk_full", false)]
+    public void MasterWithAStalledDisk_HandsOverOnlyToABetterOne_AndNotAgainAtOnce(string peerHas, bool handsOver)
+    {
+        var (there, here, peer) = (new ProblemBoard([]), new ProblemBoard([]), Known.Node(2));
+        var codes = peerHas.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        there.Update(
+            known.Status() with
+            {
+                Node = peer,
+            },
+            codes.Select(code => HealthProblem.Warning(code, "n02", "", ""))
+        );
+        here.Note(peer, there.Stamp(Heartbeat()));
+        var sound = known.Status() with { Master = known.Status().Node, Voters = [new(peer, default)] };
+        var stalled = sound with { StorageStalled = "its disk hangs" };
+        var policy = new DiskHandover(here);
+
+        Successors(sound, DiskHandover.ChecksBeforeHandover).ShouldBeEmpty();
+        Successors(stalled with { Master = peer }, DiskHandover.ChecksBeforeHandover).ShouldBeEmpty();
+        Successors(stalled, DiskHandover.ChecksBeforeHandover - 1).ShouldBeEmpty();
+        Successors(stalled, DiskHandover.ChecksBetweenAttempts).ShouldBe(handsOver ? [peer] : []);
+        Successors(stalled, 1).ShouldBe(handsOver ? [peer] : []);
+
+        List<NodeId> Successors(NodeStatus status, int checks) =>
+            [.. Enumerable.Repeat(status, checks).SelectMany(policy.Check)];
+    }
+
     [Fact]
     public void StartingServer_IsCatchingUp_FromItsFirstHeartbeat_UnlessTheClusterHasNoIncidents()
     {

@@ -74,7 +74,7 @@ public static class HealthJudgement
                 : Critical("no_master", node, $"no master: {outage.Cause}", outage.Fix);
         }
 
-        if (QuorumDiagnosis.Of(facts) is { } diagnosis)
+        if ((QuorumDiagnosis.OfStalledDisks(facts, found) ?? QuorumDiagnosis.Of(facts)) is { } diagnosis)
         {
             // Advice to start or to give up a voter that runs would lead to a needless recovery.
             var keptOut = string.Join(

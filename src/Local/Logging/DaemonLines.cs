@@ -5,8 +5,8 @@ namespace ClusterRas.Local;
 /// <summary>Log events of the process and its disk.</summary>
 public static partial class DaemonLines
 {
-    /// <summary group="Disk and ledger">Ledger writes are failing. Reads continue, and nothing is acked unless it is
-    /// stored.</summary>
+    /// <summary group="Disk and ledger">Ledger writes are failing or hang. Reads continue, and nothing is acked unless
+    /// it is stored.</summary>
     /// <remarks>Check the data directory's free space and journalctl -k. rasd resumes by itself.</remarks>
     [LoggerMessage(
         Level = LogLevel.Error,

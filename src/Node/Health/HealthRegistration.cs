@@ -27,6 +27,7 @@ internal static class HealthRegistration
             )
             .AddEtcdProbe(options)
             .AddDiskSpaceProbe(options)
+            .AddWorker("disk handover", DiskHandover.RunAsync)
             .AddWorker("health check", RunAsync);
     }
 

@@ -42,6 +42,11 @@ internal sealed class ProblemBoard(IEnumerable<string> channels, bool isStarting
     public uint ChannelsOf(NodeStatus status, NodeId node) =>
         node == status.Node ? channelsDigest : peers.GetValueOrDefault(node).Channels;
 
+    /// <summary>A peer's last heartbeat listed one of these problems, or had no space to list all.</summary>
+    public bool MayHave(NodeId node, params string[] codes) =>
+        peers.GetValueOrDefault(node).Problems is var problems
+        && (problems.Count == ProblemCode.CountMax || problems.Any(problem => codes.Contains(problem.Code)));
+
     /// <summary>Has the sources asked now, for a problem that must not be missed even for a second.</summary>
     public void Refresh() => due.Writer.TryWrite(true);
 

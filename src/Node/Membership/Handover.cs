@@ -43,6 +43,28 @@ internal sealed class Handover(StatusFeed feed, ClusterClient cluster)
         return AskAsync(new(to, warrant), policy, stop);
     }
 
+    /// <summary>At the master of <paramref name="term"/>. No later master gets the request.</summary>
+    /// <returns>False: the same master still leads, so another successor can be tried.</returns>
+    public async Task<bool> TryMoveAsync(Term term, NodeId to, Warrant warrant, TimeSpan within, CancellationToken stop)
+    {
+        try
+        {
+            var policy = CommitPolicy.Once with
+            {
+                AttemptTimeout = within,
+                CatchUpWithin = CatchUpWithin,
+                OnlyIn = term,
+            };
+            var (refusal, after) = await AskAsync(new(to, warrant), policy, stop).ConfigureAwait(false);
+            return refusal.Length == 0 || after.Term != term;
+        }
+        catch (CoreRestartedException)
+        {
+            // A new core starts as a follower.
+            return true;
+        }
+    }
+
     private async Task<(string Refusal, NodeStatus After)> AskAsync(
         EntryPayload.HandoverAsked wish,
         CommitPolicy policy,

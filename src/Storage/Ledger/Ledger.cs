@@ -18,6 +18,7 @@ public sealed class Ledger : IDisposable
     private readonly WriteQueue waiting;
     private readonly List<LedgerWork> group = [];
     private Thread? thread;
+    private HangWatch? watch;
     private Ticket newest = new(long.MinValue);
     private Ticket awaited;
     private int queuedMax;
@@ -235,7 +236,9 @@ public sealed class Ledger : IDisposable
 
     private void Run(LedgerSignals listener)
     {
-        while (TakeGroup())
+        var hangs = watch = new HangWatch(options.HungAfter, listener.Stalled, wakeup.Set);
+        using var timer = new Timer(_ => hangs.Tick(), null, hangs.TickInterval, hangs.TickInterval);
+        while (TakeGroup(hangs, listener))
         {
             if (!WriteGroup(listener))
             {
@@ -246,7 +249,7 @@ public sealed class Ledger : IDisposable
 
     /// <summary>Waits for work and takes as much as one transaction may hold.</summary>
     /// <returns>False: closing, and nothing is left.</returns>
-    private bool TakeGroup()
+    private bool TakeGroup(HangWatch hangs, LedgerSignals listener)
     {
         while (true)
         {
@@ -262,7 +265,18 @@ public sealed class Ledger : IDisposable
                 }
             }
 
-            wakeup.Wait(dueIn);
+            if (!hangs.IsProbeDue)
+            {
+                wakeup.Wait(dueIn);
+                continue;
+            }
+
+            hangs.Begin();
+            DiskProbe.Write(options.Folder);
+            if (hangs.End() is not null)
+            {
+                listener.Persisted(awaited);
+            }
         }
     }
 
@@ -292,7 +306,10 @@ public sealed class Ledger : IDisposable
             awaited = isAwaited ? group.OfType<LedgerWork.Write>().Last().Ticket : awaited;
             try
             {
-                if (writer.Commit(group))
+                watch?.Begin();
+                var isNew = writer.Commit(group);
+                stalledFor = watch?.Begin() ?? stalledFor;
+                if (isNew)
                 {
                     isCommitted = true;
 
@@ -301,16 +318,14 @@ public sealed class Ledger : IDisposable
                 }
 
                 writer.Mark();
-                if (stalledFor is not null)
-                {
-                    Tell();
-                }
-
+                EndStall(watch?.Begin());
                 writer.CheckpointIfDue();
+                EndStall(watch?.End());
                 return true;
             }
             catch (Exception trouble) when (WriteTrouble.IsPassing(trouble))
             {
+                stalledFor = watch?.End() ?? stalledFor;
                 if (trouble.Message != stalledFor)
                 {
                     stalledFor = trouble.Message;
@@ -325,6 +340,7 @@ public sealed class Ledger : IDisposable
                     failed = true;
                 }
 
+                watch?.End();
                 listener.Failed(trouble.Message);
                 return false;
             }
@@ -341,6 +357,15 @@ public sealed class Ledger : IDisposable
                 {
                     waiting.Fill(group, int.MaxValue);
                 }
+            }
+        }
+
+        void EndStall(string? hang)
+        {
+            stalledFor = hang ?? stalledFor;
+            if (stalledFor is not null)
+            {
+                Tell();
             }
         }
 

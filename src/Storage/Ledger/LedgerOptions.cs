@@ -19,6 +19,9 @@ public sealed record LedgerOptions
     /// <summary>A write that the disk refused is tried again this often. Default 500 ms.</summary>
     public TimeSpan RetryEvery { get; init; } = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>One transaction, fsync or checkpoint that takes this long is a stall. Default 15 s, far above any disk that is only slow.</summary>
+    internal TimeSpan HungAfter { get; init; } = TimeSpan.FromSeconds(15);
+
     /// <summary>The commit index, and other writes that no ack waits for, are collected for at most this long. Default 200 ms.</summary>
     public TimeSpan ShowWithin { get; init; } = TimeSpan.FromMilliseconds(200);
 

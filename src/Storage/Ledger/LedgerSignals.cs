@@ -2,7 +2,7 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Storage;
 
-/// <summary>What a running ledger tells. Called on the ledger's own thread; must return at once and not
+/// <summary>What a running ledger tells. Called on the ledger's own thread, or for a hang on a timer's; must return at once and not
 /// throw.</summary>
 /// <param name="Persisted">This write and all before it are on disk; the mark that says so may be one write behind. A
 /// stall that ends can tell the same write again.</param>

@@ -42,6 +42,13 @@ internal static class SmallDisk
         }
     }
 
+    /// <summary>Never takes the last bytes, so that no write fails meanwhile.</summary>
+    public static void FillUpTo(RealNode node, long freeBytes)
+    {
+        var free = new DriveInfo(Path.GetDirectoryName(Filling(node))!).AvailableFreeSpace;
+        File.WriteAllBytes(Filling(node), new byte[free - freeBytes]);
+    }
+
     public static void Free(RealNode node) => File.Delete(Filling(node));
 
     private static string Filling(RealNode node) => $"/proc/{node.ProcessId}/root{node.Data}/filling";

@@ -27,6 +27,9 @@ internal abstract partial record Fault
     /// <summary>The disk is full: it takes no writes, and the runner says so.</summary>
     internal sealed record StalledDisk(TimeSpan At, NodeId? Node, TimeSpan For) : OfNode(At, Node)
     {
+        /// <summary>It hangs instead, which the runner notices only after this long.</summary>
+        public TimeSpan NoticedAfter { get; init; }
+
         internal override string Kind => "full disk";
 
         internal override Unrest Unrest => UnrestUntilBack(default, For);
@@ -34,6 +37,7 @@ internal abstract partial record Fault
         protected override bool Begin(Cluster cluster, Host host)
         {
             host.Disk.StalledUntil = cluster.EndOf(At + For);
+            host.Disk.UnnoticedUntil = cluster.Now + NoticedAfter;
             return true;
         }
     }

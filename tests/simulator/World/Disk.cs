@@ -28,6 +28,9 @@ internal sealed class Disk(Cluster cluster, Host host, DiskId id, Prng chance)
     /// <summary>Takes no writes until this time.</summary>
     public TimeSpan StalledUntil { get; set; }
 
+    /// <summary>A stall is not reported before this time, because the disk hangs and returns no error.</summary>
+    public TimeSpan UnnoticedUntil { get; set; }
+
     /// <summary>Queues a write, after all earlier ones.</summary>
     public void Write(Ticket ticket, DiskWrite write)
     {
@@ -39,7 +42,7 @@ internal sealed class Disk(Cluster cluster, Host host, DiskId id, Prng chance)
     public void Follow(Ticket ticket, DiskWrite write)
     {
         waiting.Add(new Work(ticket, write, null));
-        if (StalledUntil > cluster.Now)
+        if (StalledUntil > cluster.Now && cluster.Now >= UnnoticedUntil)
         {
             var process = host.Process;
             cluster.Agenda.After(TimeSpan.FromMilliseconds(1), () => process?.Give(new Input.StorageStalled("full")));

@@ -20,6 +20,7 @@ internal static class DiskEpisodes
         LostDiskUnderANewMaster,
         AllVotersWiped,
         DamagedLedgers,
+        HungDisk,
         SnapshotsForAStalledDisk,
         AnswerOfAFormerDisk,
     ];
@@ -82,6 +83,19 @@ internal static class DiskEpisodes
             Fits = cast.Spares.Count() >= cast.Dice.Shape.VoterCount,
             IsSlow = true,
         };
+
+    // For most of the time no error tells the master why its writes do not finish (L4).
+    private static Episode HungDisk(Cast cast) =>
+        new(
+            "hung disk",
+            [
+                new Fault.StalledDisk(default, cast.Master, cast.Between(17_000, 22_000))
+                {
+                    NoticedAfter = TimeSpan.FromSeconds(15),
+                },
+                new Fault.Storm(default, cast.Between(18_000, 20_000), cast.Witness, EventKind.LinkChange, 12),
+            ]
+        );
 
     // The voters are enough to bootstrap, and for a while they reach no node that knows the cluster (B8).
     private static Episode DamagedLedgers(Cast cast) =>
