@@ -3,6 +3,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using ClusterRas.Beds.History;
 using ClusterRas.Fabric;
+using Microsoft.Data.Sqlite;
 
 namespace ClusterRas.Daemon.Tests;
 
@@ -44,6 +45,7 @@ public sealed class StatsTests
 
         // Without the file only the snapshot is left, and the period says so.
         await cluster[1].StopAsync();
+        DropUnarchivedEntries(cluster[1]);
         File.Delete(file + "-wal");
         await File.WriteAllTextAsync(file, new string('x', 8192));
         await cluster.StartAsync();
@@ -206,6 +208,17 @@ public sealed class StatsTests
             answer.StatusCode.ShouldBe(HttpStatusCode.BadRequest, query);
             (await answer.Content.ReadAsStringAsync()).ShouldContain(query[..3]);
         }
+    }
+
+    // If the snapshot came before the archive's first read, the ledger keeps the whole log until its next snapshot.
+    private static void DropUnarchivedEntries(RealNode node)
+    {
+        using var connection = new SqliteConnection(
+            $"Data Source={Path.Combine(node.Data, "ledger.db")};Pooling=false"
+        );
+        connection.Open();
+        using var command = new SqliteCommand("DROP TABLE IF EXISTS unarchived", connection);
+        command.ExecuteNonQuery();
     }
 
     private static Uri Api(RealNode node, string path) => new($"http://{node.Node.Dies[0].Grpc}/api/{path}");
