@@ -63,7 +63,7 @@ internal static class LinkProblems
                 "link_rejected",
                 node,
                 message,
-                $"compare the release and the configuration of {node} with this node's"
+                $"unless the message says what to do, compare the release and the configuration of {node} with this node's"
             );
 
         bool Says(string text) => reason.Contains(text, StringComparison.Ordinal);

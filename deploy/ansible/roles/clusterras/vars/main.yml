@@ -54,6 +54,8 @@ clusterras_health_harmless:
   - agents_ca_outdated
   - agents_servers_outdated
   - inventory_pending
+  - backup_failed
+  - backup_overdue
   - crash_notifier
   - certificate_expiring
   - channels_differ
