@@ -139,6 +139,30 @@ public sealed class RestoreCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task SwappedIdsAndAnotherServersDirectory_AreRefused_BeforeAnyTopologyWasApplied()
+    {
+        await lost.StartAsync();
+        await RunAsync(lost, 0, "nodes", "quarantine", "n2", "--why", "bad DIMM");
+        await lost.SameOnAllAsync("the quarantine", list => list.Count > 0);
+        await RunAsync(lost, 0, "ledger", "backup", Backup, "--node", "n1");
+        await lost[1].StopAsync();
+        await lost[2].StopAsync();
+
+        lost[2].Data = lost[1].Data;
+        var (status, output) = await Rasd.RunAsync(lost[2].Arguments());
+        status.ShouldNotBe(0);
+        output.ShouldContain(line => line.Contains("belongs to n1, not to n2", StringComparison.Ordinal));
+
+        var swapped = TopologyFile
+            .Write(next.Topology)
+            .Replace("\"n1\"", "\"x\"")
+            .Replace("\"n2\"", "\"n1\"")
+            .Replace("\"x\"", "\"n2\"");
+        await File.WriteAllTextAsync(next.TopologyPath, swapped);
+        (await RunAsync(next, 1, "ledger", "restore", Backup)).ShouldContain("cannot change its id");
+    }
+
+    [Fact]
     public async Task IfEtcdSurvives_AnOfflineRestoreAddsTheTexts_AndLaterEntriesStay()
     {
         Assert.SkipUnless(EtcdCluster.IsInstalled, "etcd is not installed");

@@ -22,8 +22,13 @@ internal sealed class BackupDownload(ReachedNode node, TimeSpan timeout, Cancell
     public Task LedgerAsync(Stream output) =>
         ReadAsync(options => node.Cluster.BackupLedger(new(), options), chunk => output.Write(chunk.Data.Span), Advice);
 
-    /// <summary>Adds the archive and the texts, which are read after the ledger so that they include all that it names.</summary>
-    public Task ExtrasAsync(BackupExtras extras) => ReadExtrasAsync(extras, ExtrasAdvice);
+    /// <summary>Adds the topology, the archive and the texts, which are read after the ledger so that they include all that it names.</summary>
+    public async Task ExtrasAsync(BackupExtras extras)
+    {
+        var topology = await node.ReadAsync(node.Cluster.GetTopologyAsync, new GetTopologyRequest(), Advice, stop);
+        extras.AddTopology(topology.Text);
+        await ReadExtrasAsync(extras, ExtrasAdvice);
+    }
 
     /// <summary>Finds what a backup would lack, without writing one.</summary>
     /// <returns>False: the caller may not read the archive.</returns>

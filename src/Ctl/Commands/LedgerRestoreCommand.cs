@@ -116,7 +116,10 @@ internal static class LedgerRestoreCommand
                 throw RefusedException.No($"{Printable.Of($"{path} is damaged: {damage}")}.\n  use another backup");
             }
 
-            var log = new BackupLog(LedgerExport.ReadVerified(path));
+            var log = new BackupLog(
+                LedgerExport.ReadVerified(path),
+                BackupExtras.Read(path, static extras => extras.Topology())
+            );
             return log.WhyNot(topology) is { } reason
                 ? throw RefusedException.No(Printable.Of($"cannot restore {path}: {reason}."))
                 : (log, verified.Contents);
@@ -159,6 +162,10 @@ internal static class LedgerRestoreCommand
         if (backup.ChangesTopology(topology))
         {
             output.WriteLine("  topology:    that of the servers replaces the backup's");
+        }
+        else if (!backup.HasTopology)
+        {
+            output.WriteLine("  topology:    not in this backup; check yourself that each server has its former id");
         }
     }
 }

@@ -87,7 +87,7 @@ public static class HealthJudgement
             );
             var fix =
                 keptOut.Length > 0
-                    ? $"rasd runs on {keptOut} but cannot join; correct that first, as rasctl health says"
+                    ? $"rasd runs on {keptOut} but cannot join; correct that first, as the warning in rasctl health says"
                     : diagnosis.Fix;
             return facts.HasMaster
                 ? Critical("no_quorum", node, $"no quorum: {diagnosis.Cause}", fix)

@@ -48,6 +48,7 @@ internal sealed record CoreState(
             }
         );
         log.LedgerOpened(opening);
+        LedgerOwner.Check(options, opening.State);
         if (options is { VotePreference: VotePreference.Fallback, VolatileStorage: { } memory, Etcd: null })
         {
             log.LedgerVolatile(options.DataFolder, memory);

@@ -8,13 +8,16 @@ public sealed class BackupLog
 {
     private readonly StoredState stored;
     private readonly RaftLog log;
+    private readonly string? topologyText;
 
     /// <summary>Replays a verified backup.</summary>
-    public BackupLog(StoredState stored)
+    /// <param name="savedTopology">The topology file that was saved beside the log; null: none.</param>
+    public BackupLog(StoredState stored, string? savedTopology = null)
     {
         this.stored = stored;
         log = new RaftLog(stored);
         Book = Replay(log.UpTo(log.LastIndex));
+        topologyText = Book.Map.Change?.Text ?? savedTopology;
     }
 
     /// <summary>The state after its last entry.</summary>
@@ -26,29 +29,37 @@ public sealed class BackupLog
     /// <summary>When its last dated entry was written; null: it has none.</summary>
     public long? LastUnixMs => log.UpTo(log.LastIndex).Max(static entry => entry.UnixMs);
 
-    /// <summary>The topology that it has; null: none was ever applied, or it cannot be read.</summary>
-    private Topology? Topology => Book.Map.Change is { } change ? MapInForce.Read(change.Text, out _) : null;
+    /// <summary>False: <see cref="WhyNot"/> cannot compare the servers' names and ids.</summary>
+    public bool HasTopology => topologyText is not null;
+
+    /// <summary>Null: it has none, or it cannot be read.</summary>
+    private Topology? Topology => topologyText is null ? null : MapInForce.Read(topologyText, out _);
 
     /// <summary>The state that these entries leave.</summary>
     public static IncidentBook Replay(IEnumerable<Entry> entries) =>
         entries.Aggregate(IncidentBook.Empty, static (book, entry) => book.Apply(entry, default));
 
-    /// <summary>The node that a ledger came from; null: it does not say.</summary>
-    public static NodeId? OriginOf(StoredState state) =>
+    /// <summary>The nodes that have joined with this ledger's disk, oldest first.</summary>
+    public static IEnumerable<NodeId> UsersOf(StoredState state) =>
         (state.Snapshot?.Entries ?? [])
             .Concat(state.Entries)
             .Select(static entry => entry.Payload)
             .OfType<EntryPayload.Joined>()
             .Where(joined => joined.Disk == state.Disk)
-            .Select(static joined => (NodeId?)joined.Node)
-            .Concat(state.Outbox.Select(static stored => (NodeId?)stored.Report.Id.Witness))
+            .Select(static joined => joined.Node);
+
+    /// <summary>The node that a ledger came from; null: it does not say.</summary>
+    public static NodeId? OriginOf(StoredState state) =>
+        UsersOf(state)
+            .Concat(state.Outbox.Select(static stored => stored.Report.Id.Witness))
+            .Cast<NodeId?>()
             .LastOrDefault();
 
     /// <summary>The server that gets the backup. Only the one that it came from can send its pending reports.</summary>
     public NodeId FirstServer(Topology next) =>
         OriginOf(stored) is { } origin && next.ControlGroup.Contains(origin) ? origin : next.ControlGroup[0];
 
-    /// <summary>Whether the restore records <paramref name="next"/> as a new version of the topology.</summary>
+    /// <summary>Whether <paramref name="next"/> differs from the backup's topology.</summary>
     public bool ChangesTopology(Topology next) => Topology is { } old && old.Digest != next.Digest;
 
     /// <summary>Why it cannot be restored into servers with this topology; null: it can.</summary>
@@ -69,7 +80,7 @@ public sealed class BackupLog
             return $"{agent.Name} is an agent in the backup; give the server another name in the topology";
         }
 
-        if (Book.Map.Change is not { } change)
+        if (!HasTopology)
         {
             return null;
         }
@@ -89,7 +100,7 @@ public sealed class BackupLog
             return $"its servers have {old.DieCount} rails, and those of the topology {next.DieCount}; keep that number";
         }
 
-        return MemberIds.WhyNot(old, change.Former, next);
+        return MemberIds.WhyNot(old, Book.Map.Change?.Former ?? [], next);
     }
 
     /// <summary>A quorum recovery that leaves <paramref name="self"/> as the only voter, and then the new topology.</summary>

@@ -12,9 +12,14 @@ public sealed record RestoreFinding(bool IsRestored = false, string? Refusal = n
 /// <param name="Discard">The short id of another cluster whose data may be given up; empty: none.</param>
 public sealed record RestoreGuard(ClusterId Cluster, (Term Term, LogIndex Index) Last, string Discard)
 {
+    private const string UseOwnLedger = "it needs no restore, so see rasctl health for what else is wrong";
+
+    private const string UseNewerBackup =
+        "the backup is newer, so if no other server has the ledger, stop this one, move its data directory away and start it again";
+
     /// <summary>Judges a server's ledger.</summary>
     public RestoreFinding OfServer(ClusterId cluster, LogIndex last, IncidentBook book) =>
-        Of(cluster, last, book, "start the other servers, or see rasctl health if there is no master");
+        Of(cluster, last, book, last.Value < Last.Index.Value ? UseNewerBackup : UseOwnLedger);
 
     /// <summary>Judges a server on etcd. Its ledger is only a copy, so the restore is done once etcd has it.</summary>
     /// <param name="inStore">Null: etcd has no log.</param>

@@ -14,6 +14,7 @@ public sealed class BackupExtras
         CREATE TABLE backup_history(id INTEGER PRIMARY KEY, part BLOB NOT NULL) STRICT;
         CREATE TABLE backup_texts(sha256 TEXT NOT NULL, text BLOB) STRICT;
         CREATE TABLE backup_problems(problem TEXT NOT NULL) STRICT;
+        CREATE TABLE backup_topology(text TEXT NOT NULL) STRICT;
         """;
 
     private readonly SqliteConnection database;
@@ -57,9 +58,8 @@ public sealed class BackupExtras
         if (Of(database) is not null)
         {
             database.Execute("PRAGMA journal_mode=OFF; PRAGMA secure_delete=OFF");
-            database.Execute(
-                "DROP TABLE backup_history; DROP TABLE backup_texts; DROP TABLE IF EXISTS backup_problems; VACUUM"
-            );
+            database.Execute("DROP TABLE backup_history; DROP TABLE backup_texts");
+            database.Execute("DROP TABLE IF EXISTS backup_problems; DROP TABLE IF EXISTS backup_topology; VACUUM");
         }
     }
 
@@ -89,10 +89,14 @@ public sealed class BackupExtras
         database.Statement("INSERT INTO backup_problems VALUES(?1)").Bind(1, problem).Run();
 
     /// <summary>Release 0.4.0 recorded none.</summary>
-    public IEnumerable<string> Problems() =>
-        database.Number("SELECT count(*) FROM sqlite_schema WHERE name = 'backup_problems'") > 0
-            ? database.Statement("SELECT problem FROM backup_problems").Rows(static row => row.Text(0))
-            : [];
+    public IEnumerable<string> Problems() => TextsIn("backup_problems");
+
+    /// <summary>Records the server's topology file. The log has the servers' names only once a topology has been applied.</summary>
+    public void AddTopology(string text) =>
+        database.Statement("INSERT INTO backup_topology VALUES(?1)").Bind(1, text).Run();
+
+    /// <summary>Null: release 0.4.0 wrote the backup.</summary>
+    public string? Topology() => TextsIn("backup_topology").SingleOrDefault();
 
     public IEnumerable<byte[]> History() => Blobs("SELECT part FROM backup_history ORDER BY id");
 
@@ -112,6 +116,9 @@ public sealed class BackupExtras
 
         return digests;
     }
+
+    private IEnumerable<string> TextsIn(string table) =>
+        database.HasTable(table) ? database.Statement($"SELECT * FROM {table}").Rows(static row => row.Text(0)) : [];
 
     private IEnumerable<byte[]> Blobs(string query) => database.Statement(query).Rows(static row => row.Blob(0));
 }
