@@ -17,7 +17,7 @@ eventually has_problem scheduler_handler_removed
 grep -q 'channel old is ignored.*"scheduler": ' n1.log
 crash unmarked
 rejoin
-plant n1 "$incident"
+plant n3 "$incident"
 passed "with a removed handler in its configuration, rasd still acks panics, and health names the option"
 
 for node in n1 n2 n3; do
@@ -27,7 +27,7 @@ for node in n1 n2 n3; do
     start "$node"
     all_up
 done
-eventually is_free n1
+eventually is_free n3
 eventually has_problem scheduler_handler_removed false
 passed "the controller releases a node that the handler has marked"
 

@@ -110,6 +110,7 @@ scontrol update "JobId=$latin" $'AdminComment=caf\xe9'
 # Like a node that crashes a moment later, other1 does not confirm the end of its component.
 kill -STOP "${pids['slurmd-other1']}"
 crash n3 "$pair+1"
+next_pass
 for part in 0 1; do [[ $(field "$pair+$part" admin_comment) == "ClusterRas=\"incident $incident on n3: "* ]]; done
 for name in "$pair" "$pair+0" "$pair+1.batch"; do shows "[.incidents[].id] == [$incident]" events list --job "$name"; done
 field_is "$latin" admin_comment $'caf\xe9'

@@ -127,9 +127,13 @@ further_steps() {
     all_up
     passed "a node is found by its label, a second incident replaces the mark, and the cordon setting also cordons"
 
+    # Only a mark with the number of one of the node's incidents is released.
+    admin drill panic n2 --window-ms 35000 >>report.log
+    incident=$(newest n2)
+    admin events close "$incident" >>report.log
     kube patch node n2 --field-manager=clusterras --type=merge --patch '{"spec": {"unschedulable": true, "taints": [{"key": "site", "effect": "NoSchedule"}]},
         "metadata": {"labels": {"clusterras/drained": "n2", "clusterras/failed": null},
-            "annotations": {"clusterras/incident": null, "clusterras/condition": "1", "clusterras/cause": "oops: x"}}}' >>kubectl.log
+            "annotations": {"clusterras/incident": null, "clusterras/condition": "'"$incident"'", "clusterras/cause": "oops: x"}}}' >>kubectl.log
     eventually is_free n2
     passed "a mark that has our cordon but no taint is removed"
 
