@@ -48,7 +48,10 @@ public sealed class LedgerLossTests
             0
         );
         await cluster.UntilAsync("n3 has the quarantine", () => IsQuarantinedAsync(cluster[3]));
-        await Task.WhenAll(cluster.Nodes.Select(node => node.StopAsync(Posix.Kill)));
+
+        // Only an orderly stop is sure to store the commit index, without which a lone server does not show the entry.
+        await cluster[3].StopAsync();
+        await Task.WhenAll(cluster[1].StopAsync(Posix.Kill), cluster[2].StopAsync(Posix.Kill));
         Delete(cluster[1]);
         Delete(cluster[2]);
         foreach (var node in cluster.Nodes)
