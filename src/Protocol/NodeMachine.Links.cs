@@ -395,7 +395,7 @@ public sealed partial class NodeMachine
         if (isNewProcess)
         {
             links.NoteListensAnew(hello.Node);
-            peers.Restarts.NoteStart(outlet.Now, hello.Node);
+            peers.Restarts.NoteHello(outlet.Now, hello.Node, hello.Nonce);
         }
 
         peers.Hellos[hello.Node] = hello;

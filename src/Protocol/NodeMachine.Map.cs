@@ -152,6 +152,7 @@ public sealed partial class NodeMachine
         if (mapsHeard.TryGetValue(peer, out var known) && known != version)
         {
             links.NoteListensAnew(peer);
+            peers.Restarts.NoteLinksChanged(peer);
         }
 
         mapsHeard[peer] = version;

@@ -12,11 +12,20 @@ internal sealed class PeerRestarts
 
     private readonly Dictionary<NodeId, List<Run>> peers = [];
 
-    public void NoteStart(Instant now, NodeId peer)
+    /// <summary>Records the process that an accepted hello came from.</summary>
+    /// <param name="process">The hello's nonce, which is different for each process.</param>
+    public void NoteHello(Instant now, NodeId peer, ulong process)
     {
         if (!peers.TryGetValue(peer, out var runs))
         {
             peers[peer] = runs = [];
+        }
+
+        // A peer that is removed from the topology and added again sends a new hello, although it has not restarted.
+        if (runs.Count > 0 && runs[^1].Process == process)
+        {
+            NoteLinksChanged(peer);
+            return;
         }
 
         if (runs.Count == ProcessesMax)
@@ -24,14 +33,28 @@ internal sealed class PeerRestarts
             runs.RemoveAt(0);
         }
 
-        runs.Add(new Run(now, now, []));
+        runs.Add(new Run(process, StartedAt: now, ListeningSince: now, ReportedAt: now, Vector: []));
+    }
+
+    /// <summary>Discards the listening time of a peer's current process, which may have had no link to a suspect until now.</summary>
+    public void NoteLinksChanged(NodeId peer)
+    {
+        if (peers.TryGetValue(peer, out var runs))
+        {
+            runs[^1] = runs[^1] with { ListeningSince = null };
+        }
     }
 
     public void NoteVector(Instant now, NodeId peer, EquatableArray<Heard> vector)
     {
         if (peers.TryGetValue(peer, out var runs))
         {
-            runs[^1] = runs[^1] with { ReportedAt = now, Vector = vector };
+            runs[^1] = runs[^1] with
+            {
+                ListeningSince = runs[^1].ListeningSince ?? now,
+                ReportedAt = now,
+                Vector = vector,
+            };
         }
     }
 
@@ -50,14 +73,24 @@ internal sealed class PeerRestarts
         while (count < runs.Count && runs[^(count + 1)] is var run && run.StartedAt > lastSign && !run.Reached(suspect))
         {
             count++;
-            listened += run.ReportedAt - run.StartedAt;
+            listened += run.ListenedFor(suspect);
         }
 
         return count == ProcessesMax || (count >= LoopMin && now - runs[^count].StartedAt > patience) ? listened : null;
     }
 
-    private readonly record struct Run(Instant StartedAt, Instant ReportedAt, EquatableArray<Heard> Vector)
+    private readonly record struct Run(
+        ulong Process,
+        Instant StartedAt,
+        Instant? ListeningSince,
+        Instant ReportedAt,
+        EquatableArray<Heard> Vector
+    )
     {
+        // A process whose topology lacks the node has no link to it, so it has not listened for it at all.
+        public TimeSpan ListenedFor(NodeId node) =>
+            ListeningSince is { } since && Vector.Any(heard => heard.Node == node) ? ReportedAt - since : TimeSpan.Zero;
+
         public bool Reached(NodeId node) =>
             Vector.Any(heard => heard.Node == node && (heard.AgoMs >= 0 || heard.Refused));
     }
