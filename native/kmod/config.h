@@ -114,8 +114,6 @@ struct cras_status {
 	u32 is_testing;
 	u64 passed_at; /* when a self-test last passed, in seconds since 1970; 0: never */
 	struct cras_test tests[CRAS_TARGETS_MAX];
-
-	/* The module of release 0.4.0 ends here. */
 	struct cras_label labels[CRAS_TARGETS_MAX];
 };
 

@@ -235,4 +235,4 @@ module_exit(clusterras_exit);
 
 MODULE_DESCRIPTION("Reports a panic or reboot to ClusterRas peers and waits for their ack");
 MODULE_LICENSE("Dual MIT/GPL");
-MODULE_VERSION("0.5.0");
+MODULE_VERSION("0.6.0");

@@ -38,7 +38,7 @@ internal static class AgentDaemon
         var trust = new ServerTrust(options.DataFolder, options.Name, options.Boot.Value, contact, log);
         using var connections = new ServerConnections(options, session, trust);
         var supervisor = new FeatureSupervisor(TimeProvider.System, logs);
-        using var heartbeats = new HeartbeatSender(session, contact, supervisor);
+        using var heartbeats = new HeartbeatSender(contact, supervisor);
         var servers = new ServerClient(options, session, names, rails, contact, connections);
         var joiner = new AgentJoiner(options, session, names, rails, contact, servers, heartbeats, log);
         var spool = new ReportSpool(options.DataFolder, log);

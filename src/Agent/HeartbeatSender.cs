@@ -9,8 +9,7 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Agent;
 
 /// <summary>The thread that sends heartbeats. It wakes once a second, allocates nothing, and never waits for the disk, DNS or the thread pool.</summary>
-internal sealed class HeartbeatSender(CurrentSession joined, ServerContact contact, FeatureSupervisor supervisor)
-    : IDisposable
+internal sealed class HeartbeatSender(ServerContact contact, FeatureSupervisor supervisor) : IDisposable
 {
     private const int ReplyEvery = 3;
     private const int RepliesMax = 256;
@@ -140,7 +139,6 @@ internal sealed class HeartbeatSender(CurrentSession joined, ServerContact conta
         var (session, turn) = (current.Session, (int)(round % current.Rails.Length));
         var bytes = buffer.AsSpan(0, AgentHeartbeat.Length);
         sequence = Math.Max(sequence + 1, ServerContact.NowMs);
-        var paths = joined.History?.FeatureLevel > FeatureLevels.LastRelease ? Capture.Paths : CapturePaths.None;
         foreach (var (server, rail, address) in current.Paths)
         {
             if (rail.Value == turn)
@@ -158,7 +156,7 @@ internal sealed class HeartbeatSender(CurrentSession joined, ServerContact conta
                 )
                 {
                     Faults = Faults,
-                    CapturePaths = paths,
+                    CapturePaths = Capture.Paths,
                     HasNewConfiguration = HasNewConfigurationFor(server),
                 }.Write(bytes, session.Reply.HeartbeatKey.Span);
                 DatagramSocket.Send(current.Rails[turn].Datagrams, bytes, address);

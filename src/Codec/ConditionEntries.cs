@@ -67,7 +67,6 @@ public static class ConditionEntries
             Condition = Write(request.Condition),
             Cleared = request.IsCleared,
             After = (ulong)request.After.Value,
-            By = request.By,
         };
 
     internal static EntryPayload.ConditionRequested Read(V1.ConditionRequested wire, ref FieldCheck check) =>
@@ -75,8 +74,7 @@ public static class ConditionEntries
             check.Monitored(true, wire.Node, "node"),
             Required(wire.Condition, ref check),
             wire.Cleared,
-            check.Index(wire.After, "after"),
-            check.Text(wire.By, "by")
+            check.Index(wire.After, "after")
         );
 
     private static Condition Required(V1.Condition? wire, ref FieldCheck check)

@@ -241,12 +241,10 @@ internal static class MessageReader
                     ? (PanicReportingState)wire.PanicReporting
                     : PanicReportingState.Unknown,
             KeyIds = wire.KeyIds,
-            AnswersProbes = wire.AnswersProbes,
             UsesSentryDrivers = wire.UsesSentryDrivers,
             CapturePaths = (CapturePaths)(wire.CapturePaths & 0xf),
             NetconsoleHeard = wire.NetconsoleHeard,
             SelfTestUnixSeconds = wire.SelfTestUnixSeconds,
-            ChannelsDigest = wire.ChannelsDigest,
             ConfigurationRevision = wire.ConfigurationRevision,
             Problems =
                 wire.Problems.Count == 0

@@ -231,12 +231,10 @@ internal static class MessageWriter
             TakesTurns = heartbeat.TakesTurns,
             PanicReporting = (uint)heartbeat.PanicReporting,
             KeyIds = heartbeat.KeyIds,
-            AnswersProbes = heartbeat.AnswersProbes,
             UsesSentryDrivers = heartbeat.UsesSentryDrivers,
             CapturePaths = (uint)heartbeat.CapturePaths,
             NetconsoleHeard = heartbeat.NetconsoleHeard,
             SelfTestUnixSeconds = heartbeat.SelfTestUnixSeconds,
-            ChannelsDigest = heartbeat.ChannelsDigest,
             ConfigurationRevision = heartbeat.ConfigurationRevision,
         };
         foreach (var problem in heartbeat.Problems)

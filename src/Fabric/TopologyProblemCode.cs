@@ -206,7 +206,4 @@ public enum TopologyProblemCode
 
     /// <summary>A kernel log rule that loads, but probably does not do what was meant.</summary>
     IneffectiveRule,
-
-    /// <summary>A handler or channel runs the slurm or kubernetes handler.</summary>
-    RemovedHandler,
 }

@@ -376,10 +376,9 @@ public abstract record EntryPayload
     public sealed record ConditionChanged(IncidentId Incident, Condition Condition, bool IsCleared, string By)
         : EntryPayload;
 
-    /// <summary>A request, never an entry: the master appends <see cref="Opened"/> or <see cref="ConditionChanged"/>.</summary>
+    /// <summary>A node's request about its own condition, never an entry: the master appends <see cref="Opened"/> or <see cref="ConditionChanged"/>.</summary>
     /// <param name="After">The commit index at which it was made. It is refused if the condition has changed since.</param>
-    /// <param name="By">Empty: the node itself. Only release 0.4.0 sends an operator's request like this.</param>
-    public sealed record ConditionRequested(NodeId Node, Condition Condition, bool IsCleared, LogIndex After, string By)
+    public sealed record ConditionRequested(NodeId Node, Condition Condition, bool IsCleared, LogIndex After)
         : EntryPayload;
 
     /// <summary>A request, never an entry: the master appends <see cref="Ordered"/>.</summary>

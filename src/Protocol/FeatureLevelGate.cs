@@ -43,7 +43,7 @@ internal sealed class FeatureLevelGate(NodeIdentity self, MapInForce map, Backen
             return;
         }
 
-        var common = CommonLevel(appended);
+        var common = Math.Max(CommonLevel(appended), Math.Min(FeatureLevels.LastRelease, self.SupportedFeatureLevel));
         if (common > appended.FeatureLevel)
         {
             backend.Log.Propose(new EntryPayload.FeatureLevelRaised(common));
@@ -56,7 +56,7 @@ internal sealed class FeatureLevelGate(NodeIdentity self, MapInForce map, Backen
         var (name, supported) = (map.Name(hello.Node), hello.SupportedFeatureLevel);
         if (supported < FeatureLevels.LastRelease)
         {
-            return $"{name} runs a release before 0.4.0, which cannot share a cluster with this one: stop all servers and upgrade them together";
+            return $"{name} runs a release before {FeatureLevels.LastReleaseVersion}, which cannot share a cluster with this one: stop all servers and upgrade them together";
         }
 
         return supported < level

@@ -1,14 +1,21 @@
 namespace ClusterRas.Protocol;
 
 /// <summary>Cluster feature levels. A format is written only once the cluster has committed the level that introduces it.</summary>
+/// <remarks>A gate compares with the constant of its feature, never with <see cref="LastRelease"/> or <see cref="Supported"/>, which move at each release.</remarks>
 public static class FeatureLevels
 {
     /// <summary>The level of a log in which none has been raised.</summary>
     public const int Initial = 1;
 
-    /// <summary>The formats of release 0.4.0. Every peer supports them, so they need no gate.</summary>
-    public const int LastRelease = 8;
+    /// <summary>The archive, the ledger's journal and the larger limit on mutes. Only rules for stored data compare with it.</summary>
+    public const int Archive = 9;
+
+    /// <summary>Every peer supports this level, so its formats need no gate, and the master raises older data to it at once.</summary>
+    public const int LastRelease = 9;
+
+    /// <summary>The release that introduced <see cref="LastRelease"/>, for messages.</summary>
+    public const string LastReleaseVersion = "0.5.0";
 
     /// <summary>The highest level that this build supports. A new cluster starts at it.</summary>
-    public const int Supported = 9;
+    public const int Supported = 10;
 }

@@ -73,9 +73,6 @@ public abstract record Message
         /// <summary>The 32-bit ids of up to two cluster keys that the sender accepts; set outside the core. 0: none.</summary>
         public ulong KeyIds { get; init; }
 
-        /// <summary>The sender answers the kernel module's self-test; set outside the core. Only release 0.4.0 reads it.</summary>
-        public bool AnswersProbes { get; init; }
-
         /// <summary>When the sender's own self-test last passed, for display; set outside the core. 0: never.</summary>
         public uint SelfTestUnixSeconds { get; init; }
 
@@ -90,9 +87,6 @@ public abstract record Message
 
         /// <summary>The sender's own health problems; set outside the core.</summary>
         public EquatableArray<ProblemCode> Problems { get; init; } = [];
-
-        /// <summary>Identifies the names of the sender's notification channels; set outside the core. Only release 0.4.0 reads it.</summary>
-        public uint ChannelsDigest { get; init; }
 
         /// <summary>Changes when the sender has a new report of its configuration; set outside the core. 0: it does not say.</summary>
         public uint ConfigurationRevision { get; init; }

@@ -105,10 +105,7 @@ public sealed partial class NodeMachine
                 EntryPayload.StopPlanned stop => backend.OnDrainRequest(stop),
                 EntryPayload.MapChanged changed => mapDesk.OnWish(changed),
                 EntryPayload.NoOp => "",
-                EntryPayload.AgentJoinRequested { IsApproved: true }
-                or EntryPayload.AgentsRemoved
-                or EntryPayload.NodesLabelled =>
-                    $"{map.Name(from)} runs an older release than the master; repeat this when every member is upgraded",
+                EntryPayload.AgentJoinRequested { IsApproved: true } => "only an order can approve a join",
                 EntryPayload.AgentJoinRequested join => admission.Refusal(join)
                     ?? admission.RemoveFormerName(join)
                     ?? master.OnWish(join),

@@ -112,11 +112,7 @@ public sealed record NodeStatus(
     public EquatableArray<string> MissingHandlers { get; init; } = [];
 
     /// <summary>There is a master, and its log has this boot of this node.</summary>
-    /// <remarks>A master of release 0.4.0 refuses facts about a boot while an absent member keeps its level low.</remarks>
-    public bool IsBootRegistered =>
-        Master is not null
-        && Book.FeatureLevel >= FeatureLevels.LastRelease
-        && Book.Lives.GetValueOrDefault(Node)?.Current.Boot == Life.Boot;
+    public bool IsBootRegistered => Master is not null && Book.Lives.GetValueOrDefault(Node)?.Current.Boot == Life.Boot;
 
     /// <summary>Which feature levels the nodes support.</summary>
     public FeatureLevelStatus Features { get; init; } = new(FeatureLevels.Initial, []);

@@ -101,7 +101,6 @@ internal sealed class LinkAttempt(GrpcLink link, GrpcTransport transport)
             Die = (uint)link.Id.Die.Value,
             Connection = number,
             BeatKey = transport.Beats.KeyFor(link),
-            KnowsReceipts = true,
         };
 
     private bool IsAnswer([NotNullWhen(true)] LinkOpening? answer, ulong number)

@@ -105,7 +105,6 @@ public sealed class LinkService : Link.LinkBase
             Die = opening.Die,
             Connection = opening.Connection,
             BeatKey = beatKey,
-            KnowsReceipts = true,
         };
 
     private RpcException Refused(ServerCallContext context, StatusCode code, string reason)

@@ -33,9 +33,6 @@ public sealed class MuteMessages(NodeStatus status, long? nowUnixMs = null)
             Why = muted.Warrant.Why,
         };
 
-    /// <summary>A server of release 0.4.0 lists all its mutes, and does not count them.</summary>
-    public static int CountIn(V1.Status status) => Math.Max((int)status.MuteCount, status.Mutes.Count);
-
     public static bool CoversEverything(V1.Mute mute) => mute is { NodeName: "", Kinds.Count: 0 };
 
     /// <summary><c>link, oom of any node</c>, or <c>n03 (maintenance)</c>.</summary>

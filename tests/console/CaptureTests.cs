@@ -74,10 +74,6 @@ public sealed class CaptureTests
     }
 
     [Fact]
-    public void ServerOfTheLastRelease_CountsItsArmedNodesAsCovered() =>
-        Coverage.Line(new() { Armed = 7 }).ShouldContain("7 covered,");
-
-    [Fact]
     public void PanicOnNetconsole_IsShownAsOne_AndMarked()
     {
         var agent = KnownSite.Agent(1);

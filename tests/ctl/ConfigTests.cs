@@ -48,17 +48,6 @@ public sealed class ConfigTests : IDisposable
         run.Out.ShouldContain("rasd.json:1:29: error: file: topology \"a\\u0000b\" has a NUL in it");
     }
 
-    [Fact]
-    public async Task Check_OfAChannelWithARemovedProgram_Warns()
-    {
-        const string Channels = """
-            { "version": 1, "channels": [{ "name": "k", "command": ["/usr/bin/rasctl", "scheduler", "mark", "kubernetes"] }] }
-            """;
-        var run = await Run.OfAsync("config", "check", Write("notifications.json", Channels));
-
-        run.Out.ShouldContain("notifications.json:1:40: warning: channel k is ignored");
-    }
-
     [Theory]
     [InlineData("'data': 'd', 'verbose': 'true'", "; write true [")]
     [InlineData("'data': 'd', 'verbose': 'on'", "; for example, write false [")]

@@ -97,7 +97,14 @@ internal sealed class FakeService(FakeNode node) : Cluster.ClusterBase
     public override Task<UnmuteReply> Unmute(UnmuteRequest request, ServerCallContext context)
     {
         node.Requests.Add(request);
-        return Task.FromResult(new UnmuteReply());
+        var reply = new UnmuteReply { Hosts = request.Hosts };
+        if (request.Hosts.Length > 0)
+        {
+            // The tests end windows of cn[1-2] for cn1.
+            reply.Rest = new(node.Mutes.Mutes.Single(mute => mute.Id == request.Id)) { NodeName = "cn2" };
+        }
+
+        return Task.FromResult(reply);
     }
 
     public override Task<DropHandlerReply> DropHandler(DropHandlerRequest request, ServerCallContext context)

@@ -101,16 +101,9 @@ public sealed class MuteTests : IAsyncLifetime
             };
     }
 
-    [Theory]
-    [InlineData(true, "", "cn1")]
-    [InlineData(false, "cn2", "")]
-    public async Task MaintenanceEnd_ForPartOfAWindow_NamesHostsOnlyToAClusterThatSupportsIt(
-        bool isSupported,
-        string remainder,
-        string hosts
-    )
+    [Fact]
+    public async Task MaintenanceEnd_ForPartOfAWindow_NamesTheHosts()
     {
-        node.Mutes.CanEndForHosts = isSupported;
         node.Mutes.Mutes.Add(
             new Mute
             {
@@ -123,8 +116,8 @@ public sealed class MuteTests : IAsyncLifetime
 
         (await AskAsync("maintenance", "cn1", "--end", "--by", "ana")).ExitCode.ShouldBe(0);
 
-        string.Concat(node.Requests.OfType<MuteRequest>().Select(request => request.Mute.NodeName)).ShouldBe(remainder);
-        node.Requests.OfType<UnmuteRequest>().ShouldHaveSingleItem().Hosts.ShouldBe(hosts);
+        node.Requests.OfType<MuteRequest>().ShouldBeEmpty();
+        node.Requests.OfType<UnmuteRequest>().ShouldHaveSingleItem().Hosts.ShouldBe("cn1");
     }
 
     [Theory]

@@ -24,16 +24,6 @@ public sealed class SelfTestTests
     }
 
     [Fact]
-    public void ModuleWithoutLabels_HasNumberedTargets()
-    {
-        using var output = new StringWriter();
-
-        SelfTestCommand.Write(Status("0 Ready Passed") with { Labels = [] }, _ => "", On(output), isJson: true);
-
-        output.ToString().ShouldContain("""[{"peer":"target 0","interface":"","passed":true,"result":"passed"}]""");
-    }
-
-    [Fact]
     public async Task OnlyATestThatItStarted_OfTheCurrentConfiguration_Counts()
     {
         var before = Status("0 Down None, 1 Ready Passed");

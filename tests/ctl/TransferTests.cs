@@ -120,11 +120,6 @@ public sealed class TransferTests : IAsyncLifetime
                 + "\n"
         );
         node.Requests[1].ShouldBe(new ListActsRequest { Count = 2 });
-
-        // Like release 0.4.0, this server would ignore the search and list everything.
-        var search = await AskAsync("audit", "--search", "n02");
-        search.Out.ShouldBeEmpty();
-        search.Error.ShouldContain("too old to search");
     }
 
     private async Task<Run> AskAsync(params string[] args) =>

@@ -16,8 +16,6 @@ public sealed class UsageTests
     [InlineData("drill panic n01 --window-ms 3600001", "from 1ms to 1h, not \"3600001\".")]
     [InlineData("transfer --to", "Required argument missing for option: '--to'")]
     [InlineData("drain", "Required argument 'NODE' missing for command: 'drain'")]
-    [InlineData("scheduler mark kubernetes --evict", "has been removed. Set \"scheduler\": ")]
-    [InlineData("scheduler release slurm", "has been removed. Set \"scheduler\": ")]
     [InlineData("audit --count 100001", "--count takes 1 to 100000, not \"100001\".")]
     [InlineData("status --address nowhere", "not \"nowhere\"")]
     [InlineData("status --address a:1 --node n01", "--address cannot be combined")]

@@ -17,6 +17,7 @@ public sealed class VisibilityTests : IAsyncLifetime
     public async Task MuteOfEverything_IsInTheStatus_AndTheFirstLineOfHealth()
     {
         node.Status.Health = new();
+        node.Status.MuteCount = 1;
         node.Status.Mutes.Add(
             new Mute
             {
@@ -66,7 +67,7 @@ public sealed class VisibilityTests : IAsyncLifetime
     [Fact]
     public async Task ServerBeforeTheLastRelease_IsNotAsked()
     {
-        node.Status.FeatureLevel = new() { Level = 7, Supported = 7 };
+        node.Status.FeatureLevel = new() { Level = 8, Supported = 8 };
 
         (await AskAsync("events close 17 --why scrapped")).Error.ShouldContain("use that release's rasctl");
         node.Requests.ShouldBeEmpty();

@@ -92,64 +92,6 @@ public sealed class ExecutableHandlerTests : IDisposable
         await GoneAsync();
     }
 
-    [Fact]
-    public async Task RemovedSchedulerHandler_RunsWhileAServerOffersIt_AndIsThenDropped()
-    {
-        const string Declaration = "slurm:panic:20000:required";
-        using var three = new RealCluster(nodeCount: 3);
-        three[1].Options.AddRange(["--handler", $"{Declaration}=/bin/true"]);
-        three[2].Options.AddRange(["--handler", $"{Declaration}=/usr/libexec/clusterras/slurm mark"]);
-        await three.StartAsync();
-        await three.UntilAsync("the handler is declared", async () =>
-            await three[2].StatusAsync() is { Handlers.Count: 1 }
-        );
-        (await VerdictAsync("n3")).ShouldBe(Verdict.Handled, three.LastWords());
-
-        await three[1].StopAsync();
-        three[1].Options[^1] = three[2].Options[^1];
-        three[1].Start();
-        await three.UntilAsync("the handler is dropped", async () =>
-            await three[2].StatusAsync() is { Handlers.Count: 0 }
-        );
-
-        (await VerdictAsync("n1")).ShouldBe(Verdict.Recorded, three.LastWords());
-
-        async Task<Verdict> VerdictAsync(string victim)
-        {
-            var drill = new DrillRequest
-            {
-                Kind = EventKind.Panic,
-                VictimNodeName = victim,
-                WindowMs = 35_000,
-            };
-            return (await three[2].Operator.DrillAsync(drill)).Verdict;
-        }
-    }
-
-    [Fact]
-    public async Task RemovedSchedulerHandler_AndItsChannel_AreBothNamedByHealth()
-    {
-        var channels = Path.Combine(cluster.Folder, "notifications.json");
-        await File.WriteAllTextAsync(
-            channels,
-            """{ "version": 1, "channels": [{ "name": "c", "command": ["/usr/libexec/clusterras/slurm", "release"] }] }"""
-        );
-        Node.Options.AddRange([
-            "--notifications",
-            channels,
-            "--handler",
-            "h:panic:20000=/usr/libexec/clusterras/slurm mark",
-        ]);
-        await cluster.StartAloneAsync(Node);
-
-        await cluster.UntilAsync("health names both", async () =>
-            (await Rasctl.RunAsync(cluster.TopologyPath, "health", "--node=n1")).Out.Contains(
-                "n1 ignores handler h and channel c",
-                StringComparison.Ordinal
-            )
-        );
-    }
-
     public void Dispose() => cluster.Dispose();
 
     private async Task StartAsync(string script, int deadlineMs)

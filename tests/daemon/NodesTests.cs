@@ -52,13 +52,6 @@ public sealed class NodesTests : IDisposable
         refused.Status.Detail.ShouldContain("the host list is empty");
         var rest = (await server.ListMutesAsync(new(), RealNode.Soon)).Mutes.ShouldHaveSingleItem();
         (rest.By, rest.Why).ShouldBe(("admin", "fans"));
-        var wider = new MuteRequest
-        {
-            Mute = new() { NodeName = "cn10" },
-            RemainderOf = rest.Id,
-        };
-        refused = await Should.ThrowAsync<Grpc.Core.RpcException>(server.MuteAsync(wider, RealNode.Soon).ResponseAsync);
-        refused.Status.Detail.ShouldContain("must be some of the nodes that it names");
         var incidents = await server.ListIncidentsAsync(new() { VictimNodeName = "cn[1-9]" }, RealNode.Soon);
         incidents.Incidents.ShouldHaveSingleItem().VictimNodeName.ShouldBe("cn9");
 
@@ -99,18 +92,6 @@ public sealed class NodesTests : IDisposable
         var acts = (await server.ListActsAsync(new(), RealNode.Soon)).Acts.Where(act => act.LogIndex > window.Id);
         acts.Select(act => $"{act.Kind} {act.NodeName}").Order().ShouldBe(["Unmute cn1", "Unmute cn2"]);
         await SaysAsync("audit --search cn1", 0, $"maintenance {window.Id} for cn1", "maintenance of cn[1-4]");
-
-        // What the rasctl of release 0.4.0 sends to end it for cn3.
-        await server.MuteAsync(
-            new()
-            {
-                Mute = new(rest) { NodeName = "cn4" },
-                RemainderOf = rest.Id,
-            },
-            RealNode.Soon
-        );
-        await server.UnmuteAsync(new() { Id = rest.Id }, RealNode.Soon);
-        (await server.ListMutesAsync(new(), RealNode.Soon)).Mutes.ShouldHaveSingleItem().NodeName.ShouldBe("cn4");
     }
 
     private async Task SaysAsync(string line, int exitCode, params string[] texts)

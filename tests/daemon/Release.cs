@@ -4,7 +4,7 @@ namespace ClusterRas.Daemon.Tests;
 internal sealed class Release(string folder)
 {
     /// <summary>The one from which a cluster upgrades node by node.</summary>
-    public const string Last = "0.4.0";
+    public const string Last = Protocol.FeatureLevels.LastReleaseVersion;
 
     /// <summary>As <see cref="RealNode.Around"/>, runs this release's rasd in place of the current one.</summary>
     public string[] Rasd => ["sh", "-c", "shift; exec \"$0\" \"$@\"", RasdPath];

@@ -80,13 +80,12 @@ public abstract class ReleaseFixtureTests : IDisposable
         await LevelIsAsync(Protocol.FeatureLevels.LastRelease);
         await UntilAsync("a master", async () => await First.StatusAsync() is { Master.HasNode: true });
         await AskAsync("maintenance n2 --for 1m");
-        var refused = await Rasctl.RunAsync(First.TopologyPath, "nodes", "quarantine", "n2", "--node", "n1");
-        refused.Error.ShouldContain("held back by n3");
+        await AskAsync("nodes quarantine n2");
         await CompareIdsAsync();
 
         nodes[2].Start();
         await LevelIsAsync(Protocol.FeatureLevels.Supported);
-        await AskAsync("nodes quarantine n2");
+        await AskAsync("nodes release n2");
 
         foreach (var node in nodes)
         {

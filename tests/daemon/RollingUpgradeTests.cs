@@ -126,7 +126,7 @@ public sealed class RollingUpgradeTests : IDisposable
         }
 
         await StatusShowsAsync($"features level {Last}; level {Current} is held back by n3");
-        await StatusShowsAsync("n3 runs a release before 0.4.0", "--links");
+        await StatusShowsAsync("n3 runs a release before 0.5.0", "--links");
         await UpgradeAsync(cluster[3]);
         await StatusShowsAsync($"features level {Current}\n");
         await ReportEverywhereAsync();

@@ -113,10 +113,10 @@ public sealed class LedgerJournalTests : IDisposable
     }
 
     [Fact]
-    public void Journal_IsUsedOnlyWhileTheDatabaseKeepsTheLastReleaseOut()
+    public void Journal_IsUsedOnlyWhileTheDatabaseKeepsReleasesWithoutOneOut()
     {
         using var ledger = Ledger.Open(Options).Ledger;
-        Write(ledger, Append(Entry(1, 1, new EntryPayload.FeatureLevelRaised(FeatureLevels.LastRelease))));
+        Write(ledger, Append(Entry(1, 1, new EntryPayload.FeatureLevelRaised(FeatureLevels.Archive - 1))));
         Write(ledger, Append(Level with { Index = new(2) }));
         Write(ledger, Append(Text(3, 1, "journaled")));
         Stored().ShouldBe(2);

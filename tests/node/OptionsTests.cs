@@ -224,35 +224,6 @@ public sealed class OptionsTests : IDisposable
         problems.ShouldContain(problem => problem.StartsWith($"--record \"{map}\"", StringComparison.Ordinal));
     }
 
-    [Theory]
-    [InlineData("/usr/libexec/clusterras/slurm mark", true)]
-    [InlineData("/opt/ras/libexec/clusterras/kubernetes mark --evict", true)]
-    [InlineData("/usr/bin/rasctl scheduler release slurm", true)]
-    [InlineData("FOLDER/copy release", true)]
-    [InlineData("FOLDER/link mark", true)]
-    [InlineData("FOLDER/slurm mark", false)]
-    public void ARemovedSchedulerHandler_IsIgnored_WithAWarningThatNamesTheOption(string line, bool isRemoved)
-    {
-        Written("copy", "case $* in\nmark | release) exec rasctl scheduler \"$1\" slurm ;;\nesac\n");
-        File.CreateSymbolicLink(Path.Combine(folder, "link"), "/gone/libexec/clusterras/slurm");
-        Written("slurm", "scontrol update NodeName=$CLUSTERRAS_VICTIM State=DOWN Reason=panic\n");
-        var command = string.Join(", ", line.Split(' ').Select(word => Quoted(word.Replace("FOLDER", folder))));
-        Written("notify.json", $$"""{ "version": 1, "channels": [{ "name": "c", "command": [{{command}}] }] }""");
-
-        var (options, problems) = Read(
-            $$"""
-            "notifications": "notify.json",
-            "handlers": [{ "name": "h", "events": ["panic"], "deadline_ms": 1000, "command": [{{command}}] }]
-            """
-        );
-
-        problems.ShouldBeEmpty();
-        (options!.Handlers.Length, options.Channels.Length).ShouldBe(isRemoved ? (0, 0) : (1, 1));
-        options
-            .TopologyWarnings.Count(warning => warning.ToString().Contains("expected \"scheduler\": "))
-            .ShouldBe(isRemoved ? 2 : 0);
-    }
-
     [Fact]
     public void Map_ThatIsWrong_IsRefusedWithHowBadEachProblemIsAndItsRule()
     {

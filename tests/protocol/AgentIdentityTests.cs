@@ -302,8 +302,13 @@ public class AgentIdentityTests
 
     private void Quarantine(NodeId node, bool isCleared = false)
     {
-        var after = site.Cluster.Status(0).CommitIndex;
-        site.Ask(new EntryPayload.ConditionRequested(node, Condition.OfQuarantine("test"), isCleared, after, "anna"))
-            .ShouldBe("");
+        if (isCleared)
+        {
+            site.Release(node);
+        }
+        else
+        {
+            site.Quarantine(node, "test");
+        }
     }
 }

@@ -63,6 +63,13 @@ internal sealed class AgentSite
     /// <returns>The refusal; empty: committed.</returns>
     public string Ask(EntryPayload request) => Answer(asked => new Input.Asked(asked, request));
 
+    public void Quarantine(NodeId node, string reason) =>
+        Decide(new(0, OrderKind.Quarantine, [node], new("anna", "", 1)) { Reason = reason })
+            .Order.Nodes.ShouldBe([node]);
+
+    public void Release(NodeId node) =>
+        Decide(new(0, OrderKind.Release, [node], new("anna", "", 1))).Order.Nodes.ShouldBe([node]);
+
     /// <summary>Gives the order an id, and returns the master's decision.</summary>
     public EntryPayload.Ordered Decide(Order order)
     {

@@ -51,16 +51,6 @@ public sealed class ChannelDeclarationTests
         bed.Appended.NoticeRules.Channels.ShouldBeEmpty();
     }
 
-    [Fact]
-    public void Topics_AreRefused_WhileAnOlderReleaseMayReadTheLog()
-    {
-        var bed = new MasterBed();
-        bed.Appended.FeatureLevel.ShouldBeLessThanOrEqualTo(FeatureLevels.LastRelease);
-        bed.Does(0, () =>
-            bed.Master.OnWish(new EntryPayload.ChannelDeclared("pager") { Topics = [] }).IsRefused.ShouldBeTrue()
-        );
-    }
-
     private static void Configure(MiniCluster cluster)
     {
         foreach (var node in cluster.Running)

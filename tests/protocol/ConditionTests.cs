@@ -81,7 +81,7 @@ public sealed class ConditionTests
     [Fact]
     public void ADelayedRequest_DoesNotReviveAClearedCondition()
     {
-        var request = new EntryPayload.ConditionRequested(node, Hung, false, Commit, "");
+        var request = new EntryPayload.ConditionRequested(node, Hung, false, Commit);
         site.Ask(request).ShouldBe("");
         Clear(Hung).ShouldBe("");
 
@@ -99,7 +99,7 @@ public sealed class ConditionTests
         Set(Hung).ShouldContain("only an operator");
         Set(held with { Severity = ConditionSeverity.Info }).ShouldContain("only an operator");
         Set(Condition.OfQuarantine("")).ShouldContain("its own quarantine");
-        Clear(held, "anna").ShouldBe("");
+        site.Decide(new(0, OrderKind.Clear, [node], new("anna", "", 1))).Order.Nodes.ShouldBe([node]);
         Conditions.HistoryOf(node).ShouldHaveSingleItem().ClearedBy.ShouldBe("anna");
     }
 
@@ -155,7 +155,7 @@ public sealed class ConditionTests
         Reboot();
         Conditions.Active.ShouldHaveSingleItem().Condition.Reason.ShouldStartWith("3 failures in 24 h");
 
-        Clear(Condition.OfQuarantine(""), "anna").ShouldBe("");
+        site.Release(node);
         Flood();
         site.Cluster.Stop(site.Cluster.Master, LinkLoss.Refused);
         site.Run(4);
@@ -199,7 +199,7 @@ public sealed class ConditionTests
         BootWith(LostGpu);
         Conditions.Active.Single().Condition.Reason.ShouldStartWith("gpu-failed in 3 successive boots");
 
-        Clear(Condition.OfQuarantine(""), "anna").ShouldBe("");
+        site.Release(node);
         BootWith(LostGpu);
         Conditions.IsQuarantined(node).ShouldBeFalse();
     }
@@ -268,16 +268,13 @@ public sealed class ConditionTests
             .ShouldBe([node]);
         Quarantine(new(0));
 
-        site.Ask(new EntryPayload.ConditionRequested(first, Condition.OfQuarantine(""), true, Commit, "anna"))
-            .ShouldBe("");
+        site.Release(first);
         site.Run(1);
         Quarantined().ShouldBe([new(0), manual, node]);
 
         IEnumerable<NodeId> Quarantined() => Conditions.Active.Select(record => record.Node);
 
-        void Quarantine(NodeId one) =>
-            site.Ask(new EntryPayload.ConditionRequested(one, Condition.OfQuarantine("by anna"), false, Commit, "anna"))
-                .ShouldBe("");
+        void Quarantine(NodeId one) => site.Quarantine(one, "by anna");
 
         void FailThreeTimes()
         {
@@ -288,10 +285,10 @@ public sealed class ConditionTests
     }
 
     private string Set(Condition condition) =>
-        site.Ask(new EntryPayload.ConditionRequested(node, condition, false, Commit, ""));
+        site.Ask(new EntryPayload.ConditionRequested(node, condition, false, Commit));
 
-    private string Clear(Condition condition, string by = "") =>
-        site.Ask(new EntryPayload.ConditionRequested(node, condition, true, Commit, by));
+    private string Clear(Condition condition) =>
+        site.Ask(new EntryPayload.ConditionRequested(node, condition, true, Commit));
 
     private void BootWith(params Condition[] faults)
     {

@@ -13,8 +13,7 @@ public class InventoryTests
         site.Ask(Declare("cn1 labels=rack=r1\ncn2")).ShouldBe("");
         var node = site.Book.Agents.IdOf("cn1")!.Value;
         site.Ask(new EntryPayload.Muted(node, [], long.MaxValue, true, Anna)).ShouldBe("");
-        var quarantine = Condition.OfQuarantine("new");
-        site.Ask(new EntryPayload.ConditionRequested(node, quarantine, false, new(long.MaxValue), "anna")).ShouldBe("");
+        site.Quarantine(node, "new");
         site.Remove(site.Book.Agents.IdOf("cn2")!.Value);
         site.Run(10);
         site.Book.OpenFatal(node).ShouldBeNull();

@@ -31,19 +31,6 @@ public sealed class MuteRulesTests
     }
 
     [Fact]
-    public void WhileAMemberRunsTheLastRelease_TheLimitIsItsOwn_AndTheMasterRefuses()
-    {
-        book = book with { FeatureLevel = FeatureLevels.LastRelease };
-        for (var node = 0; node < NoticeRules.LastReleaseMutesMax; node++)
-        {
-            Ask(Window(node, Hour)).ShouldBe("");
-        }
-
-        Ask(Window(100, 2 * Hour)).ShouldContain("until every member is upgraded");
-        Rules.Active(Now).Count().ShouldBe(NoticeRules.LastReleaseMutesMax);
-    }
-
-    [Fact]
     public void WindowsOfManyNodes_AreLimitedByTheirNodes()
     {
         EquatableArray<NodeId> rest = [.. Enumerable.Range(1, 19_999).Select(number => new NodeId(number))];
@@ -121,14 +108,12 @@ public sealed class MuteRulesTests
     }
 
     [Fact]
-    public void EndForSomeNodes_IsRefused_ForTheWholeCluster_AndWhileAMemberRunsTheLastRelease()
+    public void EndForSomeNodes_IsRefused_ForTheWholeCluster()
     {
         Ask(Window(1, Hour) with { Node = null });
         Ask(Window(1, Hour) with { MoreNodes = [new(2)] });
         End(1, 1).ShouldContain("cannot end for single nodes");
 
-        book = book with { FeatureLevel = FeatureLevels.LastRelease };
-        End(2, 1).ShouldContain("feature level");
         End(2).ShouldBe("");
 
         Rules.Mutes.Keys.ShouldBe([new LogIndex(1)]);

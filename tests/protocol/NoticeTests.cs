@@ -107,17 +107,15 @@ public sealed class NoticeTests
     }
 
     [Fact]
-    public void InALogOfTheLastRelease_OneMuteMoreThanFits_DropsTheOneThatEndsFirst()
+    public void InALogBeforeLevel9_OneMuteMoreThanFits_DropsTheOneThatEndsFirst()
     {
-        for (var at = 0; at <= NoticeRules.LastReleaseMutesMax; at++)
+        for (var at = 0; at <= NoticeRules.EarlyMutesMax; at++)
         {
             Append(new EntryPayload.Muted(null, [], 10_000 - at, false, Anna));
         }
 
-        Book.NoticeRules.Mutes.Count.ShouldBe(NoticeRules.LastReleaseMutesMax);
-        Book.NoticeRules.Mutes.Values.ShouldNotContain(mute =>
-            mute.UntilUnixMs == 10_000 - NoticeRules.LastReleaseMutesMax
-        );
+        Book.NoticeRules.Mutes.Count.ShouldBe(NoticeRules.EarlyMutesMax);
+        Book.NoticeRules.Mutes.Values.ShouldNotContain(mute => mute.UntilUnixMs == 10_000 - NoticeRules.EarlyMutesMax);
     }
 
     [Fact]

@@ -88,7 +88,7 @@ public sealed class OrderTests
         {
             var fault = new Condition("disk-error", subject, ConditionSeverity.Warning, "", ConditionClearing.Operator);
             var after = Cluster.Status(Cluster.Master).CommitIndex;
-            site.Ask(new EntryPayload.ConditionRequested(agents[0], fault, false, after, "")).ShouldBe("");
+            site.Ask(new EntryPayload.ConditionRequested(agents[0], fault, false, after)).ShouldBe("");
         }
 
         Ask(New(OrderKind.Quarantine, 0, 1));
@@ -162,10 +162,11 @@ public sealed class OrderTests
     }
 
     [Fact]
-    public void ChangeThatAnOldServerHasDecidedItself_IsRefused()
+    public void RemovalOrApproval_WithoutAnOrder_IsRefused()
     {
-        site.Ask(new EntryPayload.AgentsRemoved([agents[0]], new("ana", "", 1))).ShouldContain("older release");
-        site.Ask(site.Request("cn1", "10.9.0.1") with { IsApproved = true }).ShouldContain("older release");
+        site.Ask(new EntryPayload.AgentsRemoved([agents[0]], new("ana", "", 1)))
+            .ShouldContain("not a supported request");
+        site.Ask(site.Request("cn1", "10.9.0.1") with { IsApproved = true }).ShouldContain("only an order");
 
         site.Book.Agents.Expected.Count.ShouldBe(300);
     }

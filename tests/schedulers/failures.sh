@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2016,SC2034,SC2154 # shares variables with suite.sh
-# Marks and releases, at a site that begins with the configuration of the removed handlers.
+# Marks and releases.
 base_settings='{interval_ms: 1000}'
 settings '{}'
 set_up
@@ -9,27 +9,20 @@ rejoin() {
     all_up
 }
 
-program=/usr/libexec/clusterras/$scheduler
-jq -n --arg program "$program" '{version: 1, channels: [{name: "old", events: ["panic"], command: [$program, "release"]}]}' >notifications.json
-node_filter='del(.scheduler) | .notifications = "\(env.PWD)/notifications.json" |
-    .handlers = [{name: "old", events: ["panic"], deadline_ms: 30000, idempotent: true, command: ["'$program'", "mark"]}]' start_cluster
-eventually has_problem scheduler_handler_removed
-grep -q 'channel old is ignored.*"scheduler": ' n1.log
+node_filter='del(.scheduler)' start_cluster
 crash unmarked
 rejoin
 plant n3 "$incident"
-passed "with a removed handler in its configuration, rasd still acks panics, and health names the option"
 
 for node in n1 n2 n3; do
-    jq --arg scheduler "$scheduler" 'del(.handlers, .notifications) | .scheduler = $scheduler' "cluster/$node/rasd.json" >node.json
+    jq --arg scheduler "$scheduler" '.scheduler = $scheduler' "cluster/$node/rasd.json" >node.json
     mv node.json "cluster/$node/rasd.json"
     stop "$node" TERM
     start "$node"
     all_up
 done
 eventually is_free n3
-eventually has_problem scheduler_handler_removed false
-passed "the controller releases a node that the handler has marked"
+passed "a controller that is turned on later releases a node that was marked before"
 
 admin drill panic n3 --window-ms 35000 >>report.log
 next_pass

@@ -95,7 +95,7 @@ start_controllers() {
     spawn kube-scheduler kube-scheduler --kubeconfig=admin.kubeconfig --leader-elect=false --secure-port=0
 }
 
-# plant NODE INCIDENT [OUR-NAME]: the mark for a panic, as release 0.4.0's handler or another cluster writes it.
+# plant NODE INCIDENT [OUR-NAME]: the mark for a panic, as an earlier master or another cluster writes it.
 plant() {
     kube patch node "$1" --field-manager=clusterras --type=merge --patch "$(jq -n --arg id "$2" --arg node "${3:-$1}" '{
         spec: {taints: [{key: "site", effect: "NoSchedule"}, {key: "clusterras/failed", value: $id, effect: "NoSchedule"}]},

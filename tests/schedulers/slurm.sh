@@ -87,7 +87,7 @@ after_rejoin() {
     eventually job_is COMPLETED
 }
 
-# plant NODE INCIDENT: the mark for a panic, as release 0.4.0's handler or another cluster writes it.
+# plant NODE INCIDENT: the mark for a panic, as an earlier master or another cluster writes it.
 plant() {
     scontrol update "NodeName=${1/#n1/N1}" State=DOWN "Reason=ClusterRas incident $2: [$(printf 'incident %s: panic' "$2" | sha256sum | head -c 6)] panic"
 }

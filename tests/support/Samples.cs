@@ -256,7 +256,7 @@ public static class Samples
             },
         },
         new EntryPayload.ConditionChanged(new(new LogIndex(7)), Condition.OfQuarantine("why"), true, "anna"),
-        new EntryPayload.ConditionRequested(new NodeId(0), Condition.OfQuarantine(""), false, new LogIndex(9), "anna"),
+        new EntryPayload.ConditionRequested(new NodeId(0), Condition.OfQuarantine(""), false, new LogIndex(9)),
         new EntryPayload.OrderRequested(
             new(7, OrderKind.Clear, [new(0), new(32)], new("anna", "", 5))
             {
@@ -429,7 +429,6 @@ public static class Samples
         {
             PanicReporting = PanicReportingState.Unverified,
             KeyIds = ulong.MaxValue,
-            AnswersProbes = true,
             UsesSentryDrivers = true,
             SelfTestUnixSeconds = uint.MaxValue,
         },
@@ -438,11 +437,7 @@ public static class Samples
             CapturePaths = CapturePaths.NotifierSetUp | CapturePaths.NetconsoleReady,
             NetconsoleHeard = uint.MaxValue,
         },
-        new Message.Heartbeat(Life, [])
-        {
-            Problems = [new("storage_stalled", true), new("x", false)],
-            ChannelsDigest = 7,
-        },
+        new Message.Heartbeat(Life, []) { Problems = [new("storage_stalled", true), new("x", false)] },
         new Message.Heartbeat(Life, [])
         {
             MapVersion = long.MaxValue,

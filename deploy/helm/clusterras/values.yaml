@@ -1,6 +1,6 @@
 # See docs/guides/kubernetes.md. Keep your settings in a file of your own, and pass it after the one from rasctl init.
 
-# Required, such as registry.example/clusterras:0.5.0.
+# Required, such as registry.example/clusterras:0.6.0.
 image: ""
 imagePullPolicy: IfNotPresent
 imagePullSecrets: []

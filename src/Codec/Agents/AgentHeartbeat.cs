@@ -34,7 +34,7 @@ public readonly record struct AgentHeartbeat(
     /// <summary>What the agent has found wrong with itself.</summary>
     public AgentFaults Faults { get; init; }
 
-    /// <summary>What the agent has besides the module. A server of release 0.4.0 takes any for an unknown state.</summary>
+    /// <summary>What the agent has besides the module.</summary>
     public CapturePaths CapturePaths { get; init; }
 
     /// <summary>The agent has not sent this server the latest report of its configuration.</summary>

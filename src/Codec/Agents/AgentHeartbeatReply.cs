@@ -22,9 +22,6 @@ public readonly record struct AgentHeartbeatReply(
     /// <summary>The server asks the agent to run the doctor and send it the results.</summary>
     public bool WantsReadiness { get; init; }
 
-    /// <summary>The server answers the kernel module's self-test. Only release 0.4.0 reads it.</summary>
-    public bool AnswersProbes { get; init; }
-
     /// <summary>The fingerprint of the server's TLS certificate; 0: it does not say.</summary>
     public UInt128 Certificate { get; init; }
 
@@ -49,7 +46,6 @@ public readonly record struct AgentHeartbeatReply(
             )
             {
                 WantsReadiness = (bytes[7] & 1) != 0,
-                AnswersProbes = (bytes[7] & 2) != 0,
                 Certificate = ReadUInt128BigEndian(bytes[12..]),
                 WantsMarker = (bytes[7] & 0x80) != 0,
                 WantsConfiguration = (bytes[7] & 4) != 0,
@@ -63,7 +59,7 @@ public readonly record struct AgentHeartbeatReply(
         bytes[..AgentHeartbeat.SignedLength].Clear();
         Magic.CopyTo(bytes);
         (bytes[4], bytes[5], bytes[6]) = ((byte)Server.Value, (byte)Rail.Value, (byte?)Master?.Value ?? NoMaster);
-        bytes[7] = (byte)((WantsReadiness ? 1 : 0) | (AnswersProbes ? 2 : 0) | (WantsMarker ? 0x80 : 0));
+        bytes[7] = (byte)((WantsReadiness ? 1 : 0) | (WantsMarker ? 0x80 : 0));
         bytes[7] |= (byte)((WantsConfiguration ? 4 : 0) | (HearsNetconsole ? 8 : 0));
         WriteUInt32BigEndian(bytes[8..], Revision);
         WriteUInt128BigEndian(bytes[12..], Certificate);

@@ -6,7 +6,7 @@ import { Configuration } from "./configuration.js";
 import { mainFacts, minute, span } from "./figures.js";
 import { label } from "./labels.js";
 import { Nodes } from "./nodes.js";
-import { flag, labelsText, nodeFlags, nodeLevel, spaced, stateBadge, stateLevels, worstConditions } from "./nodestate.js";
+import { flag, labelsText, nodeFlags, nodeLevel, spaced, stateBadge, worstConditions } from "./nodestate.js";
 import { Polled } from "./polled.js";
 import { NodeReadiness } from "./readiness.js";
 import { filters, link, pathParts, setFilters } from "./route.js";
@@ -181,13 +181,7 @@ class NodePage extends Polled {
   }
 }
 
-/** Bookmarks of release 0.4.0 have a state in place of the name, or filters that the search has replaced. */
 export function NodeOrList() {
-  const name = pathParts()[1] ?? "";
-  const isState = Object.hasOwn(stateLevels, name);
-  if (name && !isState) return h(NodePage, { key: name, name });
-  const { hosts, label: pair } = filters("hosts", "label");
-  if (isState) setFilters({ state: name }, "#/nodes");
-  if (hosts || pair) setFilters({ hosts: "", label: "", search: `${hosts} ${pair}`.trim() });
-  return Nodes();
+  const name = pathParts()[1];
+  return name ? h(NodePage, { key: name, name }) : Nodes();
 }

@@ -24,7 +24,11 @@ internal sealed record Attempt(Door Door, ReachedNode? Reached, string Found)
             {
                 // It would ignore filters and reasons that it does not know.
                 channel.Dispose();
-                return new Attempt(door, null, "it runs a release before 0.4.0; use that release's rasctl");
+                return new Attempt(
+                    door,
+                    null,
+                    $"it runs a release before {Protocol.FeatureLevels.LastReleaseVersion}; use that release's rasctl"
+                );
             }
 
             return new Attempt(door, new ReachedNode(door, channel, status, plan), "");

@@ -7,15 +7,10 @@ internal static class MuteCalls
 {
     private const string Advice = "check the active mutes: rasctl mute list";
 
-    /// <param name="mute">Without a host list it covers every node, which the caller must have confirmed. With an id, it is the remainder of that mute.</param>
+    /// <param name="mute">Without a host list it covers every node, which the caller must have confirmed.</param>
     public static async Task<Mute> MuteAsync(this ReachedNode asked, Mute mute, CancellationToken stop)
     {
-        var request = new MuteRequest
-        {
-            Mute = mute,
-            AllNodes = mute.NodeName.Length == 0,
-            RemainderOf = mute.Id,
-        };
+        var request = new MuteRequest { Mute = mute, AllNodes = mute.NodeName.Length == 0 };
         var reply = await asked.ChangeAsync(asked.Cluster.MuteAsync, request, Advice, stop);
         return reply.Mute;
     }

@@ -62,14 +62,6 @@ internal static class AuditCommand
         {
             request.Count = (uint)Math.Min(wanted - acts.Count, PageCountMax);
             var page = await asked.ReadAsync(asked.Cluster.ListActsAsync, request, ReachedNode.CheckCluster, stop);
-            if (request.Search.Length > 0 && !page.HasMore)
-            {
-                throw new RefusedException(
-                    ExitCode.Refused,
-                    $"the rasd of {asked.Title} is too old to search the audit log; upgrade it, or omit --search"
-                );
-            }
-
             acts.AddRange(page.Acts);
             if (page.NextBefore == 0 || acts.Count >= wanted)
             {

@@ -113,7 +113,7 @@ internal static class HealthCommand
 
         Write(page, problems);
         NodesText.WriteCoverage(page, status, "coverage:");
-        MuteText.WriteActive(page, status.Mutes, Views.MuteMessages.CountIn(status), "muted: ");
+        MuteText.WriteActive(page, status.Mutes, (int)status.MuteCount, "muted: ");
     }
 
     private static void Write(Page page, List<HealthProblem> problems)

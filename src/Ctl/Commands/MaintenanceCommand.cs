@@ -104,20 +104,10 @@ internal sealed class MaintenanceCommand(AskingOptions asking, Surroundings surr
             var request = new UnmuteRequest
             {
                 Id = window.Id,
+                Hosts = others.Count > 0 ? named : "",
                 By = signing.By(parsed),
                 Why = signing.Why(parsed),
             };
-            if (others.Count > 0 && listed.CanEndForHosts)
-            {
-                request.Hosts = named;
-            }
-            else if (others.Count > 0)
-            {
-                // The other nodes get a new window first, so an interruption leaves none of them without one.
-                var remainder = new Mute(window) { NodeName = HostList.Compress(others) };
-                kept.Add(await asked.MuteAsync(remainder, stop).ConfigureAwait(false));
-            }
-
             var reply = await asked.UnmuteAsync(request, stop).ConfigureAwait(false);
             if (reply.Rest is not null)
             {

@@ -59,15 +59,6 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
     private static Option<ulong> OrderOption() =>
         WholeNumber.Id("--order", "Only what this order or incident has set; refused if another has replaced it");
 
-    /// <summary>A server of release 0.4.0 would ignore the order, and end whatever is active.</summary>
-    private static void RequireOrders(ReachedNode asked, ulong order)
-    {
-        if (order != 0 && asked.Status.FeatureLevel?.Supported < Protocol.FeatureLevels.Supported)
-        {
-            throw RefusedException.No($"{asked.Title} does not know --order; upgrade it first.");
-        }
-    }
-
     private static void AddChange(LabelNodesRequest request, string change)
     {
         if (change.Split('=', 2) is [var key, var value])
@@ -142,7 +133,6 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
                     Why = signing.Why(parsed),
                 };
                 using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
-                RequireOrders(asked, request.Order);
                 var longer = asked.UnlessTimeoutGiven(CommitWithin);
                 var reply = isRelease
                     ? await asked.ChangeAsync(asked.Nodes.ReleaseNodesAsync, request, Advice, stop, longer)
@@ -192,7 +182,6 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
                     Why = signing.Why(parsed),
                 };
                 using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
-                RequireOrders(asked, request.Order);
                 var longer = asked.UnlessTimeoutGiven(CommitWithin);
                 var reply = await asked.ChangeAsync(asked.Nodes.ClearConditionsAsync, request, Advice, stop, longer);
                 return Write(parsed, "cleared conditions of", reply.Hosts, reply.Count, reply.Order);

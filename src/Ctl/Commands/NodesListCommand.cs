@@ -133,16 +133,6 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
             ? throw RefusedException.Usage("--search is empty; nothing was selected.")
             : words;
 
-    /// <summary>A filter that a server of release 0.4.0 would ignore; null: none.</summary>
-    private static string? NewerFilter(ListNodesRequest request) =>
-        request switch
-        {
-            { Capture.Count: > 0 } => "--capture",
-            { Facts.Count: > 0 } => "--is",
-            { Search.Length: > 0 } => "--search",
-            _ => null,
-        };
-
     // The parser takes a misspelt subcommand for a host name.
     private static async Task<ListNodesReply> ListAsync(
         ReachedNode asked,
@@ -183,14 +173,6 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
         var wanted = parsed.GetValue(limit) ?? (parsed.GetValue(hostList) ? LimitMax : LimitDefault);
         using var asked = await asking.ConnectToReadAsync(parsed, surroundings, stop);
         var reply = await ListAsync(asked, request, wanted, parsed.CommandResult.Command, stop).ConfigureAwait(false);
-
-        if (
-            NewerFilter(request) is { } newer
-            && reply.Nodes.Any(static node => node.Capture == CaptureMethod.Unspecified)
-        )
-        {
-            throw RefusedException.No($"{asked.Title} does not know {newer}; upgrade it first.");
-        }
 
         if (parsed.GetValue(hostList))
         {

@@ -109,9 +109,8 @@ internal static class SelfTestCommand
             (_, SelfTestOutcome.NotPolled) => $"answered on {nameOf(test.Interface)}, which cannot receive in a panic",
             _ => "not tested",
         };
-        return status.Labels.ElementAtOrDefault(index) is { } label
-            ? new(label.Peer, nameOf(label.Interface), status.HasPassed(index), result)
-            : new($"target {index}", "", status.HasPassed(index), result);
+        var label = status.Labels[index];
+        return new(label.Peer, nameOf(label.Interface), status.HasPassed(index), result);
     }
 
     private static async Task<ModuleStatus> RunAsync(CancellationToken stop)
@@ -144,7 +143,7 @@ internal static class SelfTestCommand
     private static ModuleStatus Read()
     {
         using var device = Open();
-        var bytes = new byte[ModuleStatus.LengthWithLabels];
+        var bytes = new byte[ModuleStatus.Length];
         var length = device.Read(bytes);
         return ModuleStatus.Parse(bytes[..length])
             ?? throw RefusedException.No($"{ModuleStatus.Unsupported}.\n  {ModuleStatus.Reload}");

@@ -15,7 +15,7 @@ internal sealed class SelfTestRun(Func<ModuleStatus> read, Func<uint, bool> tryS
         var interfaces = status
             .Links.Index()
             .Where(target => target.Item != ModuleLinkState.NoNetpoll)
-            .GroupBy(target => status.Labels.ElementAtOrDefault(target.Index)?.Interface, target => target.Index)
+            .GroupBy(target => status.Labels[target.Index].Interface, target => target.Index)
             .ToList();
         return interfaces.Count > 0 && interfaces.TrueForAll(targets => targets.Any(status.HasPassed));
     }

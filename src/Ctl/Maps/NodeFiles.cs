@@ -70,11 +70,10 @@ internal static class NodeFiles
     {
         var (file, problems) = NotificationFileReader.Read(bytes, path);
         var count = file.Channels.Length;
-        var removed = file.Channels.Select(one => RemovedHandlers.Find("channel", one.Name, one.Command));
         return new CheckedFile(
             path,
             string.Create(CultureInfo.InvariantCulture, $"notifications, {count} channel{(count == 1 ? "" : "s")}"),
-            [.. problems.Concat(removed.OfType<TopologyProblem>()).OrderBy(one => (one.Line, one.Column))]
+            [.. problems.OrderBy(one => (one.Line, one.Column))]
         );
     }
 

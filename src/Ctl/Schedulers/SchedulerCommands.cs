@@ -15,23 +15,7 @@ internal sealed class SchedulerCommands(AskingOptions asking, Surroundings surro
         {
             CreateStatus(),
             CleanCommand.Create(surroundings),
-            CreateRemoved("mark"),
-            CreateRemoved("release"),
         };
-
-    /// <summary>A site's copy of a removed handler's script still calls these.</summary>
-    private static Command CreateRemoved(string name)
-    {
-        var command = new Command(name) { new Argument<string[]>("ARGUMENTS") };
-        command.Hidden = true;
-        command.SetAction(
-            int (_) =>
-                throw RefusedException.Usage(
-                    $"scheduler {name} has been removed. Set \"scheduler\": \"slurm\" or \"kubernetes\" in rasd.json on every server, and remove the handler, channel or timer that runs this command."
-                )
-        );
-        return command;
-    }
 
     private static void Write(Page page, SchedulerStatus status)
     {

@@ -5,7 +5,7 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Ctl.Setup;
 
 /// <summary>The file FILE.base, which lists the digests of the topologies that FILE was made from, oldest first, and the cluster's removed members.</summary>
-/// <remarks>It is a separate file because rasd 0.4.0 rejects unknown members in a topology, and JSON tools reject comments.</remarks>
+/// <remarks>It is a separate file because rasd rejects unknown members in a topology, and JSON tools reject comments.</remarks>
 internal static class TopologyBase
 {
     /// <summary>Notes that the file was made from these topologies, of which some may be unapplied.</summary>

@@ -42,7 +42,7 @@ internal static class StatusText
         }
 
         Conditions.ConditionOutput.WriteGroups(page, status.Conditions);
-        MuteText.WriteActive(page, status.Mutes, Views.MuteMessages.CountIn(status), "muted    ");
+        MuteText.WriteActive(page, status.Mutes, (int)status.MuteCount, "muted    ");
         if (status.Etcd is not null)
         {
             page.Line("voters   none: the log is in etcd, and any node can be master");

@@ -74,16 +74,16 @@ public sealed record ModuleStatus(
     /// <summary>The size of the module's target table.</summary>
     public const int TargetsMax = 16;
 
-    public const int Length = TestsOffset + (TestLength * TargetsMax);
-    public const int LengthWithLabels = Length + (LabelLength * TargetsMax);
+    public const int Length = LabelsOffset + (LabelLength * TargetsMax);
 
     private const int Version = 1;
     private const int LinksOffset = 16;
     private const int TestsOffset = 48;
     private const int TestLength = 12;
+    private const int LabelsOffset = TestsOffset + (TestLength * TargetsMax);
     private const int LabelLength = 68;
 
-    /// <summary>By target. Empty if they were not read, or the module is that of release 0.4.0.</summary>
+    /// <summary>By target.</summary>
     public ModuleLabel[] Labels { get; init; } = [];
 
     /// <summary>Null: the format is <see cref="Unsupported"/>. Older modules write a shorter status.</summary>
@@ -103,10 +103,7 @@ public sealed record ModuleStatus(
             SelfTestUnixMs: 1000 * BitConverter.ToInt64(bytes, 40)
         )
         {
-            Labels =
-                bytes.Length < LengthWithLabels
-                    ? []
-                    : [.. bytes.Skip(Length).Chunk(LabelLength).Take(count).Select(ReadLabel)],
+            Labels = [.. bytes.Skip(LabelsOffset).Chunk(LabelLength).Take(count).Select(ReadLabel)],
         };
     }
 

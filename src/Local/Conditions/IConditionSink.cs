@@ -10,7 +10,7 @@ public interface IConditionSink
 
     /// <summary>Cuts its texts, sets its boot and commits it, unless the log has it already.</summary>
     /// <param name="trace">Attached to its incident.</param>
-    /// <returns>Why it was refused, or "" and its incident. That is null if it is cleared already, or the server is of release 0.4.0.</returns>
+    /// <returns>Why it was refused, or "" and its incident. That is null if it is cleared already.</returns>
     Task<(string Refusal, IncidentId? Incident)> SetAsync(Condition condition, string? trace, CancellationToken stop);
 
     /// <returns>Why it was refused; empty: it is not active any more.</returns>

@@ -124,7 +124,7 @@ internal sealed class AlertTracker(
         var isNewAlert =
             notification.Moment is NoticeMoment.Opened or NoticeMoment.Overdue
             && incident.FindNotice(channel.Name, notification.Moment) is null;
-        if (isNewAlert && status.Book.FeatureLevel > FeatureLevels.LastRelease)
+        if (isNewAlert)
         {
             var labels = AlertIdentity.LabelsOf(status.Nodes, incident.Victim);
             detail = AlertIdentity.Append(detail, storms.Join(notification), labels);

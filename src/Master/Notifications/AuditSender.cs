@@ -48,10 +48,9 @@ internal sealed class AuditSender(NotificationDoors doors, TimeProvider time, Fu
         }
     }
 
-    /// <summary>Sending waits for this, so that the next master continues what this one began. Older levels record none.</summary>
+    /// <summary>Sending waits for this, so that the next master continues what this one began.</summary>
     private static bool HasPosition(IncidentBook book, NotificationChannel channel) =>
-        book.FeatureLevel <= FeatureLevels.LastRelease
-        || book.NoticeRules.TopicsOf(channel.Name)?.Any(static topic => topic.Name == ChannelTopics.Audit) == true;
+        book.NoticeRules.TopicsOf(channel.Name)?.Any(static topic => topic.Name == ChannelTopics.Audit) == true;
 
     private static Notification MessageOf(NodeStatus status, NotificationChannel channel, AuditNotice entry)
     {

@@ -52,7 +52,7 @@ internal sealed class CoverageRecorder(
         }
 
         var ofPeers = lacking.FindAll(name => doors.MayPeerHaveChannel(status, name));
-        if (status.Book.FeatureLevel > FeatureLevels.LastRelease && Recording.IsCompleted)
+        if (Recording.IsCompleted)
         {
             Record(rules.Channels.Keys.Union(Coverage.Keys).Except(ofPeers), rules, stop);
         }

@@ -218,7 +218,6 @@ internal sealed class AgentMonitor(
             new AgentHeartbeatReply(options.Node.Id, beat.Rail, beat.Sequence, map.Master, revision)
             {
                 WantsReadiness = wantsReadiness,
-                AnswersProbes = true,
                 Certificate = certificates?.Current.Fingerprint ?? default,
                 WantsMarker = wantsMarker,
                 WantsConfiguration = wantsConfiguration,

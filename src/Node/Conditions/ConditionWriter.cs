@@ -10,7 +10,7 @@ internal sealed class ConditionWriter(StatusFeed feed, ClusterClient cluster, IE
 {
     public async Task<string> SetAsync(NodeId node, Condition condition, CancellationToken stop) =>
         ConditionBounds.Fit(condition) is { IsValid: true } fitted
-            ? await CommitAsync(status => new(node, fitted, false, status.CommitIndex, ""), stop).ConfigureAwait(false)
+            ? await CommitAsync(status => new(node, fitted, false, status.CommitIndex), stop).ConfigureAwait(false)
             : $"a condition needs a severity, a clearing rule, a count, and a type that is {DnsLabel.Form}";
 
     /// <summary>Sets a node's own condition, and attaches the trace to its incident.</summary>
@@ -50,7 +50,7 @@ internal sealed class ConditionWriter(StatusFeed feed, ClusterClient cluster, IE
         CommitAsync(
             status =>
                 status.Book.Conditions.Find(node, (key.Type, ConditionBounds.Label(key.Subject))) is { } active
-                    ? new(node, active.Condition, true, status.CommitIndex, "")
+                    ? new(node, active.Condition, true, status.CommitIndex)
                     : null,
             stop
         );

@@ -23,12 +23,6 @@ internal sealed record NodeOptions : LocalOptions
     /// <summary>What the rules of maps have to say about it all the same: told at the start, and no reason not to.</summary>
     public ImmutableArray<TopologyProblem> TopologyWarnings { get; init; } = [];
 
-    /// <summary>The names of the configured handlers that run a removed program.</summary>
-    public ImmutableArray<string> IgnoredHandlers { get; init; } = [];
-
-    /// <summary>The same for channels.</summary>
-    public ImmutableArray<string> IgnoredChannels { get; init; } = [];
-
     /// <summary>Where the map was read from, for messages.</summary>
     public required string TopologyPath { get; init; }
 
@@ -134,8 +128,6 @@ internal sealed record NodeOptions : LocalOptions
         {
             Handlers = next.Handlers,
             Channels = next.Channels,
-            IgnoredHandlers = next.IgnoredHandlers,
-            IgnoredChannels = next.IgnoredChannels,
             TopologyWarnings = next.TopologyWarnings,
         };
     }

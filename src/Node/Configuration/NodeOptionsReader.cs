@@ -64,8 +64,6 @@ internal static class NodeOptionsReader
             IsInsecure = values.Get(CoreOptions.Insecure),
             ConsoleHosts = values.Get(CoreOptions.ConsoleHosts),
             Handlers = [.. settings.Handlers.Select(HandlerOf)],
-            IgnoredHandlers = settings.IgnoredHandlers,
-            IgnoredChannels = settings.IgnoredChannels,
             Channels = [.. channels.Select(channel => channel with { Definition = definitions[channel.Name] })],
             Serial = settings.Serial,
             Scheduler = settings.Scheduler,

@@ -1,7 +1,4 @@
-using System.Buffers.Binary;
 using System.Collections.Concurrent;
-using System.Security.Cryptography;
-using System.Text;
 using System.Threading.Channels;
 using ClusterRas.Fabric;
 using ClusterRas.Local;
@@ -19,7 +16,6 @@ internal sealed class ProblemBoard(bool isStarting = false)
     private readonly Channel<bool> due = Channel.CreateBounded<bool>(1);
     private volatile Findings current = new([], isStarting ? [CatchingUp] : [], isStarting);
     private volatile bool hasStarted = !isStarting;
-    private volatile uint channelsDigest;
     private volatile uint revision;
 
     /// <summary>The value of <see cref="NodeStatus.Problems"/>.</summary>
@@ -39,11 +35,7 @@ internal sealed class ProblemBoard(bool isStarting = false)
     }
 
     /// <summary>Sets what the heartbeats say of this node's configuration.</summary>
-    public void Announce(uint configurationRevision, IEnumerable<string> channels)
-    {
-        channelsDigest = Digest(string.Join(' ', channels.Order(StringComparer.Ordinal)));
-        revision = configurationRevision;
-    }
+    public void Announce(uint configurationRevision) => revision = configurationRevision;
 
     /// <summary>From a peer's last heartbeat; 0: it has not said.</summary>
     public uint ConfigurationRevisionOf(NodeId node) => peers.GetValueOrDefault(node).Revision;
@@ -104,12 +96,7 @@ internal sealed class ProblemBoard(bool isStarting = false)
         frame.Message is Message.Heartbeat beat && (current.Own.Count > 0 || revision != 0)
             ? frame with
             {
-                Message = beat with
-                {
-                    Problems = current.Own,
-                    ChannelsDigest = channelsDigest,
-                    ConfigurationRevision = revision,
-                },
+                Message = beat with { Problems = current.Own, ConfigurationRevision = revision },
             }
             : frame;
 
@@ -129,11 +116,6 @@ internal sealed class ProblemBoard(bool isStarting = false)
     /// <summary>Every server of a new cluster is starting, and has nothing to copy.</summary>
     private static bool MattersToCatchUp(NodeStatus status) =>
         status.Master is not null && status.Book.Incidents.Count > 0;
-
-    private static uint Digest(string names) =>
-        names.Length == 0
-            ? 0
-            : BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(names))) | 1;
 
     private sealed record Findings(EquatableArray<HealthProblem> All, EquatableArray<ProblemCode> Own, bool IsStarting);
 }

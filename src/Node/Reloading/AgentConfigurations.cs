@@ -43,7 +43,7 @@ internal sealed class AgentConfigurations(ConfigurationBoard board, DigestKey ke
         var last = asked.GetValueOrDefault(beat.Node);
         budget = budget.Second == (long)now.TotalSeconds ? budget : ((long)now.TotalSeconds, 0);
 
-        // Release 0.4.0 never answers, and never has news.
+        // An agent whose calls fail never answers, so ask it less and less often.
         var backOff =
             last?.Boot == beat.Boot && last.HadNews == beat.HasNewConfiguration ? last.BackOff : TimeSpan.Zero;
         if (now - last?.At < backOff || budget.Asks == AsksPerSecond)

@@ -89,7 +89,7 @@ internal sealed class ServerConfigurations(
             {
                 var report = Describe();
                 board.Take(options.Node.Id, report);
-                heartbeats.Announce(report.Revision, report.Channels.Keys);
+                heartbeats.Announce(report.Revision);
             }
         } while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
     }

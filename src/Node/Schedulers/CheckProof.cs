@@ -9,17 +9,10 @@ namespace ClusterRas.Node.Schedulers;
 /// <remarks>It does not rely on the condition of a failed check, which may be committed after the report or, with attempts, not yet exist.</remarks>
 internal static class CheckProof
 {
-    private static readonly Version FirstToReport = new(0, 5);
-
     /// <returns>Null: the node is proven in its current boot.</returns>
     public static AwaitedChecks? Missing(NodeStatus status, NodeId node, ConfigurationBoard reports)
     {
         var boot = status.Book.Lives.GetValueOrDefault(node)?.Current.Boot ?? default;
-        if (CannotReport(status, node, boot))
-        {
-            return null;
-        }
-
         if (reports.Find(node, boot) is not { } report)
         {
             return AwaitedChecks.Unreported;
@@ -33,11 +26,4 @@ internal static class CheckProof
                 TimeSpan.FromSeconds(awaited.Max(static check => check.TimeoutSeconds))
             );
     }
-
-    // A node of release 0.4.0 would wait for the whole rolling upgrade. One whose release is unknown does wait.
-    private static bool CannotReport(NodeStatus status, NodeId node, BootId boot) =>
-        node.IsAgent
-            ? Version.TryParse(status.Book.Boots.Of(node, boot)?.Details.AgentVersion.Split('-')[0], out var release)
-                && release < FirstToReport
-            : status.Features.Nodes.Any(one => one.Node == node && one.Level <= FeatureLevels.LastRelease);
 }

@@ -26,7 +26,7 @@ internal sealed class JobRecorder(IWorkloads workloads, IEvidenceSink sink)
     )
     {
         var (book, oldest) = (status.Book, nowUnixMs - ListWithinMs);
-        if (!status.IsReady || book.FeatureLevel <= FeatureLevels.LastRelease)
+        if (!status.IsReady)
         {
             return [];
         }

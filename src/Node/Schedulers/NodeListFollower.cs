@@ -64,7 +64,7 @@ internal sealed class NodeListFollower(StatusFeed feed, NodeOrders orders, Sched
     public async Task FollowAsync(Plan plan, CancellationToken stop)
     {
         var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-        if (!status.IsReady || status.Book.FeatureLevel < FeatureLevels.Supported)
+        if (!status.IsReady)
         {
             Forget();
             return;

@@ -14,22 +14,7 @@ internal static class SchedulerRegistration
     /// <summary>The API on every server; the controller where it is configured.</summary>
     public static IServiceCollection AddScheduler(this IServiceCollection services, NodeOptions options)
     {
-        services
-            .AddSingleton<SchedulerService>()
-            .AddProblemSource(provider => _ => RemovedHandlerProblems(InForce(provider)));
-        if (!options.IgnoredHandlers.IsEmpty)
-        {
-            services.AddWorker("dropping of removed handlers", (provider, stop) =>
-                provider
-                    .GetRequiredService<ClusterClient>()
-                    .KeepDroppedAsync(
-                        () => InForce(provider).IgnoredHandlers,
-                        provider.GetRequiredService<StatusFeed>(),
-                        stop
-                    )
-            );
-        }
-
+        services.AddSingleton<SchedulerService>();
         if (options.Scheduler is not { } scheduler)
         {
             return services;
@@ -61,30 +46,6 @@ internal static class SchedulerRegistration
         var recorder = new JobRecorder(workloads, provider.GetRequiredService<IEvidenceSink>());
         return provider.GetRequiredService<SchedulerController>().RecordJobsAsync(recorder, stop);
     }
-
-    private static NodeOptions InForce(IServiceProvider provider) =>
-        (NodeOptions)provider.GetRequiredService<LiveOptions>().Current;
-
-    private static IEnumerable<HealthProblem> RemovedHandlerProblems(NodeOptions options) =>
-        options
-            .TopologyWarnings.Where(static warning => warning.Code == TopologyProblemCode.RemovedHandler)
-            .Take(1)
-            .Select(warning =>
-                HealthProblem.Warning(
-                    "scheduler_handler_removed",
-                    options.Node.Name,
-                    $"{options.Node.Name} ignores {NamesOfIgnored(options)}, because the slurm and kubernetes handlers have been removed",
-                    $"set {warning.Expected}; then remove what is ignored, and restart rasd"
-                )
-            );
-
-    private static string NamesOfIgnored(NodeOptions options) =>
-        string.Join(
-            " and ",
-            options
-                .IgnoredHandlers.Select(static name => $"handler {name}")
-                .Concat(options.IgnoredChannels.Select(static name => $"channel {name}"))
-        );
 
     // A master without the option does nothing, and cannot know that it should.
     private static async Task CompareWithMasterAsync(IServiceProvider provider, CancellationToken stop)

@@ -47,10 +47,7 @@ internal sealed class RevocationPublisher(
         {
             var request = new EntryPayload.Revoked([.. batch])
             {
-                Warrant =
-                    status.Book.FeatureLevel > FeatureLevels.LastRelease
-                        ? new($"rasd@{status.OwnName()}", "listed in ca.crl", ClusterTime.UnixMs)
-                        : null,
+                Warrant = new($"rasd@{status.OwnName()}", "listed in ca.crl", ClusterTime.UnixMs),
             };
             if (!(await cluster.CommitAsync(request, CommitPolicy.Repeatable, stop).ConfigureAwait(false)).IsCommitted)
             {

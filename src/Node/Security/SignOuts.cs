@@ -5,12 +5,12 @@ using ClusterRas.Security;
 namespace ClusterRas.Node.Security;
 
 /// <summary>Ends console sessions: on this server at once, and on all others through the log.</summary>
-internal sealed class SignOuts(CertificateWatcher certificates, StatusFeed feed, ClusterClient cluster)
+internal sealed class SignOuts(CertificateWatcher certificates, ClusterClient cluster)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     private readonly PendingSignOuts pending = new(
-        (end, stop) => TryCommitAsync(feed, cluster, end, stop),
+        (end, stop) => TryCommitAsync(cluster, end, stop),
         certificates.RecheckConnections
     );
 
@@ -51,18 +51,11 @@ internal sealed class SignOuts(CertificateWatcher certificates, StatusFeed feed,
     }
 
     private static async Task<string?> TryCommitAsync(
-        StatusFeed feed,
         ClusterClient cluster,
         EntryPayload.SessionEnded end,
         CancellationToken stop
     )
     {
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-        if (status.Book.FeatureLevel <= FeatureLevels.LastRelease)
-        {
-            return "the cluster has not raised its feature level yet";
-        }
-
         var result = await cluster
             .CommitAsync(end, CommitPolicy.Repeatable.Within(Patience), stop)
             .ConfigureAwait(false);

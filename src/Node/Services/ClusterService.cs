@@ -162,9 +162,7 @@ internal sealed class ClusterService(
             throw new RpcException(new Status(StatusCode.InvalidArgument, Refusal));
         }
 
-        return request.RemainderOf > 0
-            ? mutes.KeepAsync(request.RemainderOf, mute.NodeName, context.CancellationToken)
-            : mutes.MuteAsync(mute, Signed(mute.By, mute.Why), context.CancellationToken);
+        return mutes.MuteAsync(mute, Signed(mute.By, mute.Why), context.CancellationToken);
     }
 
     /// <inheritdoc />
@@ -193,10 +191,7 @@ internal sealed class ClusterService(
             throw new RpcException(new Status(StatusCode.NotFound, $"no handler \"{request.Name}\" on this node"));
         }
 
-        var drop = new EntryPayload.HandlerDropped(request.Name)
-        {
-            Warrant = status.Book.FeatureLevel > FeatureLevels.LastRelease ? Signed(request.By, request.Why) : null,
-        };
+        var drop = new EntryPayload.HandlerDropped(request.Name) { Warrant = Signed(request.By, request.Why) };
         await cluster.CommitOrThrowAsync(drop, context.CancellationToken).ConfigureAwait(false);
 
         return new V1.DropHandlerReply();

@@ -4,7 +4,6 @@ using Grpc.Core;
 namespace ClusterRas.Node.Services;
 
 /// <summary>Reads a state that has all that the master had committed when the call began, like etcd's linearizable read.</summary>
-/// <remarks>A master of release 0.4.0 refuses the question. The state is then this server's own.</remarks>
 internal static class CurrentReads
 {
     private static readonly TimeSpan QueryWithin = TimeSpan.FromSeconds(2);
@@ -48,6 +47,6 @@ internal static class CurrentReads
 
         var policy = CommitPolicy.Repeatable.Within(QueryWithin);
         var result = await cluster.CommitAsync(new EntryPayload.NoOp(), policy, stop).ConfigureAwait(false);
-        return (await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false), !result.IsTimedOut);
+        return (await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false), result.IsCommitted);
     }
 }

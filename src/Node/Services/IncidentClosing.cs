@@ -21,10 +21,7 @@ internal sealed class IncidentClosing(StatusFeed feed, ClusterClient cluster)
         var entry = new EntryPayload.Closed(incident.Id, CloseReason.Operator, warrant.By)
         {
             Why = warrant.Why,
-            Request =
-                book.FeatureLevel > FeatureLevels.LastRelease
-                    ? BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8))
-                    : 0,
+            Request = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)),
         };
         await cluster.CommitOrThrowAsync(entry, stop).ConfigureAwait(false);
 

@@ -39,29 +39,6 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, ClusterClient c
         return await CommitAsync(entry, stop).ConfigureAwait(false);
     }
 
-    /// <summary>Repeats a mute for some of its nodes, in its author's name. It covers nothing that the author had not muted.</summary>
-    /// <remarks>This is how rasctl ends part of a window below feature level 9, and how that of release 0.4.0 always does.</remarks>
-    public async Task<V1.MuteReply> KeepAsync(ulong id, string hosts, CancellationToken stop)
-    {
-        var status = await feed.ReadCurrentAsync(cluster, stop).ConfigureAwait(false);
-        if (!status.Book.NoticeRules.Mutes.TryGetValue(new LogIndex((long)Math.Min(id, long.MaxValue)), out var whole))
-        {
-            throw NotActive(id);
-        }
-
-        var nodes = hosts.Length == 0 ? [] : status.Nodes.All(hosts);
-        if (nodes.Count == 0 || whole.Node is null || !nodes.All(whole.Includes))
-        {
-            throw Refused(
-                StatusCode.InvalidArgument,
-                $"the remainder of mute {id} must be some of the nodes that it names"
-            );
-        }
-
-        return await CommitAsync(whole with { Node = nodes[0], MoreNodes = [.. nodes.Skip(1)] }, stop)
-            .ConfigureAwait(false);
-    }
-
     /// <param name="hosts">The nodes for which it ends; empty: all.</param>
     public async Task<V1.UnmuteReply> UnmuteAsync(ulong id, string hosts, Warrant warrant, CancellationToken stop)
     {
@@ -76,12 +53,6 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, ClusterClient c
         {
             Nodes = hosts.Length == 0 ? [] : status.Nodes.All(hosts),
         };
-        if (entry.Nodes.Count > 0)
-        {
-            // A master of release 0.4.0 would ignore the nodes.
-            NodeOrders.RequireLevel(status);
-        }
-
         await cluster.CommitOrThrowAsync(entry, stop).ConfigureAwait(false);
 
         // The master appends nothing if another operator was first.
@@ -112,7 +83,7 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, ClusterClient c
         {
             Caller = Security.Caller.AuditName ?? "",
             Unconfirmed = !isCurrent,
-            CanEndForHosts = status.Book.FeatureLevel > FeatureLevels.LastRelease,
+            CanEndForHosts = true,
         };
         reply.Mutes.AddRange(status.Book.NoticeRules.Active(now).Reverse().Select(one => Of(one.Index, one.Mute)));
         reply.Channels.AddRange(status.Book.NoticeRules.ActiveChannels);

@@ -75,11 +75,9 @@ internal sealed class NodeOrders(StatusFeed feed, ClusterClient cluster, Conditi
         await feed.ReadCurrentAsync(cluster, stop).ConfigureAwait(false);
 
         // Right after an election or a start, the entry with the cluster's level may still be on its way.
-        var status = await feed.WatchAsync(stop)
+        return await feed.WatchAsync(stop)
             .FirstAsync(static one => one.Book.Lives.ContainsKey(one.Node), stop)
             .ConfigureAwait(false);
-        RequireLevel(status);
-        return status;
     }
 
     /// <param name="status">From which the order was made.</param>
@@ -231,17 +229,17 @@ internal sealed class NodeOrders(StatusFeed feed, ClusterClient cluster, Conditi
         };
     }
 
-    /// <summary>Fails, naming the members that hold the feature level back, until it is raised.</summary>
-    public static void RequireLevel(NodeStatus status)
+    /// <summary>Fails, naming the members that hold the feature level back, until the cluster has the level of a feature.</summary>
+    public static void RequireLevel(NodeStatus status, int needed)
     {
         var level = status.Book.FeatureLevel;
-        if (level < FeatureLevels.Supported)
+        if (level < needed)
         {
             var behind = NodeResolver.Shown(status.Features.HeldBackBy(level).Select(status.Nodes.NameOf));
             throw Refused(
                 behind.Length == 0
                     ? "the cluster is just raising its feature level; try again"
-                    : $"this needs feature level {FeatureLevels.Supported}, which is held back by {behind}: start and upgrade rasd there, or remove it from the topology"
+                    : $"this needs feature level {needed}, which is held back by {behind}: start and upgrade rasd there, or remove it from the topology"
             );
         }
     }

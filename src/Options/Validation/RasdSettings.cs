@@ -48,16 +48,12 @@ public sealed class RasdSettings
         Serial = SerialConsoleOptions.Read(Values);
         Scheduler = SchedulerOptions.Read(Values);
         Machines = MachineOptions.Read(Values, Topology);
-        Handlers = Values.Get(CoreOptions.Handlers).RemoveAll(one => WarnIfRemoved("handler", one.Name, one.Command));
-        IgnoredHandlers = [.. Values.Get(CoreOptions.Handlers).Except(Handlers).Select(one => one.Name.Value)];
+        Handlers = Values.Get(CoreOptions.Handlers);
         Notifications = ReadNamedFile(
             CoreOptions.Notifications,
             (bytes, path) => NotificationFileReader.Read(bytes, path),
             new([])
         );
-        var channels = Notifications.Channels.RemoveAll(one => WarnIfRemoved("channel", one.Name, one.Command));
-        IgnoredChannels = [.. Notifications.Channels.Except(channels).Select(one => one.Name.Value)];
-        Notifications = Notifications with { Channels = channels };
         KernelLogs = new(
             ReadNamedFile(KernelLogOptions.KernelLogRules, (bytes, path) => SiteRuleFile.Read(bytes, path), []),
             NetconsoleSettings.Read(Values),
@@ -124,12 +120,6 @@ public sealed class RasdSettings
     public MachineOptions Machines { get; }
 
     public ImmutableArray<HandlerSetting> Handlers { get; }
-
-    /// <summary>The names of the configured handlers that run a removed program.</summary>
-    public ImmutableArray<string> IgnoredHandlers { get; }
-
-    /// <summary>The same for channels.</summary>
-    public ImmutableArray<string> IgnoredChannels { get; }
 
     public NotificationFile Notifications { get; }
 
@@ -207,17 +197,6 @@ public sealed class RasdSettings
         return CoreOptions.Sources.Declaration.Choices.RemoveAll(source =>
             (source is "module" or "kdump" && !hasKey) || (source is "module" && hasDrivers)
         );
-    }
-
-    private bool WarnIfRemoved(string subject, Said<string> name, ImmutableArray<Said<string>> command)
-    {
-        if (RemovedHandlers.Find(subject, name, command) is not { } warning)
-        {
-            return false;
-        }
-
-        Warnings = Warnings.Add(warning);
-        return true;
     }
 
     private Topology? ReadTopology()

@@ -56,9 +56,9 @@ internal sealed class ConditionController(
 
         // An alert is identified by its severity, so another severity is another incident.
         var isAppended =
-            current is null ? open(Opening(node, wanted) with { IsLegacyOrder = wanted.Type == Condition.Quarantine })
-            : request.IsCleared ? Clear(current, request.By)
-            : current.Condition.Severity != wanted.Severity ? Clear(current, request.By) && Set(node, wanted)
+            current is null ? Set(node, wanted)
+            : request.IsCleared ? Clear(current, "")
+            : current.Condition.Severity != wanted.Severity ? Clear(current, "") && Set(node, wanted)
             : log.Propose(new EntryPayload.ConditionChanged(current.Incident, wanted, false, ""));
         return isAppended ? "" : MasterReply.Outdated;
     }
@@ -143,14 +143,14 @@ internal sealed class ConditionController(
 
     private string? Refusal(EntryPayload.ConditionRequested request, ConditionRecord? current)
     {
-        var (node, wanted, isOperator) = (request.Node, request.Condition, request.By.Length > 0);
+        var (node, wanted) = (request.Node, request.Condition);
         var isWeakened =
             current?.Condition is { Clearing: ConditionClearing.Operator } held
             && (request.IsCleared || wanted.Clearing != held.Clearing || wanted.Severity < held.Severity);
-        var isLimited = current is null && !isOperator && wanted.Severity <= Conditions.SeverityOf(node);
+        var isLimited = current is null && wanted.Severity <= Conditions.SeverityOf(node);
         return IsRemoved(node) ? "the node has been removed"
-            : !isOperator && wanted.Type == Condition.Quarantine ? "a node cannot change its own quarantine"
-            : !isOperator && isWeakened ? "only an operator can clear it: rasctl nodes clear"
+            : wanted.Type == Condition.Quarantine ? "a node cannot change its own quarantine"
+            : isWeakened ? "only an operator can clear it: rasctl nodes clear"
             : isLimited && Conditions.ActiveOf(node).Count() >= Condition.PerNodeMax
                 ? $"a node has at most {Condition.PerNodeMax} conditions"
             : isLimited && Conditions.ActiveCount >= Condition.PerClusterMax

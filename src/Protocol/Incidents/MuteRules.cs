@@ -50,12 +50,6 @@ public static class MuteRules
             return append(request);
         }
 
-        // A member of release 0.4.0 would ignore the nodes, and end the whole mute.
-        if (appended.FeatureLevel <= FeatureLevels.LastRelease)
-        {
-            return "this needs a higher feature level; upgrade the members that rasctl status names";
-        }
-
         var mute = appended.NoticeRules.Mutes[request.Mute];
         return mute.Node is null
             ? $"mute {request.Mute} covers the whole cluster, and cannot end for single nodes"
@@ -79,7 +73,7 @@ public static class MuteRules
         var dropped = rules.DroppedFor(request, appended.FeatureLevel);
         if (dropped.Any(index => rules.Mutes[index].UntilUnixMs > request.Warrant.UnixMs))
         {
-            return Full(appended.FeatureLevel);
+            return Full;
         }
 
         var refusal = append(request);
@@ -105,12 +99,9 @@ public static class MuteRules
         );
     }
 
-    private static string Full(int level) =>
-        level < FeatureLevels.Supported
-            ? $"at most {NoticeRules.LastReleaseMutesMax} mutes and maintenance windows can be active until every member is upgraded; "
-                + "end one, name several nodes in one request, or upgrade the members that rasctl status names"
-            : string.Create(
-                CultureInfo.InvariantCulture,
-                $"at most {NoticeRules.MutesMax:N0} mutes and maintenance windows can be active, naming {NoticeRules.MutedNodesMax:N0} nodes in all; end some, see rasctl mute list"
-            );
+    private static string Full =>
+        string.Create(
+            CultureInfo.InvariantCulture,
+            $"at most {NoticeRules.MutesMax:N0} mutes and maintenance windows can be active, naming {NoticeRules.MutedNodesMax:N0} nodes in all; end some, see rasctl mute list"
+        );
 }

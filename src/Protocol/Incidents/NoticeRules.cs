@@ -14,9 +14,7 @@ public sealed record NoticeRules
     public const int MutedNodesMax = 400_000;
 
     /// <summary>The limit in logs up to release 0.4.0, which are replayed with it.</summary>
-    public const int LastReleaseMutesMax = 64;
-
-    private const int LargerFromLevel = 9;
+    public const int EarlyMutesMax = 64;
 
     /// <summary>Of an empty log.</summary>
     public static readonly NoticeRules Empty = new();
@@ -102,7 +100,7 @@ public sealed record NoticeRules
     internal IEnumerable<LogIndex> DroppedFor(EntryPayload.Muted mute, int level)
     {
         var (countMax, nodesMax) =
-            level < LargerFromLevel ? (LastReleaseMutesMax, int.MaxValue) : (MutesMax, MutedNodesMax);
+            level < FeatureLevels.Archive ? (EarlyMutesMax, int.MaxValue) : (MutesMax, MutedNodesMax);
 
         // The limits bound a snapshot, which has each mute as it began, and its partial ends.
         var count = Mutes.Count + Ends.Total.Entries + 1;

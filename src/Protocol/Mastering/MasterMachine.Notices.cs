@@ -50,9 +50,6 @@ internal sealed partial class MasterMachine
                 // What has been sent is to be known, whenever there is room for it: its sender says it again until it is committed.
                 var refusal = Take(notified);
                 return notified.Stage is NoticeStage.Sent or NoticeStage.Failed ? "" : refusal;
-            case EntryPayload.ChannelDeclared { Topics: not null }
-                when Appended.FeatureLevel <= FeatureLevels.LastRelease:
-                return "the topics of a channel need feature level 9";
             case EntryPayload.ChannelDeclared declared:
                 // Never refused: the request must stay pending on its node, which may open the next incident.
                 DeclareChannel(declared);

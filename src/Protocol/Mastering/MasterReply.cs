@@ -17,7 +17,6 @@ public enum RefusalCode
 }
 
 /// <summary>The master's judgement of a request. A plain text converts to a final refusal.</summary>
-/// <remarks>Members of release 0.4.0 ignore the code and compare the text, so the texts of refusals that are not final cannot change.</remarks>
 /// <param name="Refusal">For people; empty: the request is accepted.</param>
 public readonly record struct MasterReply(string Refusal, RefusalCode Code = RefusalCode.Final)
 {

@@ -29,7 +29,7 @@ public sealed class ArchiveFile : IDisposable
     public V1.HistorySummary Summary { get; private set; }
 
     /// <summary>No rollback to release 0.4.0 is possible any more, so its tables and its history.db can go.</summary>
-    public bool IsMigrated => Summary.Archive.FeatureLevel > FeatureLevels.LastRelease;
+    public bool IsMigrated => Summary.Archive.FeatureLevel >= FeatureLevels.Archive;
 
     /// <summary>The cluster's <see cref="ProtocolOptions.ClosedIncidentsMax"/>, which tells what a snapshot may have dropped.</summary>
     public int ClosedMax { get; set; } = new ProtocolOptions().ClosedIncidentsMax;

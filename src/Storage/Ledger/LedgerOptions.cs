@@ -26,7 +26,7 @@ public sealed record LedgerOptions
     public TimeSpan ShowWithin { get; init; } = TimeSpan.FromMilliseconds(200);
 
     /// <summary>The journal is used once the database holds an entry that raises the feature level this far. Tests lower it.</summary>
-    internal int JournalFromLevel { get; init; } = 9;
+    internal int JournalFromLevel { get; init; } = Protocol.FeatureLevels.Archive;
 
     /// <summary>An entry counts up to three times, with its write and its commit, and on etcd a node takes sixteen times its limit of unwritten entries.
     /// Reaching this multiple therefore means that the protocol no longer limits itself.</summary>

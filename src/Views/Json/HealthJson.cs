@@ -20,7 +20,7 @@ public static class HealthJson
             NodesJson.Write(json, status.Coverage);
             WriteProblems(json, problems);
             json.List("mutes", status.Mutes, MuteJson.Write);
-            json.WriteNumber("mute_count", MuteMessages.CountIn(status));
+            json.WriteNumber("mute_count", status.MuteCount);
         });
 
     /// <summary>The field <c>problems</c>.</summary>

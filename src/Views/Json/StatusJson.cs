@@ -42,7 +42,7 @@ public static class StatusJson
         NodesJson.Write(json, status.Coverage);
         json.List("conditions", status.Conditions, ConditionJson.Write);
         json.List("mutes", status.Mutes, MuteJson.Write);
-        json.WriteNumber("mute_count", MuteMessages.CountIn(status));
+        json.WriteNumber("mute_count", status.MuteCount);
         if (withLists)
         {
             json.List("members", status.Members, WriteMember);

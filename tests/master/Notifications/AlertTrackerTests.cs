@@ -77,27 +77,24 @@ public sealed class AlertTrackerTests
         }
     }
 
-    [Theory]
-    [InlineData(FeatureLevels.Supported, "storm=4 rack=r1")]
-    [InlineData(FeatureLevels.LastRelease, "")]
-    public void Alert_KeepsTheLabelsThatItStartedWith(int level, string expected)
+    [Fact]
+    public void Alert_KeepsTheLabelsThatItStartedWith()
     {
+        const string Expected = "storm=4 rack=r1";
         var known = new Known();
-        known.Log(new EntryPayload.FeatureLevelRaised(level));
         known.Join(2);
         Label("r1");
         var id = new IncidentId(new LogIndex(known.Open(2, EventKind.Panic, Known.Word(3, 2, EventKind.Panic))));
 
         var (labels, detail) = StartOnANewMaster(NoticeMoment.Opened);
-        labels.ShouldBe(expected);
+        labels.ShouldBe(Expected);
         known.Log(
             new EntryPayload.Notified(id, "am", NoticeMoment.Opened, NoticeStage.Started, 1, Known.Node(1), 1, detail)
         );
         Label("r2");
-        known.Log(new EntryPayload.FeatureLevelRaised(FeatureLevels.Supported));
 
-        StartOnANewMaster(NoticeMoment.Opened).Labels.ShouldBe(expected);
-        StartOnANewMaster(NoticeMoment.Closed).Labels.ShouldBe(expected);
+        StartOnANewMaster(NoticeMoment.Opened).Labels.ShouldBe(Expected);
+        StartOnANewMaster(NoticeMoment.Closed).Labels.ShouldBe(Expected);
 
         void Label(string rack) =>
             known.Log(new EntryPayload.NodesLabelled([Known.Node(2)], [new("rack", rack)], new("ann", "", 1)));

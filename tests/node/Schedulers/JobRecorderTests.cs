@@ -30,9 +30,6 @@ public sealed class JobRecorderTests : IWorkloads, IEvidenceSink
         known.Times[Set(4, "gpu-failed", ConditionSeverity.Critical)] = Now - 121_000;
         Set(8, "gpu-failed", ConditionSeverity.Critical);
         var (hang, panic) = (Open(5, EventKind.Silent), Open(6, EventKind.Panic));
-        Due(FailureKind.Panic).ShouldBeEmpty("release 0.4.0 cannot store the lists");
-
-        known.Log(new EntryPayload.FeatureLevelRaised(FeatureLevels.Supported));
 
         Due(FailureKind.Panic).Select(one => one.Id.Index.Value).ShouldBe([critical, hang]);
         Due(FailureKind.Unresponsive).Select(one => one.Id.Index.Value).ShouldBe([critical, panic], ignoreOrder: true);
@@ -41,7 +38,6 @@ public sealed class JobRecorderTests : IWorkloads, IEvidenceSink
     [Fact]
     public async Task JobsOnTheNode_AreFound_ButNotLost_AndAFailedListIsNotedOnceAndRepeated()
     {
-        known.Log(new EntryPayload.FeatureLevelRaised(FeatureLevels.Supported));
         long[] ids = [Set(1, "gpu-failed", ConditionSeverity.Critical), Open(5, EventKind.Silent)];
         failure = "cannot contact slurmctld";
 

@@ -54,31 +54,6 @@ public sealed class ReleaseTests
         Verdict().ShouldBe("release");
     }
 
-    [Theory]
-    [InlineData("0.4.0", "release")]
-    [InlineData("0.5.0-rc.1", Unreported)]
-    [InlineData("0.10.0", Unreported)]
-    [InlineData("", Unreported)]
-    public void OnlyAnAgentThatCannotReport_IsNotWaitedFor(string version, string verdict)
-    {
-        var details = new BootDetails("6.1", 0, "", "") { AgentVersion = version };
-        site.Site.Known.Log(new EntryPayload.BootDescribed(Agent, Boot, details, 0));
-
-        Verdict().ShouldBe(verdict);
-    }
-
-    [Theory]
-    [InlineData(FeatureLevels.LastRelease, false)]
-    [InlineData(FeatureLevels.Supported, true)]
-    [InlineData(null, true)]
-    public void OnlyAServerThatCannotReport_IsNotWaitedFor(int? level, bool waits)
-    {
-        var server = Known.Node(2);
-        var status = site.Site.Status() with { Features = new(FeatureLevels.Supported, [new(server, level)]) };
-
-        (CheckProof.Missing(status, server, reports) is not null).ShouldBe(waits);
-    }
-
     [Fact]
     public void APoweredDownNode_CannotRunChecks_AndIsReleased()
     {

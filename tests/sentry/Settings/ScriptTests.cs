@@ -67,7 +67,6 @@ public class ScriptTests
             TopologyProblemCode.Unresolved,
             TopologyProblemCode.NeedsFlag,
             TopologyProblemCode.IneffectiveRule,
-            TopologyProblemCode.RemovedHandler,
         ];
         Enum.GetValues<TopologyProblemCode>()
             .Except(Mutator.All.Select(mutator => mutator.Code))

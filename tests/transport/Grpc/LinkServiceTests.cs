@@ -83,7 +83,6 @@ public sealed class LinkServiceTests
         call.ResponseStream.Current.Opening.ShouldBe(
             new LinkOpening
             {
-                KnowsReceipts = true,
                 FromNode = 0,
                 ToNode = 1,
                 Die = 0,
@@ -106,10 +105,10 @@ public sealed class LinkServiceTests
         await using var pair = new GrpcPair();
         await pair.StartAAsync();
         using var channel = ClusterRas.Wire.DirectChannel.ForAddress($"http://{pair.DoorOfA}");
-        var opening = new LinkOpening(FromB) { KnowsReceipts = true };
+        var opening = FromB;
         using var frames = new Link.LinkClient(channel).Open(cancellationToken: Stop);
         await frames.RequestStream.WriteAsync(new LinkFrame { Opening = opening }, Stop);
-        (await NextAsync(frames)).Opening.KnowsReceipts.ShouldBeTrue();
+        await NextAsync(frames);
         using var bulk = new Link.LinkClient(channel).Bulk(cancellationToken: Stop);
         await bulk.RequestStream.WriteAsync(new BulkChunk { Opening = opening }, Stop);
         await NextAsync(bulk);

@@ -141,7 +141,6 @@ internal sealed class PanicReportingTracker(NodeId self, ImmutableArray<Immutabl
                     CapturePaths = Capture.Paths,
                     NetconsoleHeard = Markers.HasAny ? NetconsoleHeard() : 0,
                     KeyIds = keyIds,
-                    AnswersProbes = true,
                     SelfTestUnixSeconds = (uint)(own.SelfTestUnixMs / 1000),
                 },
             }

@@ -59,14 +59,14 @@ public sealed class SelfTestTests
     }
 
     [Fact]
-    public void Labels_AreRead_IfTheModuleIsNewerThanTheLastRelease()
+    public void Labels_AreRead_AndAStatusWithoutThemIsUnsupported()
     {
-        var bytes = new byte[ModuleStatus.LengthWithLabels];
+        var bytes = new byte[ModuleStatus.Length];
         (bytes[0], bytes[4], bytes[240 + 68]) = (1, 2, 7);
         "n2"u8.CopyTo(bytes.AsSpan(240 + 68 + 4));
 
         ModuleStatus.Parse(bytes)!.Labels.ShouldBe([new(0, ""), new(7, "n2")]);
-        ModuleStatus.Parse(bytes[..240])!.Labels.ShouldBeEmpty();
+        ModuleStatus.Parse(bytes[..240]).ShouldBeNull();
     }
 
     [Fact]
