@@ -219,6 +219,14 @@ internal sealed class AgentJoiner(
             Addresses = { addresses.Select(static address => address.ToString()) },
             Boot = FormattableString.Invariant($"{options.Boot.Value:x32}"),
             Version = RasdHost.Version,
+            Previous = session.Last?.Reply is { } previous
+                ? new()
+                {
+                    Cluster = previous.Cluster,
+                    ClusterId = previous.ClusterId,
+                    Credential = previous.Credential,
+                }
+                : null,
         };
         V1.AgentJoinReply? reply = null;
         try

@@ -9,10 +9,10 @@ namespace ClusterRas.Codec;
 public static class EntryCodec
 {
     /// <summary>What the hash chain goes over. Unknown payloads give back the bytes that came.</summary>
-    public static byte[] EncodePayload(EntryPayload payload) => EncodeDated(payload, null);
+    public static byte[] EncodePayload(EntryPayload payload) => EncodeDated(payload, null, 0);
 
-    /// <summary>A payload with its entry's time, as logs store it.</summary>
-    public static byte[] EncodeDated(EntryPayload payload, long? unixMs)
+    /// <summary>A payload with its entry's time and skipped indexes, as logs store it.</summary>
+    public static byte[] EncodeDated(EntryPayload payload, long? unixMs, long skipped)
     {
         if (payload is EntryPayload.Unknown unknown)
         {
@@ -20,17 +20,17 @@ public static class EntryCodec
         }
 
         var wire = PayloadWriter.Write(payload);
-        wire.UnixMs = (ulong)(unixMs ?? 0);
+        (wire.UnixMs, wire.Skipped) = ((ulong)(unixMs ?? 0), (ulong)skipped);
         return ProtoBytes.ToArray(wire);
     }
 
     /// <summary>Reads what <see cref="EncodeDated"/> wrote.</summary>
     /// <exception cref="InvalidDataException">The bytes are not a valid payload.</exception>
-    public static (EntryPayload Payload, long? UnixMs) DecodeDated(byte[] bytes)
+    public static Entry DecodeDated(LogIndex index, Term term, byte[] bytes)
     {
         var check = new FieldCheck();
-        var payload = PayloadReader.Read(bytes, ref check, out var unixMs);
-        return check.Refusal is { } reason ? throw new InvalidDataException(reason) : (payload, unixMs);
+        var entry = PayloadReader.ReadEntry(index, term, bytes, ref check);
+        return check.Refusal is { } reason ? throw new InvalidDataException(reason) : entry;
     }
 
     /// <summary>Reads what <see cref="EncodePayload"/> wrote, here or in another version.</summary>

@@ -42,7 +42,7 @@ public static class HardStateCodec
             wire.Vote is null ? null : LogReader.Voter(wire.Vote, ref check)
         )
         {
-            RetiredBy = wire.RetiredBy == 0 ? 0 : check.Epoch(wire.RetiredBy),
+            RetiredBy = wire.RetiredBy is 0 or HardState.Diverged ? (long)wire.RetiredBy : check.Epoch(wire.RetiredBy),
         };
         reason = check.Refusal;
         if (reason is not null)

@@ -176,14 +176,12 @@ public static class LogReader
             return new Entry(default, default, new EntryPayload.NoOp());
         }
 
-        return new Entry(
+        return PayloadReader.ReadEntry(
             check.Index(wire.Index, "index"),
             check.Term(wire.Term),
-            PayloadReader.Read(wire.Payload.Span, ref check, out var unixMs)
-        )
-        {
-            UnixMs = unixMs,
-        };
+            wire.Payload.Span,
+            ref check
+        );
     }
 
     public static EquatableArray<Entry> Entries(RepeatedField<V1.Entry> wire, int max, ref FieldCheck check)

@@ -108,7 +108,7 @@ public static class LogWriter
         {
             Index = (ulong)entry.Index.Value,
             Term = (ulong)entry.Term.Value,
-            Payload = Bytes(EntryCodec.EncodeDated(entry.Payload, entry.UnixMs)),
+            Payload = Bytes(EntryCodec.EncodeDated(entry.Payload, entry.UnixMs, entry.Skipped)),
         };
 
     public static V1.Snapshot Write(Snapshot snapshot)

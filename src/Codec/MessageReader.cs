@@ -281,10 +281,10 @@ internal static class MessageReader
         var entries = LogReader.Entries(wire.Entries, CodecLimits.EntriesPerAppendMax, ref check);
         for (var at = 0; at < entries.Count && check.Refusal is null; at++)
         {
-            var (before, index) = (wire.PreviousIndex + (ulong)at, wire.Entries[at].Index);
-            if (index != before + 1)
+            var before = at == 0 ? wire.PreviousIndex : wire.Entries[at - 1].Index;
+            if ((ulong)entries[at].Previous.Value != before)
             {
-                check.Refuse($"entry {index} follows {before}");
+                check.Refuse($"entry {entries[at].Index} follows {before}");
             }
         }
 

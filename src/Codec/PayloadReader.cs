@@ -7,12 +7,24 @@ namespace ClusterRas.Codec;
 internal static class PayloadReader
 {
     /// <summary>An unknown type is kept as its bytes; a known one in other bytes than ours is refused.</summary>
-    public static EntryPayload Read(ReadOnlySpan<byte> bytes, ref FieldCheck check) => Read(bytes, ref check, out _);
+    public static EntryPayload Read(ReadOnlySpan<byte> bytes, ref FieldCheck check) =>
+        Read(bytes, ref check, out _, out _);
 
-    /// <summary>Also gives the entry's time. That of an unknown type stays in its bytes.</summary>
-    public static EntryPayload Read(ReadOnlySpan<byte> bytes, ref FieldCheck check, out long? unixMs)
+    /// <summary>With the entry's time and skipped indexes. Those of an unknown type stay in its bytes.</summary>
+    public static Entry ReadEntry(LogIndex index, Term term, ReadOnlySpan<byte> bytes, ref FieldCheck check)
     {
-        unixMs = null;
+        var payload = Read(bytes, ref check, out var unixMs, out var skipped);
+        if (skipped != 0 && (skipped < 0 || skipped >= index.Value))
+        {
+            check.Refuse($"entry {index} skips {(ulong)skipped} indexes");
+        }
+
+        return new(index, term, payload) { UnixMs = unixMs, Skipped = skipped };
+    }
+
+    private static EntryPayload Read(ReadOnlySpan<byte> bytes, ref FieldCheck check, out long? unixMs, out long skipped)
+    {
+        (unixMs, skipped) = (null, 0);
         if (bytes.IsEmpty)
         {
             check.Refuse("payload is empty");
@@ -40,8 +52,10 @@ internal static class PayloadReader
             unixMs = (long)wire.UnixMs;
         }
 
+        skipped = (long)wire.Skipped;
+
         // The hash chain goes over these bytes, and whoever passes the entry on writes them anew.
-        if (check.Refusal is null && !EntryCodec.EncodeDated(payload, unixMs).AsSpan().SequenceEqual(bytes))
+        if (check.Refusal is null && !EntryCodec.EncodeDated(payload, unixMs, skipped).AsSpan().SequenceEqual(bytes))
         {
             check.Refuse($"{wire.PayloadCase} has unknown fields or a non-canonical encoding");
         }
@@ -53,7 +67,10 @@ internal static class PayloadReader
         wire.PayloadCase switch
         {
             V1.EntryPayload.PayloadOneofCase.NoOp => new EntryPayload.NoOp(),
-            V1.EntryPayload.PayloadOneofCase.Founded => Founded(wire.Founded, ref check),
+            V1.EntryPayload.PayloadOneofCase.Founded => Founded(wire.Founded, ref check) with
+            {
+                StartsEmpty = wire.Founded.StartsEmpty,
+            },
             V1.EntryPayload.PayloadOneofCase.Joined => new EntryPayload.Joined(
                 check.Monitored(wire.Joined.HasNode, wire.Joined.Node, "node"),
                 LogReader.Life(wire.Joined.Life, ref check),
@@ -124,6 +141,15 @@ internal static class PayloadReader
                 LogReader.Seat(wire.Recovered.Survivor, "survivor", ref check),
                 LogReader.Voters(wire.Recovered.Lost, ref check),
                 Warrant(wire.Recovered.Warrant, ref check)
+            )
+            {
+                IsRestore = wire.Recovered.IsRestore,
+            },
+            V1.EntryPayload.PayloadOneofCase.LedgerLost => new EntryPayload.LedgerLost(
+                wire.LedgerLost.Warrant is null ? null : Warrant(wire.LedgerLost.Warrant, ref check)
+            ),
+            V1.EntryPayload.PayloadOneofCase.LedgerLossAccepted => new EntryPayload.LedgerLossAccepted(
+                Warrant(wire.LedgerLossAccepted.Warrant, ref check)
             ),
             V1.EntryPayload.PayloadOneofCase.MapChanged => MapChanges.Read(
                 wire.MapChanged,

@@ -83,6 +83,14 @@ internal static class PayloadWriter
             },
             EntryPayload.HandoverAsked asked => new() { HandoverAsked = HandoverAsked(asked) },
             EntryPayload.Recovered recovered => new() { Recovered = Recovered(recovered) },
+            EntryPayload.LedgerLost lost => new()
+            {
+                LedgerLost = new() { Warrant = lost.Warrant is { } by ? Write(by) : null },
+            },
+            EntryPayload.LedgerLossAccepted accepted => new()
+            {
+                LedgerLossAccepted = new() { Warrant = Write(accepted.Warrant) },
+            },
             EntryPayload.MapChanged changed => new() { MapChanged = MapChanges.Write(changed, Write(changed.Warrant)) },
             EntryPayload.Notified notified => new() { Notified = NoticeEntries.Write(notified) },
             EntryPayload.ChannelDeclared declared => new() { ChannelDeclared = NoticeEntries.Write(declared) },
@@ -189,6 +197,7 @@ internal static class PayloadWriter
             BaseTerm = (ulong)recovered.BaseTerm.Value,
             Survivor = LogWriter.Write(recovered.Survivor),
             Warrant = Write(recovered.Warrant),
+            IsRestore = recovered.IsRestore,
         };
         foreach (var voter in recovered.Lost.AsSpan())
         {
@@ -213,6 +222,7 @@ internal static class PayloadWriter
             ClusterHigh = LogWriter.High(founded.Cluster.Value),
             ClusterLow = LogWriter.Low(founded.Cluster.Value),
             Warrant = founded.Warrant is { } warrant ? Write(warrant) : null,
+            StartsEmpty = founded.StartsEmpty,
         };
         foreach (var voter in founded.Voters.AsSpan())
         {

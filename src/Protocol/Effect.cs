@@ -101,7 +101,10 @@ public sealed record DiskWrite(
 /// <param name="Vote">The voter chosen in this term; null: none.</param>
 public sealed record HardState(ClusterId Cluster, Term Term, Voter? Vote)
 {
-    /// <summary>The recovery that declared this disk lost: it votes no more and takes no log. 0: none did.</summary>
+    /// <summary>In <see cref="RetiredBy"/>: this disk has committed entries that the master lacks. No recovery has this number.</summary>
+    public const int Diverged = int.MaxValue;
+
+    /// <summary>The recovery that excluded this disk, or <see cref="Diverged"/>. It no longer votes or takes entries. 0: it takes part.</summary>
     public long RetiredBy { get; init; }
 }
 

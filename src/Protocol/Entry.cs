@@ -7,6 +7,21 @@ public sealed record Entry(LogIndex Index, Term Term, EntryPayload Payload)
 {
     /// <summary>The master's wall clock at the append, for display only; null in the logs of release 0.1.0, or without a clock.</summary>
     public long? UnixMs { get; init; }
+
+    /// <summary>How many indexes the log leaves out before this entry. Only the first entry after <see cref="LostHistory"/> skips any.</summary>
+    public long Skipped { get; init; }
+
+    /// <summary>The index of the entry before this one.</summary>
+    public LogIndex Previous => new(Index.Value - Skipped - 1);
+
+    /// <summary>The entry that a master appends after <paramref name="last"/>.</summary>
+    internal static Entry After(LogIndex last, Term term, EntryPayload payload, long? unixMs)
+    {
+        var entry = payload is EntryPayload.LedgerLost lost
+            ? LostHistory.FirstEntryAfter(last, term, payload, unixMs ?? lost.Warrant?.UnixMs ?? 0)
+            : new Entry(last.Next, term, payload);
+        return entry with { UnixMs = unixMs };
+    }
 }
 
 /// <summary>What an entry says. Entries of a newer version are kept as <see cref="Unknown"/> and passed on.</summary>
@@ -27,6 +42,9 @@ public abstract record EntryPayload
     public sealed record Founded(ClusterId Cluster, EquatableArray<Voter> Voters, Warrant? Warrant = null)
         : EntryPayload
     {
+        /// <summary>The operator has given up a lost ledger. From feature level 10.</summary>
+        public bool StartsEmpty { get; init; }
+
         /// <summary>Who was missing.</summary>
         public IEnumerable<NodeId> Missing() =>
             Voters.Where(static voter => voter.Disk.IsNone).Select(static voter => voter.Node);
@@ -168,7 +186,18 @@ public abstract record EntryPayload
         Voter Survivor,
         EquatableArray<Voter> Lost,
         Warrant Warrant
-    ) : EntryPayload;
+    ) : EntryPayload
+    {
+        /// <summary>The survivor's log is a backup. From feature level 10.</summary>
+        public bool IsRestore { get; init; }
+    }
+
+    /// <summary>This cluster replaces one whose ledger was lost. The entry's index is above all of that ledger's. From feature level 10.</summary>
+    /// <param name="Warrant">How the servers noticed the loss; null: an operator ordered the empty start, as <see cref="Founded"/> records.</param>
+    public sealed record LedgerLost(Warrant? Warrant) : EntryPayload;
+
+    /// <summary>An admin gives up the ledger whose loss the servers have noticed. From feature level 10.</summary>
+    public sealed record LedgerLossAccepted(Warrant Warrant) : EntryPayload;
 
     /// <summary>The cluster's map from here on, whole: who there is and where (protocol.md 15). Counts when it is committed.</summary>
     /// <remarks>As a wish it has version 0, no former nodes, and the map that it was made for as its only ancestor.</remarks>

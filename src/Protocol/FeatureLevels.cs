@@ -16,6 +16,9 @@ public static class FeatureLevels
     /// <summary>The release that introduced <see cref="LastRelease"/>, for messages.</summary>
     public const string LastReleaseVersion = "0.5.0";
 
+    /// <summary>The log skips ahead after a restore, a quorum recovery or an empty start: see <see cref="LostHistory"/>.</summary>
+    public const int HistoryLoss = 10;
+
     /// <summary>The highest level that this build supports. A new cluster starts at it.</summary>
     public const int Supported = 10;
 }

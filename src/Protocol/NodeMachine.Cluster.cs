@@ -16,6 +16,19 @@ public sealed partial class NodeMachine
     {
         master.OnLeadership(leads);
         features.RaiseIfSupported(state.Appended);
+        SkipAheadAfterEmptyStart();
+    }
+
+    /// <summary>Comes before the first incident of a cluster that an operator has started empty, so that no id is used again (S21).</summary>
+    private void SkipAheadAfterEmptyStart()
+    {
+        if (
+            raft.IsLeader
+            && state.Appended is { LostHistory.MustSkipAhead: true, FeatureLevel: >= FeatureLevels.HistoryLoss }
+        )
+        {
+            raft.Propose(new EntryPayload.LedgerLost(null));
+        }
     }
 
     void ILogListener.OnCommitted(EquatableArray<Entry> entries)

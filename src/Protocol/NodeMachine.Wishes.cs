@@ -105,6 +105,11 @@ public sealed partial class NodeMachine
                 EntryPayload.StopPlanned stop => backend.OnDrainRequest(stop),
                 EntryPayload.MapChanged changed => mapDesk.OnWish(changed),
                 EntryPayload.NoOp => "",
+                EntryPayload.LedgerLost or EntryPayload.LedgerLossAccepted => LostHistory.Decide(
+                    state.Appended,
+                    wish,
+                    raft.Propose
+                ),
                 EntryPayload.AgentJoinRequested { IsApproved: true } => "only an order can approve a join",
                 EntryPayload.AgentJoinRequested join => admission.Refusal(join)
                     ?? admission.RemoveFormerName(join)
@@ -247,6 +252,7 @@ public sealed partial class NodeMachine
             EntryPayload.ConditionRequested request => ConditionController.Holds(Book, request),
             EntryPayload.OrderRequested request => Book.Orders.IsDone(request.Order.Id),
             EntryPayload.JoinRefused refused => Book.RefusedJoins.Holds(refused),
+            EntryPayload.LedgerLost or EntryPayload.LedgerLossAccepted => Book.LostHistory.Holds(wish),
             EntryPayload.Revoked revoked => Revocations.Holds(revoked),
             EntryPayload.SessionEnded end => Revocations.Sessions.Contains(end.Session),
             EntryPayload.AccessChecked tested => Book.Proofs.Holds(tested),

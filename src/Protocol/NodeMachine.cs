@@ -136,7 +136,14 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         }
 
         master.NoteLives(raft.EntriesUpTo(raft.CommitIndex));
-        if (self.WasStoppedInOrder && Book.Lives.GetValueOrDefault(self.Node) is { } own && own.Current != self.Life)
+
+        // A restore also stops rasd in order, but its log is a backup, which has a new disk id.
+        if (
+            self.WasStoppedInOrder
+            && Book.Lives.GetValueOrDefault(self.Node) is { } own
+            && own.Current != self.Life
+            && own.Disk == disk
+        )
         {
             master.Shutdown = new SiteShutdown(self, raft.LastIndex, liveness, outlet);
         }
@@ -354,6 +361,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         compactor.Wake();
         backend.ReviewMembers();
         features.RaiseIfSupported(state.Appended);
+        SkipAheadAfterEmptyStart();
         reclaim.Wake();
         var isHeartbeat = links.BeatsAt <= outlet.Now;
         backend.Wake(isHeartbeat);

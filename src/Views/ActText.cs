@@ -9,8 +9,8 @@ public static class ActText
     public static string Sentence(Act act) =>
         act.Kind switch
         {
-            ActKind.Init => $"bootstrapped the cluster{Without(act)}",
-            ActKind.Recover => $"recovered the cluster from {act.NodeName}{Without(act)}",
+            ActKind.Init => $"bootstrapped the cluster{Without(act)}{After(", ", act.Detail)}",
+            ActKind.Recover => $"recovered the cluster from {act.NodeName}{Without(act)}{After(", ", act.Detail)}",
             ActKind.Transfer => $"requested a master transfer{After(" to ", act.NodeName)}",
             ActKind.Map => $"applied topology version {act.MapVersion}",
             ActKind.Stop => $"requested a drain of {act.NodeName}",
@@ -46,6 +46,8 @@ public static class ActText
                 $"stopped vouching that {rest} belongs to {act.NodeName}",
             ("vouch", var target) => $"vouched that {target} belongs to {act.NodeName}",
             ("rotate", var keys) => $"began to use {keys} on {act.NodeName}",
+            ("ledger_lost", _) => "found that the ledger of an earlier cluster was lost",
+            ("start_empty", _) => "gave up the lost ledger",
             ("drop_handler", var handler) => $"dropped the handler {handler}",
             ("note", _) => $"added a note to {IncidentOf(act)}",
             ("take", var owner) => $"took {IncidentOf(act)}{After(" ", owner)}",

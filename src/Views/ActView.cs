@@ -15,6 +15,7 @@ public static class ActView
         {
             case EntryPayload.Founded { Warrant: { } warrant } founded:
                 shown.Kind = V1.ActKind.Init;
+                shown.Detail = founded.StartsEmpty ? "giving up the lost ledger" : "";
                 shown.LostNodeNames.AddRange(founded.Missing().Select(view.Name));
                 Sign(shown, warrant);
                 break;
@@ -27,7 +28,16 @@ public static class ActView
                 shown.Kind = V1.ActKind.Recover;
                 shown.NodeName = view.Name(recovered.Survivor.Node);
                 shown.LostNodeNames.AddRange(recovered.Lost.Select(voter => view.Name(voter.Node)));
+                shown.Detail = LostEntries(act, recovered);
                 Sign(shown, recovered.Warrant);
+                break;
+            case EntryPayload.LedgerLost { Warrant: { } warrant }:
+                (shown.Kind, shown.Action) = (V1.ActKind.NodeAction, "ledger_lost");
+                Sign(shown, warrant);
+                break;
+            case EntryPayload.LedgerLossAccepted accepted:
+                (shown.Kind, shown.Action) = (V1.ActKind.NodeAction, "start_empty");
+                Sign(shown, accepted.Warrant);
                 break;
             case EntryPayload.MapChanged changed:
                 shown.Kind = V1.ActKind.Map;
@@ -138,6 +148,11 @@ public static class ActView
                 $"{act.NodeName} without {string.Join(", ", act.LostNodeNames)}".TrimStart(),
             _ => $"{act.NodeName} {act.Detail}".Trim(),
         };
+
+    private static string LostEntries(Entry entry, EntryPayload.Recovered recovered) =>
+        recovered.IsRestore
+            ? $"restoring a backup; the entries after {entry.Previous} are lost"
+            : $"any entries after {entry.Previous} are lost";
 
     private static void Sign(V1.Act shown, Warrant warrant)
     {

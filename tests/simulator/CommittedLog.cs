@@ -45,7 +45,8 @@ internal sealed class CommittedLog
     /// <summary>Of one incident. As the design has it, and not as the core does.</summary>
     public const int WordsStoredMax = 64;
 
-    private readonly List<(Entry? Entry, TimeSpan At)> entries = [];
+    private readonly SortedList<long, (Entry Entry, TimeSpan At)> entries = [];
+    private readonly List<Entry> skipping = [];
     private readonly List<Entry> fresh = [];
     private readonly HashSet<Term> terms = [];
     private readonly Dictionary<IncidentId, HashSet<LogIndex>> evidence = [];
@@ -65,7 +66,7 @@ internal sealed class CommittedLog
     public IReadOnlyList<Entry> Fresh => fresh;
 
     /// <summary>The highest committed index.</summary>
-    public LogIndex Last => new(entries.Count);
+    public LogIndex Last => new(entries.Count > 0 ? entries.GetKeyAtIndex(entries.Count - 1) : 0);
 
     /// <summary>The voters as of the last committed entry; empty: not founded.</summary>
     public EquatableArray<Voter> Voters { get; private set; }
@@ -80,8 +81,15 @@ internal sealed class CommittedLog
         group.Count == 2 && IsLost(group[group[0].Node == node ? 1 : 0]) ? 1 : (group.Count / 2) + 1;
 
     /// <summary>The committed entry at this index; null: none known.</summary>
-    public Entry? Find(LogIndex index) =>
-        index.Value > 0 && index.Value <= entries.Count ? entries[(int)index.Value - 1].Entry : null;
+    public Entry? Find(LogIndex index) => entries.GetValueOrDefault(index.Value).Entry;
+
+    /// <summary>How many entries are after one committed index and up to another.</summary>
+    public long CountBetween(LogIndex after, LogIndex last) =>
+        last.Value
+        - after.Value
+        - skipping
+            .Where(entry => entry.Index.Value > after.Value && entry.Index.Value <= last.Value)
+            .Sum(static entry => entry.Skipped);
 
     /// <summary>The incident; null: none with this id is committed.</summary>
     public IncidentStory? Find(IncidentId incident) => incidents.GetValueOrDefault(incident);
@@ -161,20 +169,20 @@ internal sealed class CommittedLog
     public LogIndex LastAt(TimeSpan time)
     {
         var last = entries.Count;
-        while (last > 0 && entries[last - 1].At > time)
+        while (last > 0 && entries.GetValueAtIndex(last - 1).At > time)
         {
             last--;
         }
 
-        return new LogIndex(last);
+        return new LogIndex(last > 0 ? entries.GetKeyAtIndex(last - 1) : 0);
     }
 
     /// <summary>Committed entries from an index on.</summary>
     public IEnumerable<Entry> From(LogIndex index)
     {
-        for (var i = Math.Max(1, index.Value); i <= entries.Count; i++)
+        for (var at = Math.Max(0, entries.IndexOfKey(index.Value)); at < entries.Count; at++)
         {
-            if (entries[(int)i - 1].Entry is { } entry)
+            if (entries.GetValueAtIndex(at).Entry is var entry && entry.Index.Value >= index.Value)
             {
                 yield return entry;
             }
@@ -225,14 +233,13 @@ internal sealed class CommittedLog
     {
         foreach (var entry in committed)
         {
-            while (entries.Count < entry.Index.Value)
+            if (entries.TryAdd(entry.Index.Value, (entry, at)))
             {
-                entries.Add((null, at));
-            }
+                if (entry.Skipped > 0)
+                {
+                    skipping.Add(entry);
+                }
 
-            if (entries[(int)entry.Index.Value - 1].Entry is null)
-            {
-                entries[(int)entry.Index.Value - 1] = (entry, at);
                 fresh.Add(entry);
                 terms.Add(entry.Term);
                 Fold(entry);

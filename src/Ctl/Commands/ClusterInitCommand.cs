@@ -57,7 +57,7 @@ internal static class ClusterInitCommand
                 request.WithoutNodeNames.Add(missing);
                 var advice = $"check the node: rasctl --node {asked.Name} status";
                 var reply = await asked.ChangeAsync(asked.Cluster.InitAsync, request, advice, stop, Longer);
-                Write(asking.IsJson(parsed), surroundings, reply, missing.Length > 0);
+                Write(asking.IsJson(parsed), surroundings, reply, missing.Length > 0, startsEmpty);
                 return ExitCode.Done;
             }
         );
@@ -102,7 +102,13 @@ internal static class ClusterInitCommand
             : throw RefusedException.Usage("--without: cannot exclude all control nodes; list only the missing ones.");
     }
 
-    private static void Write(bool isJson, Surroundings surroundings, InitReply reply, bool areAnyMissing)
+    private static void Write(
+        bool isJson,
+        Surroundings surroundings,
+        InitReply reply,
+        bool areAnyMissing,
+        bool startsEmpty
+    )
     {
         if (isJson)
         {
@@ -121,6 +127,12 @@ internal static class ClusterInitCommand
         if (areAnyMissing)
         {
             page.Line("the missing nodes become voters when they start; check with rasctl status");
+        }
+
+        if (startsEmpty)
+        {
+            page.Line(LostHistoryNotes.EndedCredentials);
+            page.Line(LostHistoryNotes.Marks);
         }
     }
 }

@@ -100,6 +100,11 @@ internal sealed class ClusterRestore(EachServer servers, RestoreTarget target, s
             return $"{failure}; start rasd there, or leave it out of the topology file on every server";
         }
 
+        if (node.Status.FeatureLevel?.Supported < Protocol.FeatureLevels.HistoryLoss)
+        {
+            return $"{name} runs an older release than rasctl; upgrade rasd there";
+        }
+
         var reply = await InspectAsync(node, Unchanged);
         lock (found)
         {

@@ -95,8 +95,10 @@ internal static class LedgerRestoreCommand
         (isDryRun, wasRestored) switch
         {
             (_, true) => "This backup has been restored already, and the cluster has continued from it.",
-            (true, _) => "Dry run: the backup can be restored. Nothing was changed.",
-            _ => "The backup is restored on every server. Check rasctl health.",
+            (true, _) => "Dry run: the backup can be restored. Nothing was changed.\n"
+                + "A restore ends people's tokens and console sessions.",
+            _ => "The backup is restored on every server. Check rasctl health.\n"
+                + $"{LostHistoryNotes.Orders}\n{LostHistoryNotes.EndedCredentials}\n{LostHistoryNotes.Marks}",
         };
 
     private static (BackupLog Log, BackupContents? Contents) Read(string path, Topology topology)

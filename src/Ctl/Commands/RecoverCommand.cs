@@ -116,5 +116,6 @@ internal static class RecoverCommand
         page.Line($"{Printable.Of(reply.MasterNodeName)} is master, term {reply.Term}; recovery {plan.Epoch} complete");
         page.Line("other survivors become voters within seconds; check with rasctl status");
         page.Line("empty a lost voter's data directory before starting it again");
+        page.Line("the last orders and revocations may be lost; check rasctl audit, and repeat those that it lacks");
     }
 }

@@ -165,9 +165,7 @@ public sealed class EtcdLog(EtcdConnection etcd, string cluster, EtcdLogCodec co
                 {
                     var head = StoreValues.ReadHead(pair);
                     entries.RemoveAll(entry => entry.ModRevision != pair.ModRevision);
-                    post(
-                        new StoreEvent.Changed(head, Entries(entries, head.LastIndex.Value - entries.Count + 1, head))
-                    );
+                    post(new StoreEvent.Changed(head, Entries(entries, first: null, head)));
                 }
                 else if (pair.Key.Span[Directory.Length..].StartsWith("log/"u8))
                 {
@@ -188,13 +186,20 @@ public sealed class EtcdLog(EtcdConnection etcd, string cluster, EtcdLogCodec co
         }
     }
 
-    private EquatableArray<Entry> Entries(List<KeyValue> pairs, long first, StoreHead head)
+    /// <summary>Decodes entries, and checks that none is missing up to the head's last one.</summary>
+    /// <param name="first">The index from which they were read; null: they may start anywhere.</param>
+    private EquatableArray<Entry> Entries(List<KeyValue> pairs, LogIndex? first, StoreHead head)
     {
         EquatableArray<Entry> entries = [.. pairs.Select(pair => codec.ReadEntry(pair.Value.Memory))];
-        var inOrder = entries.TakeWhile((entry, at) => entry.Index.Value == first + at).Count();
-        return inOrder == entries.Count && first + inOrder > head.LastIndex.Value
-            ? entries
-            : throw new InvalidDataException(Invariant($"entry {first + inOrder} is missing"));
+        var next = first ?? entries.FirstOrDefault()?.Index ?? head.LastIndex.Next;
+        foreach (var entry in entries)
+        {
+            next = entry.Previous.Value < next.Value ? entry.Index.Next : throw Missing();
+        }
+
+        return next.Value > head.LastIndex.Value ? entries : throw Missing();
+
+        InvalidDataException Missing() => new(Invariant($"entry {next} is missing"));
     }
 
     private async Task<StoreEvent> ReadAsync(StoreRequest.Read read, CancellationToken stop)
@@ -233,7 +238,7 @@ public sealed class EtcdLog(EtcdConnection etcd, string cluster, EtcdLogCodec co
             first.Value > head.LastIndex.Value
                 ? []
                 : await PagesAsync(Key(first), Key(head.LastIndex.Next), revision, stop).ConfigureAwait(false);
-        return new StoreEvent.Loaded(head, snapshot, Entries(pairs, first.Value, head), signals);
+        return new StoreEvent.Loaded(head, snapshot, Entries(pairs, first, head), signals);
     }
 
     private async Task<List<KeyValue>> PagesAsync(

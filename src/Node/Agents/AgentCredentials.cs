@@ -40,14 +40,8 @@ internal static class AgentCredentials
     public static AgentIdentity Verify(string text, ClusterId cluster, ImmutableArray<ImmutableArray<byte>> clusterKeys)
     {
         if (
-            text.Length > CharsMax
-            || text.Split('.') is not [_, var node, var name, var joined, var expires, var signature]
-            || !clusterKeys.Any(key =>
-                CryptographicOperations.FixedTimeEquals(
-                    Encoding.UTF8.GetBytes(Sign(text[..text.LastIndexOf('.')], cluster, key)),
-                    Encoding.UTF8.GetBytes(signature)
-                )
-            )
+            !IsSigned(text, cluster, clusterKeys)
+            || text.Split('.') is not [_, var node, var name, var joined, var expires, _]
         )
         {
             throw new CredentialException("the agent credential is incomplete or was not issued by this cluster");
@@ -63,6 +57,17 @@ internal static class AgentCredentials
             ? throw new CredentialException($"the agent credential of {name} expired at {agent.Expires:u}")
             : agent;
     }
+
+    /// <summary>Whether that cluster has issued it, even if it has expired.</summary>
+    public static bool IsSigned(string text, ClusterId cluster, ImmutableArray<ImmutableArray<byte>> clusterKeys) =>
+        text.Length <= CharsMax
+        && text.LastIndexOf('.') is > 0 and var dot
+        && clusterKeys.Any(key =>
+            CryptographicOperations.FixedTimeEquals(
+                Encoding.UTF8.GetBytes(Sign(text[..dot], cluster, key)),
+                Encoding.UTF8.GetBytes(text[(dot + 1)..])
+            )
+        );
 
     private static string Sign(string claims, ClusterId cluster, ImmutableArray<byte> clusterKey) =>
         Convert.ToHexStringLower(

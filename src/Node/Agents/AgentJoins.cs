@@ -29,6 +29,7 @@ internal sealed class AgentJoins(
     private readonly ConcurrencyLimiter joins = AgentCall.Limiter(running: 64, waiting: 512);
     private readonly AgentRateLimit rate = new("new boots or addresses");
     private readonly DuplicateWatch duplicates = new();
+    private readonly EarlierCluster earlierCluster = new(options, map, cluster);
     private readonly ILogger log = logs.CreateLogger("agents");
 
     public void Dispose() => joins.Dispose();
@@ -55,6 +56,7 @@ internal sealed class AgentJoins(
         }
 
         RequireWritableLog(request);
+        await earlierCluster.RecordAsync(wire, stop).ConfigureAwait(false);
         if (await RefusalAsync(request, stop).ConfigureAwait(false) is { } refusal)
         {
             throw await RefuseAsync(request, refusal, StatusCode.FailedPrecondition, stop).ConfigureAwait(false);
@@ -174,11 +176,6 @@ internal sealed class AgentJoins(
     private async Task<JoinRefusal?> RefusalAsync(EntryPayload.AgentJoinRequested request, CancellationToken stop)
     {
         var book = map.Book;
-        if (book.Founding is null)
-        {
-            throw AgentCall.Unavailable("this server is catching up with the master");
-        }
-
         var refusal = AgentRules.Refusal(book, map.Topology, request);
         var mayBeDuplicate =
             refusal is null or { IsApprovable: true, Cause: not JoinRefusalCause.Duplicate }
@@ -300,6 +297,7 @@ internal sealed class AgentJoins(
         var reply = new V1.AgentJoinReply
         {
             Cluster = servers.Cluster,
+            ClusterId = FormattableString.Invariant($"{AgentCredentials.ClusterOf(book).Value:x32}"),
             Node = (uint)node.Value,
             Life = AgentCall.Write(life),
             Credential = AgentCredentials.Issue(

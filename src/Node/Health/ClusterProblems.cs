@@ -47,6 +47,20 @@ internal static class ClusterProblems
             (uint)witness == (uint)sender || witness >> 32 == (uint)sender;
     }
 
+    /// <summary>Emptied servers have bootstrapped by themselves, and have then met an agent of the cluster that they replace.</summary>
+    public static IEnumerable<HealthProblem> LostLedger(NodeStatus status) =>
+        status.Book.LostHistory.Unconfirmed is { } noticed
+            ?
+            [
+                HealthProblem.Critical(
+                    "ledger_lost",
+                    null,
+                    $"the servers started empty, but {noticed.Why}; its incidents and quarantines are missing, and no node is released from a scheduler",
+                    "restore a backup: rasctl ledger restore FILE; without one, give them up: rasctl cluster init --start-empty"
+                ),
+            ]
+            : [];
+
     /// <summary>Every node is up, yet too few of them vote: after a drain, or before a returned node votes again.</summary>
     public static IEnumerable<HealthProblem> SpareVoter(NodeStatus status)
     {

@@ -23,6 +23,7 @@ internal static class HealthRegistration
             .AddSingleton(new CoreObserver("overload check", overload.Note))
             .AddSingleton(new CoreObserver("health check", fact => RefreshAfter(fact, board)))
             .AddProblemSource(_ => overload.Problems)
+            .AddProblemSource(_ => ClusterProblems.LostLedger)
             .AddProblemSource(_ => ClusterProblems.SpareVoter)
             .AddProblemSource(provider =>
                 status => ClusterProblems.Keys(status, provider.GetRequiredService<PanicReportingTracker>().KeyIdsOf)

@@ -75,8 +75,13 @@ internal sealed class RecoveryDoor(StatusFeed feed, StatusView view, CurrentMap 
         CancellationToken stop
     )
     {
+        // Emptied servers may have bootstrapped before they noticed the loss. Then only the admin's decision is missing.
+        var acceptsLoss = startsEmpty && map.Book.LostHistory.IsUnconfirmed;
         var after = await OrderAsync(
-                nonce => new Input.FoundingOrdered(nonce, without, warrant) { StartsEmpty = startsEmpty },
+                nonce =>
+                    acceptsLoss
+                        ? new Input.Asked(nonce, new EntryPayload.LedgerLossAccepted(warrant))
+                        : new Input.FoundingOrdered(nonce, without, warrant) { StartsEmpty = startsEmpty },
                 "committed",
                 "it may still complete",
                 stop

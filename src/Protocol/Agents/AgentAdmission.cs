@@ -30,7 +30,7 @@ internal sealed class AgentAdmission(
     private Instant sweepAt;
     private int budget = EntriesPerReview;
 
-    private bool HasRoom => budget > 0 && log.LastIndex.Value - log.CommitIndex.Value < UncommittedMax;
+    private bool HasRoom => budget > 0 && log.UncommittedCount < UncommittedMax;
 
     /// <summary>Why the master refuses a join; null: it does not.</summary>
     public MasterReply? Refusal(EntryPayload.AgentJoinRequested request)

@@ -24,6 +24,8 @@ internal interface IReplicatedLog
 
     EquatableArray<Entry> Uncommitted { get; }
 
+    int UncommittedCount { get; }
+
     /// <summary>Appends an entry as leader; false: not now, and nothing has changed.</summary>
     bool Propose(EntryPayload payload);
 

@@ -25,7 +25,7 @@ internal sealed class ConditionController(
     private ConditionIndex Conditions => state.Appended.Conditions;
 
     /// <summary>Entries that can wait should.</summary>
-    public bool IsBusy => log.AwaitsSuccessor || log.LastIndex.Value - log.CommitIndex.Value >= UncommittedMax;
+    public bool IsBusy => log.AwaitsSuccessor || log.UncommittedCount >= UncommittedMax;
 
     /// <summary>The state shows what was requested.</summary>
     public static bool Holds(IncidentBook book, EntryPayload.ConditionRequested request) =>

@@ -55,6 +55,8 @@ public sealed record AuditRecord
                 or EntryPayload.HandoverAsked
                 or EntryPayload.StopPlanned
                 or EntryPayload.Recovered
+                or EntryPayload.LedgerLost { Warrant: not null }
+                or EntryPayload.LedgerLossAccepted
                 or EntryPayload.MapChanged
                 or EntryPayload.Muted
                 or EntryPayload.Unmuted

@@ -31,6 +31,7 @@ public sealed partial record IncidentBook
         retained.UnionWith(book.Orders.Retained);
         retained.UnionWith(book.KnownIssues.Retained);
         retained.UnionWith(book.Group.Retained);
+        retained.UnionWith(book.LostHistory.Retained);
         if (book.Map.Newest is { } map)
         {
             retained.Add(map.Index);

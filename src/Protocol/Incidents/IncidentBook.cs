@@ -29,6 +29,9 @@ public sealed partial record IncidentBook
     /// <summary>What the log says about the control group.</summary>
     public GroupRecord Group { get; init; } = GroupRecord.Empty;
 
+    /// <summary>The restores, quorum recoveries and empty start that the cluster has been through.</summary>
+    public LostHistory LostHistory { get; private init; } = LostHistory.None;
+
     /// <summary>What the log says about the cluster's map.</summary>
     public MapRecord Map { get; init; } = MapRecord.Empty;
 
@@ -111,6 +114,8 @@ public sealed partial record IncidentBook
         var next = Told(entry, now).Dated(entry, this).WithNodeChanges(entry);
         var refused = RefusedJoins.Apply(entry, Agents);
         next = ReferenceEquals(refused, RefusedJoins) ? next : next with { RefusedJoins = refused };
+        var lost = LostHistory.Apply(entry);
+        next = ReferenceEquals(lost, LostHistory) ? next : next with { LostHistory = lost };
         var audit = Audit.Apply(entry);
         return ReferenceEquals(audit, Audit) ? next : next with { Audit = audit };
     }

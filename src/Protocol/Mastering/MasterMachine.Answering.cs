@@ -14,7 +14,7 @@ internal sealed partial class MasterMachine
     private bool isFoldPutOff;
 
     /// <summary>A successor is to catch up, or the voters are: what nobody waits for stays out of the log.</summary>
-    private bool PutsOff => raft.AwaitsSuccessor || raft.LastIndex.Value - raft.CommitIndex.Value >= UncommittedMax;
+    private bool PutsOff => raft.AwaitsSuccessor || raft.UncommittedCount >= UncommittedMax;
 
     private void FoldHeld()
     {

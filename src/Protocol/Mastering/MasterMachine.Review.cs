@@ -32,7 +32,7 @@ internal sealed partial class MasterMachine
         foreach (var node in liveness.Suspects().Where(node => !node.IsAgent || MayHaveFallenSilent(node)))
         {
             // A site's worth of silences must leave room in the log for panics. The next review continues.
-            if (node.IsAgent && raft.LastIndex.Value - raft.CommitIndex.Value >= options.UnpersistedMax / 2)
+            if (node.IsAgent && raft.UncommittedCount >= options.UnpersistedMax / 2)
             {
                 break;
             }

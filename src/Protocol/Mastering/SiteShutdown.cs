@@ -20,6 +20,7 @@ internal sealed class SiteShutdown(NodeIdentity self, LogIndex stoppedAt, ILiven
         if (
             !node.IsAgent
             || outlet.Now - clusterUpAt > FoundWithin
+            || book.LostHistory.ResumedAt.CompareTo(stoppedAt) > 0
             || book.Lives.GetValueOrDefault(node) is not { Current: var life } lives
             || lives.CurrentIndex.CompareTo(stoppedAt) > 0
             || liveness.LivedAt(node, life) is not null

@@ -70,16 +70,17 @@ internal sealed class ClusterBootstrap(BackendContext context, RaftMachine raft,
         }
 
         foundingOrdered = ordered.Nonce;
-        Found(empty, ordered.Warrant);
+        Found(empty, ordered);
     }
 
-    private void Found(Dictionary<NodeId, DiskId> empty, Warrant? warrant)
+    private void Found(Dictionary<NodeId, DiskId> empty, Input.FoundingOrdered? order)
     {
         EquatableArray<Voter> voters =
         [
             .. map.Topology.ControlGroup.Select(node => new Voter(node, empty.GetValueOrDefault(node))),
         ];
-        raft.Found(ClusterId.New(prng.NextWide(), isOrdered: warrant is not null), voters, warrant);
+        var cluster = ClusterId.New(prng.NextWide(), isOrdered: order is not null);
+        raft.Found(new(cluster, voters, order?.Warrant) { StartsEmpty = order?.StartsEmpty ?? false });
         foreach (var node in peers.Hellos.Keys.ToArray())
         {
             raft.TellFounding(node);

@@ -1,8 +1,9 @@
-using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 
 namespace ClusterRas.Protocol;
 
 /// <summary>The log in memory: a snapshot, the entries after it, and the control group as of the newest entry (G1).</summary>
+/// <remarks>Indexes ascend but need not be consecutive: see <see cref="Entry.Skipped"/>. Count entries with <see cref="CountBetween"/>.</remarks>
 internal sealed class RaftLog
 {
     private readonly List<Entry> entries = [];
@@ -27,7 +28,7 @@ internal sealed class RaftLog
 
     public LogIndex SnapshotIndex => Snapshot?.LastIndex ?? default;
 
-    public LogIndex LastIndex => new(SnapshotIndex.Value + entries.Count);
+    public LogIndex LastIndex => entries.Count > 0 ? entries[^1].Index : SnapshotIndex;
 
     public Term LastTerm => entries.Count > 0 ? entries[^1].Term : Snapshot?.LastTerm ?? default;
 
@@ -51,9 +52,21 @@ internal sealed class RaftLog
     /// <summary>Of the newest recovery; 0: there was none.</summary>
     public long Epoch => Recoveries.Count > 0 ? Recoveries[^1].Epoch : 0;
 
-    public Entry this[LogIndex index] => entries[(int)(index.Value - SnapshotIndex.Value - 1)];
+    /// <summary>The entry after the snapshot that has this index; null: there is none.</summary>
+    public Entry? Find(LogIndex index) => LastUpTo(index) is { } entry && entry.Index == index ? entry : null;
 
-    /// <summary>The term at an index; null: before the snapshot's end or after the last entry.</summary>
+    /// <summary>The last index before this one that was not skipped.</summary>
+    public LogIndex Before(LogIndex index) =>
+        LastUpTo(index.Previous)?.Index ?? LogIndex.Min(index.Previous, SnapshotIndex);
+
+    /// <summary>How many entries in memory are after one index and up to another.</summary>
+    public int CountBetween(LogIndex after, LogIndex last) => Math.Max(0, CountUpTo(last) - CountUpTo(after));
+
+    /// <summary>How many entries follow an index, including those that the snapshot has replaced.</summary>
+    public long CountAfter(LogIndex index) =>
+        Math.Max(0, SnapshotIndex.Value - index.Value) + entries.Count - CountUpTo(index);
+
+    /// <summary>The term at an index; null: before the snapshot's end, skipped, or after the last entry.</summary>
     public Term? TermAt(LogIndex index)
     {
         if (index.Value == 0)
@@ -66,12 +79,12 @@ internal sealed class RaftLog
             return Snapshot!.LastTerm;
         }
 
-        return index.Value < SnapshotIndex.Value || index.Value > LastIndex.Value ? null : this[index].Term;
+        return Find(index)?.Term;
     }
 
     public void Append(Entry entry)
     {
-        if (entry.Index != LastIndex.Next)
+        if (entry.Previous != LastIndex)
         {
             throw new InvalidOperationException($"log gap: entry {entry.Index} after {LastIndex}");
         }
@@ -113,7 +126,7 @@ internal sealed class RaftLog
     /// <summary>Drops this index and all after it.</summary>
     public void TruncateFrom(LogIndex index)
     {
-        var keep = (int)(index.Value - SnapshotIndex.Value - 1);
+        var keep = CountUpTo(index.Previous);
         entries.RemoveRange(keep, entries.Count - keep);
         while (groups.Count > 0 && groups[^1].From.CompareTo(index) >= 0)
         {
@@ -123,17 +136,19 @@ internal sealed class RaftLog
         Recoveries = new([.. Recoveries.Where(mark => mark.BaseIndex.Next.CompareTo(index) < 0)]);
     }
 
+    /// <summary>The entries from an index on, without a copy. Valid until the log changes.</summary>
+    public ReadOnlySpan<Entry> From(LogIndex from) => CollectionsMarshal.AsSpan(entries)[CountUpTo(from.Previous)..];
+
     /// <summary>At most <paramref name="max"/> entries from an index on.</summary>
     public EquatableArray<Entry> Slice(LogIndex from, int max)
     {
-        var start = (int)(from.Value - SnapshotIndex.Value - 1);
+        var start = CountUpTo(from.Previous);
         var count = Math.Min(max, entries.Count - start);
         return count <= 0 ? [] : new([.. entries.GetRange(start, count)]);
     }
 
     /// <summary>Everything known up to an index: what the snapshot holds and a copy of the entries after it.</summary>
-    public IEnumerable<Entry> UpTo(LogIndex last) =>
-        (Snapshot?.Entries ?? []).Concat(entries[..(int)Math.Clamp(last.Value - SnapshotIndex.Value, 0, Count)]);
+    public IEnumerable<Entry> UpTo(LogIndex last) => (Snapshot?.Entries ?? []).Concat(entries[..CountUpTo(last)]);
 
     /// <summary>Replaces all up to the snapshot's last index; entries after it stay if they fit on it.</summary>
     public void Install(Snapshot snapshot)
@@ -141,7 +156,7 @@ internal sealed class RaftLog
         var fits = TermAt(snapshot.LastIndex) == snapshot.LastTerm;
         if (fits)
         {
-            entries.RemoveRange(0, (int)(snapshot.LastIndex.Value - SnapshotIndex.Value));
+            entries.RemoveRange(0, CountUpTo(snapshot.LastIndex));
         }
         else
         {
@@ -157,6 +172,20 @@ internal sealed class RaftLog
         }
     }
 
+    private Entry? LastUpTo(LogIndex index) => CountUpTo(index) is > 0 and var count ? entries[count - 1] : null;
+
+    private int CountUpTo(LogIndex index)
+    {
+        var (low, high) = (0, entries.Count);
+        while (low < high)
+        {
+            var middle = (low + high) / 2;
+            (low, high) = entries[middle].Index.Value <= index.Value ? (middle + 1, high) : (low, middle);
+        }
+
+        return low;
+    }
+
     private void NoteGroup(Entry entry)
     {
         if (entry.Payload is EntryPayload.Founded founded)
@@ -170,7 +199,7 @@ internal sealed class RaftLog
         else if (entry.Payload is EntryPayload.Recovered recovered)
         {
             groups.Add((entry.Index, [recovered.Survivor]));
-            Recoveries = new([.. Recoveries, RecoveryMark.Of(entry.Index, recovered)]);
+            Recoveries = new([.. Recoveries, RecoveryMark.Of(entry.Previous, recovered)]);
         }
     }
 }

@@ -13,7 +13,7 @@ internal sealed partial class RaftMachine
 
     /// <summary>A change that is appended and not committed; null: none.</summary>
     public EntryPayload.GroupChanged? OpenChange =>
-        log.GroupFrom.CompareTo(CommitIndex) > 0 ? log[log.GroupFrom].Payload as EntryPayload.GroupChanged : null;
+        log.GroupFrom.CompareTo(CommitIndex) > 0 ? log.Find(log.GroupFrom)!.Payload as EntryPayload.GroupChanged : null;
 
     /// <summary>The own disk does not lag: what must be fsynced before it is sent would hold up all that comes after it.</summary>
     public bool IsDiskPrompt =>
@@ -194,24 +194,25 @@ internal sealed partial class RaftMachine
             }
         }
 
-        return (int)Math.Max(0, end - from.Value + 1);
+        return log.CountBetween(from.Previous, new(end));
     }
 
     /// <summary>Up to here one message takes entries, by their count and their size; one at least, where there is one.</summary>
     private long EndOfBatch(LogIndex from, LogIndex last)
     {
-        var end = Math.Min(last.Value, from.Value + options.EntriesPerAppendMax - 1);
-        var bytes = 0;
-        for (var at = LogIndex.Max(from, log.SnapshotIndex.Next); at.Value <= end; at = at.Next)
+        var (count, bytes) = (0, 0);
+        foreach (var entry in log.From(from))
         {
-            bytes += EntrySize.BytesAtMost(log[at].Payload);
-            if (bytes > EntrySize.BatchBytesMax)
+            bytes += EntrySize.BytesAtMost(entry.Payload);
+            if (count == options.EntriesPerAppendMax || (count > 0 && bytes > EntrySize.BatchBytesMax))
             {
-                return Math.Max(from.Value, at.Value - 1);
+                return Math.Min(last.Value, entry.Previous.Value);
             }
+
+            count++;
         }
 
-        return end;
+        return last.Value;
     }
 
     /// <summary>Up to here the log may be sent: before the first change that is not on the own disk.</summary>

@@ -30,7 +30,7 @@ internal sealed partial class RaftMachine
     /// <summary>Of the newest that the own log has, on disk or not.</summary>
     public long LogEpoch => log.Epoch;
 
-    /// <summary>The recovery by which this disk is out: declared lost, or ahead of what was kept. 0: it takes part.</summary>
+    /// <summary>See <see cref="HardState.RetiredBy"/>.</summary>
     public long RetiredBy { get; private set; }
 
     /// <summary>Its own disk is lost, by whatever word: nothing can be built on it.</summary>
@@ -50,12 +50,26 @@ internal sealed partial class RaftMachine
     /// <param name="seen">The highest term that any survivor has seen.</param>
     /// <remarks>Entry, term and vote are one write: after a crash the recovery is done or it never was. Nobody is sent any
     /// of it before that write is fsynced, since others get only what is committed.</remarks>
-    public EntryPayload.Recovered Recover(RecoveryPlan plan, Warrant warrant, Term seen)
+    public EntryPayload.Recovered Recover(
+        RecoveryPlan plan,
+        Warrant warrant,
+        Term seen,
+        bool isRestore = false,
+        bool skipsAhead = false
+    )
     {
         var above = seen.CompareTo(term) > 0 ? seen : term;
         BecomeFollower(new Term(above.Value + TermsApart), null);
-        var recovered = new EntryPayload.Recovered(plan.Epoch, log.LastTerm, new Voter(self, disk), plan.Lost, warrant);
-        AppendToLog(new Entry(log.LastIndex.Next, new Term(term.Value + 1), recovered));
+        var recovered = new EntryPayload.Recovered(plan.Epoch, log.LastTerm, new Voter(self, disk), plan.Lost, warrant)
+        {
+            IsRestore = isRestore,
+        };
+        var next = new Term(term.Value + 1);
+        AppendToLog(
+            skipsAhead
+                ? LostHistory.FirstEntryAfter(log.LastIndex, next, recovered, warrant.UnixMs)
+                : new Entry(log.LastIndex.Next, next, recovered)
+        );
         because = null;
         StartElection(transfer: false);
         return recovered;
@@ -67,7 +81,7 @@ internal sealed partial class RaftMachine
         if (LogEpoch > Epoch)
         {
             BecomeFollower(term, null);
-            TruncateLog(log.Recoveries[^1].BaseIndex.Next);
+            TruncateAfter(log.Recoveries[^1].BaseIndex);
         }
     }
 
@@ -107,7 +121,7 @@ internal sealed partial class RaftMachine
             var isKept = first.Keeps(log.TermAt(CommitIndex) ?? default, CommitIndex);
             if (lostBy is not null || !isKept)
             {
-                Retire(lostBy ?? first);
+                Retire((lostBy ?? first).Epoch);
             }
             else
             {
@@ -120,10 +134,49 @@ internal sealed partial class RaftMachine
 
     /// <summary>For people: why, and what to do; null: this disk takes part.</summary>
     public string? WhyRetired =>
-        RetiredBy == 0
-            ? null
-            : $"disk {disk} of {host.NameOf(self)} was excluded by recovery {RetiredBy}, which declared it lost or discarded entries that it had committed: "
-                + "stop rasd here, empty its data directory and start it again";
+        RetiredBy switch
+        {
+            0 => null,
+            HardState.Diverged =>
+                $"the log of {host.NameOf(self)} has diverged: it committed entries that the master lacks, as when another server returns from an old disk image; "
+                    + $"repeat the orders that only rasctl audit --node {host.NameOf(self)} lists, then stop rasd there, empty its data directory and start it again",
+            _ =>
+                $"disk {disk} of {host.NameOf(self)} was excluded by recovery {RetiredBy}, which declared it lost or discarded entries that it had committed: "
+                    + "stop rasd here, empty its data directory and start it again",
+        };
+
+    /// <summary>Retires this disk if the leader's log contradicts what is committed here (B9). It keeps its data for the operator.</summary>
+    /// <param name="entries">Some of the leader's entries.</param>
+    /// <param name="index">With <paramref name="indexTerm"/>, one more position in the leader's log.</param>
+    private bool HasDiverged(EquatableArray<Entry> entries, LogIndex index, Term indexTerm)
+    {
+        var isDiverged = Contradicts(index, indexTerm);
+        foreach (var entry in entries)
+        {
+            var skipsCommitted = entry.Previous.CompareTo(CommitIndex) < 0 && entry.Index.CompareTo(CommitIndex) > 0;
+            isDiverged |= skipsCommitted || Contradicts(entry.Index, entry.Term);
+        }
+
+        if (isDiverged)
+        {
+            // A recovery may have discarded an entry that is committed here, which its mark could not tell.
+            Retire(log.Epoch < Epoch ? Recoveries[log.Recoveries.Count].Epoch : HardState.Diverged);
+        }
+
+        return isDiverged;
+    }
+
+    /// <summary>Terms never decrease along a log, so even an index that this log lacks can contradict its last committed entry.</summary>
+    private bool Contradicts(LogIndex index, Term indexTerm)
+    {
+        var order = indexTerm.CompareTo(log.TermAt(CommitIndex) ?? default);
+        if (index.CompareTo(CommitIndex) > 0)
+        {
+            return order < 0;
+        }
+
+        return log.TermAt(index) is { } own ? own != indexTerm : order > 0;
+    }
 
     private void NoteDurableRecovery()
     {
@@ -133,9 +186,9 @@ internal sealed partial class RaftMachine
         }
     }
 
-    private void Retire(RecoveryMark mark)
+    private void Retire(long cause)
     {
-        RetiredBy = mark.Epoch;
+        RetiredBy = cause;
         BecomeFollower(term, null);
         WriteHardState();
         outlet.Note(new Fact.Retired(WhyRetired!));
@@ -146,13 +199,9 @@ internal sealed partial class RaftMachine
     {
         Recoveries = theirs;
         BecomeFollower(term, null);
-        for (var index = CommitIndex.Next; index.CompareTo(log.LastIndex) <= 0; index = index.Next)
+        if (Uncommitted.FirstOrDefault(entry => !first.Keeps(entry.Term, entry.Index)) is { } discarded)
         {
-            if (!first.Keeps(log.TermAt(index) ?? default, index))
-            {
-                TruncateLog(index);
-                break;
-            }
+            TruncateAfter(discarded.Previous);
         }
 
         outlet.Note(new Fact.RecoveryLearned(theirs[^1]));

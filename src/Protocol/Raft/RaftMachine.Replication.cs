@@ -43,7 +43,7 @@ internal sealed partial class RaftMachine
 
     private void AppendAsLeader(EntryPayload payload)
     {
-        var entry = new Entry(log.LastIndex.Next, term, payload) { UnixMs = listener.EntryTime() };
+        var entry = Entry.After(log.LastIndex, term, payload, listener.EntryTime());
         AppendToLog(entry);
         listener.OnAppended(entry);
     }
@@ -81,7 +81,8 @@ internal sealed partial class RaftMachine
         || (peer.ToldCommit.CompareTo(CommitIndex) < 0 && peer.Match.CompareTo(CommitIndex) >= 0);
 
     /// <summary>Without a vote nobody waits for its copy: it gets what is committed with the beats, unless that is much.</summary>
-    private bool IsFarBehind(Progress peer) => CommitIndex.Value - peer.Next.Value + 1 >= options.EntriesPerAppendMax;
+    private bool IsFarBehind(Progress peer) =>
+        log.CountAfter(peer.Next.Previous) - UncommittedCount >= options.EntriesPerAppendMax;
 
     private bool IsAnswering(Progress peer) => peer.IsAnswering(outlet.Now, options.BeatEvery * AnsweringBeats);
 
@@ -179,7 +180,7 @@ internal sealed partial class RaftMachine
 
     private void SendAppend(NodeId to, Progress peer)
     {
-        var previous = peer.Next.Previous;
+        var previous = log.Before(peer.Next);
         var isBehindLog = previous.CompareTo(log.SnapshotIndex) < 0;
         if (isBehindLog)
         {
@@ -214,7 +215,7 @@ internal sealed partial class RaftMachine
     private int MostOf(NodeId to, Progress peer)
     {
         var batch = BatchFor(to, peer.Next);
-        return IsVoterNode(to) ? batch : (int)Math.Clamp(CommitIndex.Value - peer.Next.Value + 1, 0, batch);
+        return IsVoterNode(to) ? batch : Math.Min(log.CountBetween(peer.Next.Previous, CommitIndex), batch);
     }
 
     private void OnAppendEntriesReply(NodeId from, Message.AppendEntriesReply reply)
@@ -303,7 +304,7 @@ internal sealed partial class RaftMachine
 
     private void Commit(LogIndex upTo)
     {
-        var entries = log.Slice(CommitIndex.Next, (int)(upTo.Value - CommitIndex.Value));
+        var entries = log.Slice(CommitIndex.Next, log.CountBetween(CommitIndex, upTo));
         CommitIndex = upTo;
         if (
             IsLeader
@@ -330,15 +331,13 @@ internal sealed partial class RaftMachine
             return;
         }
 
+        if (HasDiverged(append.Entries, append.PreviousIndex, append.PreviousTerm))
+        {
+            return;
+        }
+
         if (append.PreviousIndex.CompareTo(CommitIndex) >= 0 && log.TermAt(append.PreviousIndex) != append.PreviousTerm)
         {
-            if (append.PreviousIndex == CommitIndex && log.Epoch < Epoch)
-            {
-                // The recovered log has another entry there, which its mark could not tell.
-                Retire(Recoveries[log.Recoveries.Count]);
-                return;
-            }
-
             var hint = append.PreviousIndex.CompareTo(log.LastIndex) > 0 ? log.LastIndex : CommitIndex;
             Say(from, new Message.AppendEntriesReply(term, disk, false, hint, append.Probe));
             return;
@@ -378,17 +377,17 @@ internal sealed partial class RaftMachine
                 continue;
             }
 
-            if (entry.Index.CompareTo(log.LastIndex) <= 0)
+            if (entry.Previous.CompareTo(log.LastIndex) < 0)
             {
-                if (entry.Index.CompareTo(CommitIndex) <= 0)
+                if (entry.Previous.CompareTo(CommitIndex) < 0)
                 {
                     throw new InvalidOperationException($"a committed entry would be dropped: {entry.Index}");
                 }
 
-                TruncateLog(entry.Index);
+                TruncateAfter(entry.Previous);
             }
 
-            if (log.LastIndex.Value - durableIndex.Value > options.UnpersistedMax)
+            if (IsDiskFarBehind)
             {
                 return false;
             }

@@ -14,7 +14,7 @@ internal sealed partial class RaftMachine
     private readonly Queue<Ticket> snapshotsUnwritten = new();
 
     /// <summary>Entries in memory that a snapshot could replace.</summary>
-    public int CommittedInMemory => (int)(CommitIndex.Value - log.SnapshotIndex.Value);
+    public int CommittedInMemory => log.CountBetween(log.SnapshotIndex, CommitIndex);
 
     public bool IsAwaited(LogIndex last) =>
         IsLeader
@@ -88,8 +88,13 @@ internal sealed partial class RaftMachine
             return;
         }
 
-        lastProbeSeen = install.Probe;
         var snapshot = install.Snapshot;
+        if (HasDiverged(snapshot.Entries, snapshot.LastIndex, snapshot.LastTerm))
+        {
+            return;
+        }
+
+        lastProbeSeen = install.Probe;
         if (snapshot.LastIndex.CompareTo(CommitIndex) > 0)
         {
             if (log.TermAt(snapshot.LastIndex) != snapshot.LastTerm)

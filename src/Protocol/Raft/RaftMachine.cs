@@ -93,15 +93,18 @@ internal sealed partial class RaftMachine : ILogReplica
     /// <summary>Entries appended and not committed.</summary>
     public EquatableArray<Entry> Uncommitted => log.Slice(CommitIndex.Next, int.MaxValue);
 
+    public int UncommittedCount => log.CountBetween(CommitIndex, log.LastIndex);
+
+    private bool IsDiskFarBehind => log.CountAfter(durableIndex) > options.UnpersistedMax;
+
     /// <summary>The entry that founded the cluster; null: empty.</summary>
     public Entry? Founding => log.UpTo(log.LastIndex).FirstOrDefault(entry => entry.Payload is EntryPayload.Founded);
 
     /// <summary>Makes the first entry of a cluster (B3). It is on disk before anything of it is sent.</summary>
-    public void Found(ClusterId id, EquatableArray<Voter> voters, Warrant? warrant)
+    public void Found(EntryPayload.Founded founded)
     {
-        var entry = new Entry(new LogIndex(1), new Term(1), new EntryPayload.Founded(id, voters, warrant));
-        AdoptFounding(entry, id);
-        outlet.Note(new Fact.ClusterFounded(id));
+        AdoptFounding(new Entry(new LogIndex(1), new Term(1), founded), founded.Cluster);
+        outlet.Note(new Fact.ClusterFounded(founded.Cluster));
 
         // Nobody else can stand before this node has told them, so there is nothing to wait for.
         electionDeadline = outlet.Now;
@@ -130,7 +133,7 @@ internal sealed partial class RaftMachine : ILogReplica
     /// <returns>False: not leader, handing over, or the disk is too far behind; nothing happened.</returns>
     public bool Propose(EntryPayload payload)
     {
-        if (!IsLeader || IsTransferring || log.LastIndex.Value - durableIndex.Value > options.UnpersistedMax)
+        if (!IsLeader || IsTransferring || IsDiskFarBehind)
         {
             return false;
         }
@@ -289,11 +292,11 @@ internal sealed partial class RaftMachine : ILogReplica
         stuckSince ??= outlet.Now;
     }
 
-    private void TruncateLog(LogIndex from)
+    /// <summary>Drops the entries after this one.</summary>
+    private void TruncateAfter(LogIndex last)
     {
-        log.TruncateFrom(from);
-        outlet.WriteTruncate(from);
-        var last = from.Previous;
+        log.TruncateFrom(last.Next);
+        outlet.WriteTruncate(last.Next);
         durableIndex = LogIndex.Min(durableIndex, last);
         verifiedIndex = LogIndex.Min(verifiedIndex, last);
 

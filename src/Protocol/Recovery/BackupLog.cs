@@ -67,7 +67,7 @@ public sealed class BackupLog
     {
         if (Book.Founding is null || stored.HardState.RetiredBy != 0)
         {
-            return $"its server {(Book.Founding is null ? "had not joined a cluster" : "was excluded by a recovery")}; use another backup";
+            return $"its server {(Book.Founding is null ? "had not joined a cluster" : "was excluded from the cluster")}; use another backup";
         }
 
         if (log.Epoch >= RecoveryPlan.EpochMax)
@@ -107,10 +107,17 @@ public sealed class BackupLog
     public DiskWrite Continuation(Voter self, Topology next, Warrant warrant)
     {
         var term = new Term(stored.HardState.Term.Value + RaftMachine.TermsApart);
+        var restore = new EntryPayload.Recovered(log.Epoch + 1, log.LastTerm, self, log.Voters, warrant)
+        {
+            IsRestore = true,
+        };
+        var first = LostHistory.FirstEntryAfter(log.LastIndex, term, restore, warrant.UnixMs);
+
+        // That entry is a format of this level. Raising it keeps out servers that cannot read it.
         List<EntryPayload> payloads =
-        [
-            new EntryPayload.Recovered(log.Epoch + 1, log.LastTerm, self, log.Voters, warrant),
-        ];
+            Book.FeatureLevel < FeatureLevels.HistoryLoss
+                ? [new EntryPayload.FeatureLevelRaised(FeatureLevels.HistoryLoss)]
+                : [];
         if (Book.Map.Change is { } change && Topology is { } old && old.Digest != next.Digest)
         {
             payloads.Add(
@@ -131,9 +138,13 @@ public sealed class BackupLog
             HardState = new(stored.HardState.Cluster, term, null),
             Append =
             [
+                first with
+                {
+                    UnixMs = warrant.UnixMs,
+                },
                 .. payloads.Select(
                     (payload, at) =>
-                        new Entry(new(log.LastIndex.Value + 1 + at), term, payload) { UnixMs = warrant.UnixMs }
+                        new Entry(new(first.Index.Value + 1 + at), term, payload) { UnixMs = warrant.UnixMs }
                 ),
             ],
         };

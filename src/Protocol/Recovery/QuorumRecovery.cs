@@ -14,7 +14,12 @@ internal sealed class QuorumRecovery(BackendContext context, RaftMachine raft)
         }
 
         var seen = ordered.Order.Said.Max(state => state.Term);
-        recovering = (ordered.Nonce, raft.Recover(plan!, ordered.Order.Warrant, seen));
+        var committed = context.State.Committed;
+        var skipsAhead = committed.FeatureLevel >= FeatureLevels.HistoryLoss;
+
+        // rasd --restore gives a backup a new disk id, with which this node has never joined.
+        var isRestore = skipsAhead && committed.Lives.GetValueOrDefault(context.Self)?.Disk != context.Disk;
+        recovering = (ordered.Nonce, raft.Recover(plan!, ordered.Order.Warrant, seen, isRestore, skipsAhead));
     }
 
     /// <summary>Nobody waits for it any more. A recovery that a full disk holds back would put out a cluster that is well again by then.</summary>

@@ -16,9 +16,9 @@ public sealed record RecoveryMark(
     EquatableArray<Voter> Lost
 )
 {
-    /// <summary>The mark of an entry.</summary>
-    public static RecoveryMark Of(LogIndex index, EntryPayload.Recovered recovered) =>
-        new(recovered.Epoch, recovered.BaseTerm, index.Previous, recovered.Survivor, recovered.Lost);
+    /// <summary>The mark of a recovery whose entry follows <paramref name="baseIndex"/>.</summary>
+    public static RecoveryMark Of(LogIndex baseIndex, EntryPayload.Recovered recovered) =>
+        new(recovered.Epoch, recovered.BaseTerm, baseIndex, recovered.Survivor, recovered.Lost);
 
     /// <summary>False: an entry of before is not kept, as it is later than the last one that is.</summary>
     /// <remarks>Leader completeness: the leader of the base's term had every entry that was committed in a lower term, and in

@@ -12,6 +12,9 @@ public sealed record RestoreFinding(bool IsRestored = false, string? Refusal = n
 /// <param name="Discard">The short id of another cluster whose data may be given up; empty: none.</param>
 public sealed record RestoreGuard(ClusterId Cluster, (Term Term, LogIndex Index) Last, string Discard)
 {
+    /// <summary>The recovery, the feature level and the topology.</summary>
+    private const int RestoreEntriesMax = 3;
+
     private const string UseOwnLedger = "it needs no restore, so see rasctl health for what else is wrong";
 
     private const string UseNewerBackup =
@@ -47,8 +50,9 @@ public sealed record RestoreGuard(ClusterId Cluster, (Term Term, LogIndex Index)
         var copy = Of(cluster, last, book, Migrate);
         if (copy.IsRestored)
         {
-            // With only the restore's own two entries, it was interrupted before etcd had the log.
-            return new(Refusal: last.Value <= Last.Index.Value + 2 ? null : StillHas(last, Migrate));
+            // With only the restore's own entries, it was interrupted before etcd had the log.
+            var isInterrupted = last.Value < book.Group.Recoveries.Find(IsRestore)!.Index.Value + RestoreEntriesMax;
+            return new(Refusal: isInterrupted ? null : StillHas(last, Migrate));
         }
 
         return new(store.IsRestored, copy.Refusal, copy.Discarded ?? store.Discarded);
@@ -90,7 +94,7 @@ public sealed record RestoreGuard(ClusterId Cluster, (Term Term, LogIndex Index)
     }
 
     private bool IsRestore(Entry entry) =>
-        entry.Index == Last.Index.Next
+        entry.Previous == Last.Index
         && entry.Payload is EntryPayload.Recovered { BaseTerm: var term }
         && term == Last.Term;
 }

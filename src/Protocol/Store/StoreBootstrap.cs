@@ -15,8 +15,8 @@ internal sealed class StoreBootstrap(BackendContext context)
 
     public bool IsAllowed => !context.Peers.KnowsCluster && (order is not null || guard.Loss is null);
 
-    /// <summary>For the first entry; null: nobody has ordered it.</summary>
-    public Warrant? Warrant => order?.Warrant;
+    public EntryPayload.Founded FirstEntry(ClusterId cluster) =>
+        new(cluster, [], order?.Warrant) { StartsEmpty = order is not null };
 
     public void OnOrdered(Input.FoundingOrdered ordered, ClusterId cluster)
     {

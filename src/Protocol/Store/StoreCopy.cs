@@ -124,8 +124,9 @@ internal sealed class StoreCopy
     }
 
     private bool Contradicts(Entry entry) =>
-        Log.TermAt(entry.Index) is { } term
-        && (term != entry.Term || (entry.Index != Log.SnapshotIndex && Log[entry.Index].UnixMs != entry.UnixMs));
+        (Log.TermAt(entry.Index) is { } term && term != entry.Term)
+        || (Log.Find(entry.Index) is { } own && own.UnixMs != entry.UnixMs)
+        || (entry.Previous.Value < Log.LastIndex.Value && entry.Index.Value > Log.LastIndex.Value);
 
     private void DropTail()
     {

@@ -106,7 +106,7 @@ internal sealed class StoreLeader(
             var next = head with
             {
                 Serial = head.Serial + 1,
-                LastIndex = new LogIndex(head.LastIndex.Value + count),
+                LastIndex = count > 0 ? uncommitted[count - 1].Index : head.LastIndex,
                 Successor = successor,
                 Snapshot = stored,
                 Topology = topology,

@@ -70,7 +70,8 @@ internal sealed class StoreLog : ILogReplica
     public bool MayBeReplaced => IsStalled || (pausedAt is { } at && !(confirmedAt >= at));
     public bool AwaitsSuccessor => false;
     public LogIndex CommitIndex => copy.Log.LastIndex;
-    public LogIndex LastIndex => new(CommitIndex.Value + (leader?.Uncommitted.Count ?? 0));
+    public LogIndex LastIndex => leader?.Uncommitted is [.., var last] ? last.Index : CommitIndex;
+    public int UncommittedCount => leader?.Uncommitted.Count ?? 0;
     public int CommittedInMemory => copy.Log.Count;
     public EquatableArray<Entry> Uncommitted => [.. leader?.Uncommitted ?? []];
 
@@ -131,7 +132,7 @@ internal sealed class StoreLog : ILogReplica
             return false;
         }
 
-        var entry = new Entry(LastIndex.Next, Term, payload) { UnixMs = listener.EntryTime() };
+        var entry = Entry.After(LastIndex, Term, payload, listener.EntryTime());
         leader.Append(entry);
         listener.OnAppended(entry);
         return true;
@@ -324,9 +325,7 @@ internal sealed class StoreLog : ILogReplica
             Successor = null,
             Topology = Digest,
         };
-        EquatableArray<Entry> entries = head is null
-            ? [new(first, term, new EntryPayload.Founded(newCluster, [], Bootstrap.Warrant))]
-            : [];
+        EquatableArray<Entry> entries = head is null ? [new(first, term, Bootstrap.FirstEntry(newCluster))] : [];
         session.Send(new StoreRequest.Swap(head, next, entries));
     }
 
@@ -351,7 +350,7 @@ internal sealed class StoreLog : ILogReplica
             listener.OnRestored(snapshot);
             (head, missedAt) = (null, outlet.Now);
         }
-        else if (loaded.Head is { } ahead && IsFarAhead(ahead))
+        else if (loaded.Head is { } ahead && AreTooMany(loaded.Entries))
         {
             StepDown();
             EnterTerm(ahead.Term);
@@ -367,7 +366,7 @@ internal sealed class StoreLog : ILogReplica
         rollCall.OnRead(sentAt, loaded.Signals);
     }
 
-    private bool IsFarAhead(StoreHead next) => next.LastIndex.Value - CommitIndex.Value > EntriesPerStepMax;
+    private bool AreTooMany(EquatableArray<Entry> entries) => entries.Count(IsFresh) > EntriesPerStepMax;
 
     private void ApplyBacklog()
     {
@@ -376,7 +375,7 @@ internal sealed class StoreLog : ILogReplica
             return;
         }
 
-        if (IsFarAhead(next))
+        if (AreTooMany(entries))
         {
             EquatableArray<Entry> part = [.. entries.Where(IsFresh).Take(EntriesPerStepMax)];
             copy.Append(part);
@@ -396,7 +395,11 @@ internal sealed class StoreLog : ILogReplica
     {
         EnterTerm(next.Term);
         EquatableArray<Entry> fresh = [.. entries.Where(IsFresh)];
-        if (copy.IsBacklogged || CommitIndex.Value + fresh.Count != next.LastIndex.Value)
+        var reachesHead =
+            fresh.Count == 0
+                ? CommitIndex == next.LastIndex
+                : fresh[0].Previous == CommitIndex && fresh[^1].Index == next.LastIndex;
+        if (copy.IsBacklogged || !reachesHead)
         {
             missedAt = outlet.Now;
             return;

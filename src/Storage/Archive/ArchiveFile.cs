@@ -81,9 +81,15 @@ public sealed class ArchiveFile : IDisposable
         var index = Summary.Archive.LogIndex;
         if (ledger.LastUpTo(Math.Min(commitIndex, Summary.LogIndex)) is { } last && IsForeign(last))
         {
-            Rewind(ledger, last);
+            var held = ledger.StateAt(last.Index.Value).Entries.Append(last);
+            Rewind(ledger, held.Where(IsForeign).Min(static entry => entry.Previous.Next.Value));
         }
-        else if (ledger.After(index, Math.Min(commitIndex, index + EntriesPerTransaction)) is [_, ..] entries)
+        else if (ledger.FirstAfter(Summary.LogIndex, commitIndex) is { } next && next.Previous.Value < Summary.LogIndex)
+        {
+            // The log has skipped the archive's last entry, so that one is from lost history.
+            Rewind(ledger, next.Previous.Next.Value);
+        }
+        else if (ledger.After(index, commitIndex, EntriesPerTransaction) is [_, ..] entries)
         {
             Change(transaction => new ArchiveRecorder(transaction).Apply(entries));
         }
@@ -233,10 +239,9 @@ public sealed class ArchiveFile : IDisposable
         ArchiveRecorder.TimeOf(entry) > Summary.NewestUnixMs
         || (entry.Index.Value <= Summary.Archive.LogIndex && entry.Term.Value > Summary.Archive.Term);
 
-    private void Rewind(LedgerTail ledger, Entry foreign)
+    private void Rewind(LedgerTail ledger, long first)
     {
-        var entries = ledger.StateAt(foreign.Index.Value).Entries.Append(foreign);
-        var (first, count) = (entries.Where(IsForeign).Min(static entry => entry.Index.Value), IncidentCount());
+        var count = IncidentCount();
         Change(transaction =>
         {
             var (recorder, last) = (new ArchiveRecorder(transaction), ledger.LastUpTo(first - 1));

@@ -7,6 +7,8 @@ namespace ClusterRas.Storage.Archive;
 /// <remarks>It reports errors as <see cref="LedgerException"/>, so that they are not taken for damage to the archive.</remarks>
 internal sealed class LedgerTail : IDisposable
 {
+    private const string Between = "log_index > ?1 AND log_index <= ?2 ORDER BY log_index";
+
     private readonly SqliteConnection ledger;
     private readonly string[] logTables;
 
@@ -40,13 +42,31 @@ internal sealed class LedgerTail : IDisposable
     public long? LastTabledIncident =>
         HasTable("incidents") ? Guarded(() => ledger.Number("SELECT ifnull(max(id), 0) FROM incidents")) : null;
 
-    /// <summary>The entries that follow <paramref name="after"/> without a gap.</summary>
-    public List<Entry> After(long after, long upTo) =>
+    /// <summary>At most <paramref name="countMax"/> entries that follow <paramref name="after"/> with none missing.</summary>
+    public List<Entry> After(long after, long upTo, int countMax) =>
+        Guarded(() =>
+        {
+            List<Entry> entries = [];
+            foreach (var entry in logTables.SelectMany(table => Read(table, Between, after, upTo)).Take(countMax))
+            {
+                if (entry.Previous.Value != (entries is [.., var last] ? last.Index.Value : after))
+                {
+                    break;
+                }
+
+                entries.Add(entry);
+            }
+
+            return entries;
+        });
+
+    /// <summary>The oldest entry after one index and up to another that the ledger still has; null: none.</summary>
+    public Entry? FirstAfter(long after, long upTo) =>
         Guarded(() =>
             logTables
-                .SelectMany(table => Read(table, "log_index > ?1 AND log_index <= ?2 ORDER BY log_index", after, upTo))
-                .TakeWhile((entry, at) => entry.Index.Value == after + 1 + at)
-                .ToList()
+                .Append("snapshot_entries")
+                .SelectMany(table => Read(table, $"{Between} LIMIT 1", after, upTo))
+                .MinBy(static entry => entry.Index.Value)
         );
 
     /// <summary>The newest entry up to an index that the ledger still has; null: none.</summary>

@@ -173,7 +173,7 @@ internal sealed class LedgerExam(SqliteConnection connection)
             var term = new Term(row.Long(1));
             var payload = row.Blob(2);
             var chain = at.Chain.Then(index, term, payload);
-            if (index != at.LastIndex.Next || !ChainHash.TryRead(row.Blob(3), out var stored) || stored != chain)
+            if (!ChainHash.TryRead(row.Blob(3), out var stored) || stored != chain)
             {
                 reason = $"the hash chain breaks after entry {at.LastIndex}, at entry {index}";
                 row.Clear();

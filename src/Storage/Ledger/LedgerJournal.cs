@@ -97,11 +97,12 @@ internal sealed class LedgerJournal
     {
         foreach (var entry in Changes(work).SelectMany(static change => change.Append))
         {
-            last = last.Next;
-            if (entry.Index != last)
+            if (entry.Previous != last)
             {
                 return false;
             }
+
+            last = entry.Index;
         }
 
         return true;

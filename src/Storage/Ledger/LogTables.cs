@@ -149,7 +149,7 @@ internal sealed class LogTables(SqliteConnection connection, LedgerOptions optio
 
     private HighWaterMark Append(Entry entry, HighWaterMark at)
     {
-        if (entry.Index != at.LastIndex.Next)
+        if (entry.Previous != at.LastIndex)
         {
             throw new LedgerException($"Entry {entry.Index} cannot follow entry {at.LastIndex}.");
         }

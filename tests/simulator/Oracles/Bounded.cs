@@ -21,6 +21,7 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
     // Frames of one peer that are read at one and the same instant: more come only where they had to wait.
     private const int BacklogFrom = 50;
 
+    private readonly HashSet<Entry> skipping = [];
     private readonly NodeTable<HashSet<ReportId>> outboxes = new();
     private readonly RoadTable<CountBySecond>[] sent = [new(), new(), new(), new(), new(), new()];
 
@@ -109,16 +110,21 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
             snapshots[node] = snapshot.LastIndex;
         }
 
+        skipping.UnionWith(write.Append.Where(static entry => entry.Skipped > 0));
         if (write.Append.Count == 0 || chronicle.Disk(node) is not { } disk)
         {
             return null;
         }
 
         var sure = LogIndex.Max(disk.LastIndex, snapshots.GetValueOrDefault(node));
-        var waiting = write.Append[^1].Index.Value - sure.Value;
+        var waiting =
+            write.Append[^1].Index.Value - sure.Value - skipping.Where(IsWaiting).Sum(static one => one.Skipped);
         return waiting <= options.UnpersistedMax + UnwrittenBeyondMax
             ? null
             : $"{node} takes in {waiting} entries that wait for its disk";
+
+        bool IsWaiting(Entry entry) =>
+            entry.Index.Value > sure.Value && entry.Index.Value <= write.Append[^1].Index.Value;
     }
 
     private string? Sent(Sighting sighting, Effect.Send send, int nodeCount)

@@ -40,7 +40,7 @@ internal sealed class LogMatching : IOracle
     {
         foreach (var entry in committed.Entries)
         {
-            if (reached.TryGetValue(run, out var last) && entry.Index != last.Next)
+            if (reached.TryGetValue(run, out var last) && entry.Previous != last)
             {
                 return $"{sighting.Node} commits {entry.Index} after {last}";
             }

@@ -36,7 +36,8 @@ internal sealed class ShortLog(ProtocolOptions options) : IOracle
                 log.IsBuilding = took.Input is not Input.JobDone { Kind: JobKind.BuildSnapshot };
                 return null;
             case Sighting.Took
-                when log.CommitIndex.Value - log.SnapshotIndex.Value is var kept && kept > options.LogEntriesMax:
+                when chronicle.Log.CountBetween(log.SnapshotIndex, log.CommitIndex) is var kept
+                    && kept > options.LogEntriesMax:
                 return $"{sighting.Node} keeps {kept} committed entries, and may keep {options.LogEntriesMax}";
             default:
                 return null;

@@ -18,7 +18,7 @@ internal sealed class DiskImage(DiskId disk)
     public IReadOnlyCollection<StoredReport> Outbox => outbox.Values;
 
     /// <summary>The last index that the log reaches, or the snapshot where the log is empty.</summary>
-    public LogIndex LastIndex => new(Base + entries.Count);
+    public LogIndex LastIndex => entries is [.., var last] ? last.Index : new(Base);
 
     /// <summary>The term of the last entry, or of the snapshot where the log is empty; zero: neither.</summary>
     public Term LastTerm => entries is [.., var last] ? last.Term : Snapshot?.LastTerm ?? default;
@@ -35,8 +35,8 @@ internal sealed class DiskImage(DiskId disk)
     /// <summary>The entry; null: none, or only the snapshot stands for it.</summary>
     public Entry? Find(LogIndex index)
     {
-        var place = index.Value - Base - 1;
-        return place >= 0 && place < entries.Count ? entries[(int)place] : null;
+        var place = CountUpTo(index.Value) - 1;
+        return place >= 0 && entries[place].Index == index ? entries[place] : null;
     }
 
     /// <summary>True if this very entry is on the disk, or a snapshot stands for it.</summary>
@@ -70,7 +70,7 @@ internal sealed class DiskImage(DiskId disk)
                 return $"truncates from {from}, which the snapshot up to {Base} stands for";
             }
 
-            var keep = (int)Math.Min(entries.Count, from.Value - Base - 1);
+            var keep = CountUpTo(from.Value - 1);
             entries.RemoveRange(keep, entries.Count - keep);
         }
 
@@ -83,7 +83,7 @@ internal sealed class DiskImage(DiskId disk)
 
         foreach (var entry in write.Append)
         {
-            if (entry.Index != LastIndex.Next)
+            if (entry.Previous != LastIndex)
             {
                 return $"appends {entry.Index} after {LastIndex}";
             }
@@ -111,6 +111,17 @@ internal sealed class DiskImage(DiskId disk)
             new LogIndex(Math.Clamp(commitIndex.Value, Base, LastIndex.Value))
         );
 
+    private int CountUpTo(long index)
+    {
+        var count = (int)Math.Clamp(index - Base, 0, entries.Count);
+        while (count > 0 && entries[count - 1].Index.Value > index)
+        {
+            count--;
+        }
+
+        return count;
+    }
+
     private string? Put(Snapshot? snapshot)
     {
         if (snapshot is null)
@@ -123,7 +134,7 @@ internal sealed class DiskImage(DiskId disk)
             return $"puts a snapshot up to {snapshot.LastIndex} over one up to {Base}";
         }
 
-        entries.RemoveRange(0, (int)Math.Min(entries.Count, snapshot.LastIndex.Value - Base));
+        entries.RemoveRange(0, CountUpTo(snapshot.LastIndex.Value));
         Snapshot = snapshot;
         return null;
     }

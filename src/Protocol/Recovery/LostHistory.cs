@@ -1,0 +1,106 @@
+using System.Collections.Immutable;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>The points at which the cluster has lost part of its log: restores, quorum recoveries and an empty start (S21).</summary>
+/// <remarks>Ids, message keys and scheduler marks are log indexes. The log skips ahead at each such point, so that it never reuses
+/// an index of the lost part.</remarks>
+public sealed record LostHistory
+{
+    /// <summary>Far more entries than a cluster commits per second, on average.</summary>
+    private const long IndexesPerMs = 10;
+
+    /// <summary>2027-01-01. Counting from here keeps the indexes short.</summary>
+    private const long EpochUnixMs = 1_798_761_600_000;
+
+    private const long SkippedWithoutClock = 1_000_000_000;
+
+    public static LostHistory None { get; } = new();
+
+    /// <summary>The entry with which the log continued after the latest loss; null: nothing was lost.</summary>
+    public Entry? Latest => Entries.IsEmpty ? null : Entries[^1];
+
+    /// <summary>The index of <see cref="Latest"/>; zero: nothing was lost.</summary>
+    public LogIndex ResumedAt => Latest?.Index ?? default;
+
+    /// <summary>People's tokens and console sessions from before this time have ended, because their revocation may be lost. 0: none have.</summary>
+    public long CredentialsEndedUnixMs { get; private init; }
+
+    /// <summary>The servers were emptied and bootstrapped by themselves, and no admin has accepted the loss yet.</summary>
+    public bool IsUnconfirmed => Unconfirmed is not null;
+
+    /// <summary>How that loss was noticed; null: none waits for an admin.</summary>
+    public Warrant? Unconfirmed { get; private init; }
+
+    /// <summary>The log knows that it replaces a lost ledger, so agents of an earlier cluster are no news.</summary>
+    public bool ReplacesLedger { get; private init; }
+
+    /// <summary>An admin has ordered an empty start, and the log has not skipped ahead yet.</summary>
+    internal bool MustSkipAhead => ReplacesLedger && Entries.IsEmpty;
+
+    internal IEnumerable<LogIndex> Retained => Entries.Select(static entry => entry.Index).Concat(Confirmations);
+
+    private ImmutableList<Entry> Entries { get; init; } = [];
+
+    private ImmutableList<LogIndex> Confirmations { get; init; } = [];
+
+    /// <summary>The first entry after a loss. Its index is above every one that the lost entries can have had.</summary>
+    /// <remarks>Nobody knows how far the lost log went, and the same backup may be restored twice, so the index comes from the clock.
+    /// If the clock is too far behind for that, a large step makes a collision unlikely.</remarks>
+    public static Entry FirstEntryAfter(LogIndex last, Term term, EntryPayload payload, long unixMs)
+    {
+        var time = Math.Clamp(unixMs, 0, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds());
+        var byClock = (time - EpochUnixMs) * IndexesPerMs;
+        var index =
+            byClock > last.Next.Value ? byClock : last.Value + SkippedWithoutClock + (time % SkippedWithoutClock);
+        return new(new(index), term, payload) { Skipped = index - last.Next.Value };
+    }
+
+    /// <summary>Whether a lost entry may have had this index. After an empty start, that is true of all earlier indexes.</summary>
+    public bool IsLost(long number) =>
+        Entries.Exists(entry =>
+            number < entry.Index.Value && (number > entry.Previous.Value || entry.Payload is EntryPayload.LedgerLost)
+        );
+
+    internal LostHistory Apply(Entry entry) =>
+        entry.Payload switch
+        {
+            EntryPayload.Founded { StartsEmpty: true, Warrant: { } order } => Replacing(order),
+            EntryPayload.Recovered { IsRestore: true } restore => Replacing(restore.Warrant).With(entry),
+            EntryPayload.Recovered or EntryPayload.LedgerLost { Warrant: null } => With(entry),
+            EntryPayload.LedgerLost { Warrant: { } noticed } => Replacing(noticed).With(entry) with
+            {
+                Unconfirmed = noticed,
+            },
+            EntryPayload.LedgerLossAccepted => this with
+            {
+                Unconfirmed = null,
+                Confirmations = Confirmations.Add(entry.Index),
+            },
+            _ => this,
+        };
+
+    /// <summary>On the master, with the appended state: appends a request to record or accept the loss of the ledger, unless that is done.</summary>
+    internal static MasterReply Decide(IncidentBook appended, EntryPayload request, Func<EntryPayload, bool> propose)
+    {
+        if (appended.FeatureLevel < FeatureLevels.HistoryLoss)
+        {
+            return "this needs every member to be upgraded";
+        }
+
+        return appended.LostHistory.Holds(request) || propose(request) ? "" : MasterReply.Busy;
+    }
+
+    /// <summary>Such a request would change nothing.</summary>
+    internal bool Holds(EntryPayload request) =>
+        request is EntryPayload.LedgerLost ? ReplacesLedger : ReplacesLedger && !IsUnconfirmed;
+
+    private LostHistory With(Entry entry) => this with { Entries = Entries.Add(entry) };
+
+    private LostHistory Replacing(Warrant cause) =>
+        this with
+        {
+            ReplacesLedger = true,
+            CredentialsEndedUnixMs = Math.Max(CredentialsEndedUnixMs, cause.UnixMs),
+        };
+}
