@@ -1,4 +1,5 @@
 using ClusterRas.Codec;
+using ClusterRas.Evidence.Conditions;
 using ClusterRas.Evidence.Store;
 using ClusterRas.Local.Conditions;
 using ClusterRas.Protocol;
@@ -14,14 +15,26 @@ internal sealed class AgentConditionSink(CurrentSession session, ServerClient se
 
     private ulong commitIndex;
 
-    public async Task<(BootId Boot, IReadOnlyList<Condition> Active)> ReadAsync(CancellationToken stop)
+    public async Task<ConditionLog> ReadAsync(IReadOnlyList<long> incidents, CancellationToken stop)
     {
+        var request = new V1.AgentConditionsRequest
+        {
+            Incidents = { incidents.Select(static number => (ulong)number) },
+        };
         while (true)
         {
             try
             {
-                var reply = await CallAsync(new(), stop).ConfigureAwait(false);
-                return (await BootAsync(stop).ConfigureAwait(false), [.. reply.Active.Select(ConditionEntries.Read)]);
+                var reply = await CallAsync(request, stop).ConfigureAwait(false);
+                var active = reply.Active.Select(
+                    (one, at) =>
+                        (ConditionEntries.Read(one), IncidentOf(reply, reply.ActiveIncidents.ElementAtOrDefault(at)))
+                );
+                return new(await BootAsync(stop).ConfigureAwait(false), [.. active])
+                {
+                    History = HistoryId.Parse(reply.HistoryId),
+                    Lost = [.. reply.LostIncidents.Select(static number => (long)number)],
+                };
             }
             catch (RpcException)
             {
@@ -31,7 +44,10 @@ internal sealed class AgentConditionSink(CurrentSession session, ServerClient se
         }
     }
 
-    public async Task<(string Refusal, IncidentId? Incident)> SetAsync(
+    public Task<HistoryId> WhenHistoryDiffersAsync(HistoryId known, CancellationToken stop) =>
+        session.WhenHistoryDiffersAsync(known, stop);
+
+    public async Task<(string Refusal, ConditionIncident? Incident)> SetAsync(
         Condition condition,
         string? trace,
         CancellationToken stop
@@ -56,10 +72,13 @@ internal sealed class AgentConditionSink(CurrentSession session, ServerClient se
         return (await ChangeAsync(request, stop).ConfigureAwait(false)).Refusal;
     }
 
+    private static ConditionIncident? IncidentOf(V1.AgentConditions reply, ulong number) =>
+        number == 0 ? null : new(HistoryId.Parse(reply.HistoryId).Cluster, (long)number);
+
     private async Task<BootId> BootAsync(CancellationToken stop) =>
         (await session.WaitAsync(stop).ConfigureAwait(false)).Life.Boot;
 
-    private async Task<(string Refusal, IncidentId? Incident)> ChangeAsync(
+    private async Task<(string Refusal, ConditionIncident? Incident)> ChangeAsync(
         V1.AgentConditionsRequest request,
         CancellationToken stop
     )
@@ -67,7 +86,7 @@ internal sealed class AgentConditionSink(CurrentSession session, ServerClient se
         try
         {
             var reply = await CallAsync(request, stop).ConfigureAwait(false);
-            return ("", reply.Incident == 0 ? null : new IncidentId(new LogIndex((long)reply.Incident)));
+            return ("", IncidentOf(reply, reply.Incident));
         }
         catch (RpcException error)
         {

@@ -16,7 +16,7 @@ internal sealed class AgentEvidenceSink(AgentOptions options, CurrentSession ses
     : ILocalEvidenceSink
 {
     // Collectors repeat themselves, and each call costs a server a TLS handshake.
-    private readonly ConcurrentDictionary<(IncidentId, Attachment), bool> attached = [];
+    private readonly ConcurrentDictionary<(HistoryId, IncidentId, Attachment), bool> attached = [];
 
     public async Task<ClusterView> ViewAsync(CancellationToken stop)
     {
@@ -59,7 +59,7 @@ internal sealed class AgentEvidenceSink(AgentOptions options, CurrentSession ses
         CancellationToken stop
     )
     {
-        var key = (incident, attachment with { UnixMs = 0 });
+        var key = (session.HistoryId, incident, attachment with { UnixMs = 0 });
         if (text is null && attached.ContainsKey(key))
         {
             return null;

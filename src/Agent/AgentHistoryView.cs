@@ -46,7 +46,10 @@ internal static class AgentHistoryView
             master,
             new OneNode(TopologyNode.OfAgent(session.Node, name, [])),
             book
-        );
+        )
+        {
+            History = HistoryId.Parse(history.HistoryId),
+        };
     }
 
     private static Incident IncidentOf(V1.AgentOutage outage, NodeId node) =>

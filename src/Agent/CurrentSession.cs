@@ -1,4 +1,5 @@
 using ClusterRas.Local;
+using ClusterRas.Protocol;
 
 namespace ClusterRas.Agent;
 
@@ -6,6 +7,7 @@ namespace ClusterRas.Agent;
 internal sealed class CurrentSession(LocalOptions options)
 {
     private readonly TaskCompletionSource joined = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private TaskCompletionSource historyChanged = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile AgentSession? last;
     private volatile AgentSession? rejected;
     private volatile Wire.V1.AgentHistory? history;
@@ -16,7 +18,7 @@ internal sealed class CurrentSession(LocalOptions options)
         get => last;
         set
         {
-            (last, history) = (value, value?.Reply.History);
+            (last, History) = (value, value?.Reply.History);
             if (Value is not null)
             {
                 joined.TrySetResult();
@@ -31,13 +33,36 @@ internal sealed class CurrentSession(LocalOptions options)
     public Wire.V1.AgentHistory? History
     {
         get => history;
-        set => history = value;
+        set
+        {
+            history = value;
+            Interlocked
+                .Exchange(ref historyChanged, new(TaskCreationOptions.RunContinuationsAsynchronously))
+                .SetResult();
+        }
     }
+
+    public HistoryId HistoryId => HistoryId.Parse(history?.HistoryId);
 
     /// <summary>A server did not accept the credential.</summary>
     public bool IsRejected => last is { } session && session == rejected;
 
     public void Reject(AgentSession session) => rejected = session;
+
+    /// <summary>Waits until a join or a self-check shows another history.</summary>
+    public async Task<HistoryId> WhenHistoryDiffersAsync(HistoryId known, CancellationToken stop)
+    {
+        while (true)
+        {
+            var next = Volatile.Read(ref historyChanged).Task;
+            if (HistoryId is var current && current != known)
+            {
+                return current;
+            }
+
+            await next.WaitAsync(stop).ConfigureAwait(false);
+        }
+    }
 
     /// <summary>Waits until the agent has joined in this boot.</summary>
     public async Task<AgentSession> WaitAsync(CancellationToken stop)

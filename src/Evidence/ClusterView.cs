@@ -19,6 +19,9 @@ public sealed record ClusterView(
     IncidentBook Book
 )
 {
+    /// <summary>An agent's <see cref="Book"/> does not show it.</summary>
+    public HistoryId History { get; init; } = HistoryId.Of(Book);
+
     private NodeStatus? Status { get; init; }
 
     /// <summary>This node and the cluster members that it hears. Only members can run a job for another node.</summary>

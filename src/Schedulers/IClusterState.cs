@@ -4,8 +4,9 @@ namespace ClusterRas.Schedulers;
 public interface IClusterState
 {
     /// <param name="node">Only this one; null: all.</param>
+    /// <param name="listed">The incidents of their marks are looked up in the archive too.</param>
     /// <returns>Null: nothing may be changed now, as without a master.</returns>
-    Task<ClusterSnapshot?> ObserveAsync(string? node, CancellationToken stop);
+    Task<ClusterSnapshot?> ObserveAsync(string? node, IReadOnlyList<SchedulerNode> listed, CancellationToken stop);
 
     Task<Wire.V1.Incident> ReadIncidentAsync(ulong incident, CancellationToken stop);
 

@@ -58,7 +58,7 @@ public sealed class Reconciler(
         hasMore = false;
         await runner.NameRunningAsync(stop).ConfigureAwait(false);
         var listed = await scheduler.ListAsync(stop).ConfigureAwait(false);
-        if (await cluster.ObserveAsync(null, stop).ConfigureAwait(false) is not { } snapshot)
+        if (await cluster.ObserveAsync(null, listed, stop).ConfigureAwait(false) is not { } snapshot)
         {
             return null;
         }

@@ -176,7 +176,7 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IW
     {
         // The scheduler may be slow to answer, so the cluster is asked last.
         var target = await scheduler.ReadAsync(planned.Name, stop).ConfigureAwait(false);
-        var now = await cluster.ObserveAsync(planned.Node, stop).ConfigureAwait(false);
+        var now = await cluster.ObserveAsync(planned.Node, target is null ? [] : [target], stop).ConfigureAwait(false);
         if (target is null || now is not { Nodes: [var node] })
         {
             return default;
@@ -214,7 +214,7 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IW
         CancellationToken stop
     )
     {
-        var isMarked = target.Mark is { IsFailure: true } mark && mark.Incident == step.Incident;
+        var isMarked = step.IsMarkedIn(target);
         var note = await casualties.PrepareAsync(survey, step, settings.TellJobs, isMarked, stop).ConfigureAwait(false);
         return new(await scheduler.ApplyAsync(step, target, settings, stop).ConfigureAwait(false), step, note);
     }

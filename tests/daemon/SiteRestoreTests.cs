@@ -49,6 +49,8 @@ public sealed class SiteRestoreTests
         await lost.UntilAsync("c1 is drained", () => Task.FromResult(Updates().Length > 0));
         var before = await lost.SameOnAllAsync("the quarantine", list => list.Count > 1);
         await AdminAsync(lost, "ledger", "backup", Path.Combine(next.Folder, "n1.db"), "--node", "n2");
+        agent.LogKernel(1, "INFO: task fio:4242 blocked for more than 120 seconds.");
+        await lost.SameOnAllAsync("a condition that the backup lacks", list => list.Count > before.Count);
         lost.Nodes.ToList().ForEach(node => node.Kill());
         await agent.StopAsync();
 
@@ -87,10 +89,11 @@ public sealed class SiteRestoreTests
         audit.ShouldContain("restored a backup");
 
         // The running agent changes clusters by itself, and the controller acts again once an operator lets it.
-        agent.LogOom(1);
+        agent.LogOom(2);
         await next.SameOnAllAsync("the next OOM", list =>
             list.Count(one => one.Kind == oom.Kind && one.Victim == oom.Victim) == 2
         );
+        await UntilShownAsync("hung-task", "nodes", "conditions");
         await UntilShownAsync("run by", "scheduler", "status");
         Updates().ShouldBe(["State=DRAIN"]);
         await AdminAsync(next, "nodes", "release", "c1", "--why", "repaired");

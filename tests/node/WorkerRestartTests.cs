@@ -222,10 +222,13 @@ public sealed class WorkerRestartTests : IEvidenceSink, IAsyncLifetime
 
     private sealed class SilentServers : IConditionSink
     {
-        public Task<(BootId Boot, IReadOnlyList<Condition> Active)> ReadAsync(CancellationToken stop) =>
-            new TaskCompletionSource<(BootId, IReadOnlyList<Condition>)>().Task.WaitAsync(stop);
+        public Task<ConditionLog> ReadAsync(IReadOnlyList<long> incidents, CancellationToken stop) =>
+            new TaskCompletionSource<ConditionLog>().Task.WaitAsync(stop);
 
-        public Task<(string Refusal, IncidentId? Incident)> SetAsync(
+        public Task<HistoryId> WhenHistoryDiffersAsync(HistoryId known, CancellationToken stop) =>
+            new TaskCompletionSource<HistoryId>().Task.WaitAsync(stop);
+
+        public Task<(string Refusal, ConditionIncident? Incident)> SetAsync(
             Condition condition,
             string? trace,
             CancellationToken stop

@@ -100,6 +100,8 @@ panic muted
 rejoin
 eventually is_blocked n3 'in maintenance'
 is_marked n3 "$incident" "panic: muted"
+# shellcheck disable=SC2034 # for plant
+history=$(history_of n3)
 end_maintenance
 eventually is_free n3
 passed "a master that panics in maintenance is marked, and released only after the maintenance"

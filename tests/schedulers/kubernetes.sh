@@ -40,7 +40,7 @@ stop_server() { stop apiserver; }
 
 state() {
     kube get node "$1" -o json | jq -r '[.spec.unschedulable // false, (.spec.taints[] | "\(.key)=\(.value // ""):\(.effect)"),
-        (.metadata | .labels["clusterras/failed"] // empty, .annotations[]?)] | map(tostring) | join("|")'
+        (.metadata | .labels["clusterras/failed"] // empty, (.annotations // {} | del(.["clusterras/cluster"])[]))] | map(tostring) | join("|")'
 }
 
 snapshot() { kube get node "$1" -o json; }
@@ -95,11 +95,13 @@ start_controllers() {
     spawn kube-scheduler kube-scheduler --kubeconfig=admin.kubeconfig --leader-elect=false --secure-port=0
 }
 
-# plant NODE INCIDENT [OUR-NAME]: the mark for a panic, as an earlier master or another cluster writes it.
+history_of() { kube get node "$1" -o json | jq -er '.metadata.annotations["clusterras/cluster"]'; }
+
+# plant NODE INCIDENT [OUR-NAME]: the mark for a panic, as this cluster writes it.
 plant() {
-    kube patch node "$1" --field-manager=clusterras --type=merge --patch "$(jq -n --arg id "$2" --arg node "${3:-$1}" '{
+    kube patch node "$1" --field-manager=clusterras --type=merge --patch "$(jq -n --arg id "$2" --arg node "${3:-$1}" --arg cluster "$history" '{
         spec: {taints: [{key: "site", effect: "NoSchedule"}, {key: "clusterras/failed", value: $id, effect: "NoSchedule"}]},
-        metadata: {labels: {"clusterras/failed": $node}, annotations: {"clusterras/incident": $id, "clusterras/cause": "panic"}}}')" >>kubectl.log
+        metadata: {labels: {"clusterras/failed": $node}, annotations: {"clusterras/incident": $id, "clusterras/cause": "panic", "clusterras/cluster": $cluster}}}')" >>kubectl.log
 }
 
 # This kubectl lets an administrator in between the controller's read and its next write, once the file "race" exists.
@@ -116,7 +118,7 @@ further_steps() {
     kube label node host.example clusterras/node=n3 >>kubectl.log
     settings '{cordon: true, check: ["/bin/false"]}'
     next_pass
-    plant host.example 1 n3
+    plant host.example "$incident" n3
     panic again
     equal "$(state host.example)" "true|site=:NoSchedule|clusterras/failed=$incident:NoSchedule|n3|panic: again|$incident"
     is_free n3

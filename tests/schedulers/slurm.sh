@@ -46,8 +46,8 @@ start_server() {
 }
 
 stop_server() { stop slurmctld TERM; }
-# Slurm knows n1 as N1. The checksum is left out of our reasons.
-state() { sinfo -h -p all -n "${1/#n1/N1}" -o '%T|%E' | sed -E 's/^unknown/idle/; s/^([a-z]+)\*/\1/; s/: \[[0-9a-f]{6}\] /: /'; }
+# Slurm knows n1 as N1. The checksum and the cluster are left out of our reasons.
+state() { sinfo -h -p all -n "${1/#n1/N1}" -o '%T|%E' | sed -E 's/^unknown/idle/; s/^([a-z]+)\*/\1/; s/: \[[0-9a-f]{6}\] /: /; s/ \(cluster [0-9a-f.]+\)//'; }
 snapshot() { sinfo -h -p all -n "$1" -o '%H %u %E'; }
 is_free() { equal "$(state "$1")" 'idle|none'; }
 # sinfo calls a node that is both down and drained "drained".
@@ -87,15 +87,18 @@ after_rejoin() {
     eventually job_is COMPLETED
 }
 
-# plant NODE INCIDENT: the mark for a panic, as an earlier master or another cluster writes it.
+history_of() { scontrol show node "$1" | grep -oP '\(cluster \K[0-9a-f.]+'; }
+
+# plant NODE INCIDENT: the mark for a panic, as this cluster writes it.
 plant() {
-    scontrol update "NodeName=${1/#n1/N1}" State=DOWN "Reason=ClusterRas incident $2: [$(printf 'incident %s: panic' "$2" | sha256sum | head -c 6)] panic"
+    local text="panic (cluster $history)"
+    scontrol update "NodeName=${1/#n1/N1}" State=DOWN "Reason=ClusterRas incident $2: [$(printf 'incident %s: %s' "$2" "$text" | sha256sum | head -c 6)] $text"
 }
 
 further_steps() {
     settings '{check: ["/bin/false"]}'
     next_pass
-    plant n3 1
+    plant n3 "$incident"
     panic again
     is_marked n3 "$incident" 'panic: again'
     passed "a second incident replaces the mark"
@@ -103,10 +106,14 @@ further_steps() {
     # n2 and other1 still have their marks.
     settings '{}'
     scontrol update NodeName=n2,other1 State=POWER_DOWN
-    eventually state_matches n2 'idle[%~]|none'
+    eventually state_matches n2 'down[%~]|ClusterRas incident *: *'
     next_pass
+    is_marked n2 999999 panic
     state_matches other1 'down[%~]|ClusterRas incident *: *'
-    passed "a marked node of this cluster is released once power saving has shut it down"
+    has_problem scheduler_mark_lost
+    scontrol update NodeName=n2 State=RESUME
+    eventually shows 'all(.problems[]; contains("lost history") | not)' scheduler status
+    passed "a mark from lost history outlasts power saving, and health shows it until a person resumes the node"
 
     boot n3
     all_up

@@ -127,11 +127,14 @@ public sealed class ConditionReplay : IFaultSink
                     dueAt = until;
                     return;
                 case ConditionStep.Read:
-                    table.OnRead(boot, [.. active.Values.Select(one => one.Condition)], now);
+                    table.OnRead(
+                        new(boot, [.. active.Values.Select(one => (one.Condition, (ConditionIncident?)null))]),
+                        now
+                    );
                     break;
                 case ConditionStep.Write(var condition, _):
                     Write(condition with { Boot = boot });
-                    table.OnWritten(condition, now);
+                    table.OnWritten(condition, null, now);
                     break;
                 case ConditionStep.Clear(var type, var subject):
                     Clear((type, subject));

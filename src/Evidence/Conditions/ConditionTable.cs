@@ -7,7 +7,8 @@ namespace ClusterRas.Evidence.Conditions;
 /// <summary>What to ask of the cluster next.</summary>
 public abstract record ConditionStep
 {
-    public sealed record Read : ConditionStep;
+    /// <param name="Incidents">The numbers for <see cref="ConditionLog.Lost"/>.</param>
+    public sealed record Read(IReadOnlyList<long> Incidents) : ConditionStep;
 
     public sealed record Write(Condition Condition, string? Trace) : ConditionStep
     {
@@ -45,6 +46,8 @@ public sealed class ConditionTable(ConditionPolicies policies)
     private long lastReadAt;
     private bool hasJustRead;
     private bool hasNewPolicies;
+    private HistoryId readHistory;
+    private HistoryId? announcedHistory;
 
     /// <summary>The critical conditions that have no incident yet.</summary>
     public IEnumerable<Key> NewCritical =>
@@ -157,9 +160,15 @@ public sealed class ConditionTable(ConditionPolicies policies)
         return passedChecks.Add(check);
     }
 
+    /// <summary>If the last read was of another history, the log may lack active conditions, or have ended ones again.</summary>
+    public void OnHistory(HistoryId history) => announcedHistory = history;
+
     /// <summary>The caller completes each step, and reports its result, before it asks for the next.</summary>
     public ConditionStep Next(long now)
     {
+        // As after a start, a second read follows, in case a server that is behind answers the first.
+        readAt = (announcedHistory ?? readHistory) == readHistory ? readAt : 0;
+        announcedHistory = null;
         if (now >= readAt || hasNewPolicies)
         {
             return StartRead();
@@ -216,7 +225,7 @@ public sealed class ConditionTable(ConditionPolicies policies)
         }
     }
 
-    public void OnRead(BootId boot, IReadOnlyList<Condition> active, long now)
+    public void OnRead(ConditionLog log, long now)
     {
         // A member that has just started may not have caught up with the log.
         readAt =
@@ -226,13 +235,23 @@ public sealed class ConditionTable(ConditionPolicies policies)
         (lastReadAt, hasJustRead, foreign) = (now, true, 0);
         obsolete.Clear();
         var missing = tracked.Values.ToHashSet();
-        foreach (var condition in active)
+        if (log.History != readHistory)
+        {
+            // What a lost cluster has refused need not wait.
+            readHistory = log.History;
+            tracked.Values.ToList().ForEach(static one => one.RetryAt = 0);
+        }
+
+        foreach (var (condition, incident) in log.Active)
         {
             var key = (condition.Type, condition.Subject);
             var policy = policies.Find(condition.Type, condition.Subject);
             var isOver =
                 policy is null
-                || (condition.Boot != boot && (policy.EndsWithBoot || condition.Clearing == ConditionClearing.Reboot));
+                || (
+                    condition.Boot != log.Boot
+                    && (policy.EndsWithBoot || condition.Clearing == ConditionClearing.Reboot)
+                );
             if (isOver && condition.Clearing != ConditionClearing.Operator)
             {
                 obsolete.Enqueue(key);
@@ -244,14 +263,14 @@ public sealed class ConditionTable(ConditionPolicies policies)
             else
             {
                 var one = tracked.GetValueOrDefault(key) ?? (tracked[key] = Adopt(condition, policy, now));
-                one.OnFound(condition, now);
+                one.OnFound(condition, incident, now);
                 missing.Remove(one);
             }
         }
 
         foreach (var one in missing)
         {
-            one.OnMissing();
+            one.OnMissing(log);
             if (one.Count <= 0 || one.HasPassed || one.RecoveredAt is not null)
             {
                 tracked.Remove(one.Key);
@@ -259,8 +278,8 @@ public sealed class ConditionTable(ConditionPolicies policies)
         }
     }
 
-    public void OnWritten(Condition condition, long now) =>
-        tracked.GetValueOrDefault((condition.Type, condition.Subject))?.OnWritten(condition, now);
+    public void OnWritten(Condition condition, ConditionIncident? incident, long now) =>
+        tracked.GetValueOrDefault((condition.Type, condition.Subject))?.OnWritten(condition, incident, now);
 
     public void OnRefused(string type, string subject, long now)
     {
@@ -281,6 +300,7 @@ public sealed class ConditionTable(ConditionPolicies policies)
                 {
                     Open = one.Open.Save(),
                     ShownRank = one.ShownRank,
+                    Receipts = [.. one.Receipts.All],
                 },
             ]
         );
@@ -306,6 +326,11 @@ public sealed class ConditionTable(ConditionPolicies policies)
                     Confirmed = isSameBoot || confirmed == 0 ? confirmed : count,
                     ShownRank = condition.ShownRank,
                 };
+
+                foreach (var receipt in condition.Receipts ?? [])
+                {
+                    one.Receipts.Add(receipt.Incident, receipt.Count);
+                }
 
                 // Release 0.3.0 saved only the position of the type.
                 foreach (var (origin, position) in condition.Open ?? new() { [fault.Subject] = PositionOf(fault.Type) })
@@ -404,7 +429,7 @@ public sealed class ConditionTable(ConditionPolicies policies)
             one.OnReading();
         }
 
-        return new();
+        return new([.. tracked.Values.SelectMany(one => one.Receipts.All, (_, receipt) => receipt.Incident.Number)]);
     }
 
     private int FlapsOnReturn(TrackedCondition one, long at) =>

@@ -9,4 +9,7 @@ public sealed record SavedCondition(Fault Fault, long Count, long Confirmed, lon
     public Dictionary<string, long>? Open { get; init; }
 
     public int ShownRank { get; init; }
+
+    /// <summary>Null: release 0.5.0 or an earlier one wrote the file.</summary>
+    public Receipt[]? Receipts { get; init; }
 }

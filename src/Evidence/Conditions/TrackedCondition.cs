@@ -26,8 +26,10 @@ internal sealed class TrackedCondition(Fault fault, ConditionPolicy policy, long
 
     public long Count { get; set; } = 1;
 
-    /// <summary>The occurrences after which the condition was seen in the log. If it is gone, an operator has cleared those.</summary>
+    /// <summary>The occurrences after which the condition was seen in the log. If it is gone and no history is lost, an operator has cleared those.</summary>
     public long Confirmed { get; set; }
+
+    public Receipts Receipts { get; } = new();
 
     public long SeenAt { get; private set; } = seenAt;
 
@@ -145,15 +147,16 @@ internal sealed class TrackedCondition(Fault fault, ConditionPolicy policy, long
         (Count, SeenAt, HasPassed) = (Count + 1, Math.Max(SeenAt, at), false);
     }
 
-    public void OnWritten(Condition condition, long now)
+    public void OnWritten(Condition condition, ConditionIncident? incident, long now)
     {
         (Published, Confirmed, ShownRank) = (condition, condition.Count, rankAtWrite);
         (writtenAt, confirmedAt, writes) = (now, now, writes + 1);
+        Receipts.Add(incident, Confirmed);
     }
 
     public void OnReading() => countAtRead = Count;
 
-    public void OnFound(Condition condition, long now)
+    public void OnFound(Condition condition, ConditionIncident? incident, long now)
     {
         // A check that has no result after a restart keeps its last one.
         if (Published is null && Fault is { Type: Fault.Check, Severity: null } && condition.Severity > Severity)
@@ -170,11 +173,15 @@ internal sealed class TrackedCondition(Fault fault, ConditionPolicy policy, long
         confirmations += Count > Confirmed ? 1 : 0;
         (Published, Count) = (condition, Math.Max(Count, condition.Count));
         (Confirmed, confirmedAt) = (Math.Max(countAtRead, condition.Count), now);
+        Receipts.Add(incident, Confirmed);
     }
 
     /// <summary>The log does not have it. Only the occurrences that no operator can have cleared remain.</summary>
-    public void OnMissing() =>
-        (Published, Count, Confirmed, writes, confirmations) = (null, Count - Confirmed, 0, 0, 0);
+    public void OnMissing(ConditionLog log)
+    {
+        Count -= Receipts.TakeCleared(log, Confirmed);
+        (Published, Confirmed, writes, confirmations) = (null, 0, 0, 0);
+    }
 
     private bool IsWordedLike(string reason) =>
         Fault.Reason.Where(char.IsLetter).Take(64).SequenceEqual(reason.Where(char.IsLetter).Take(64));

@@ -47,7 +47,8 @@ public static class RecoveryRules
         (IsCycling(incident) ? null : "the power cycle has ended")
         ?? (view.Master is null ? "the cluster has no master" : null)
         ?? ObjectionToAnyAction(incident, view.HealthOf(incident.Victim), view.Book.NoticeRules, nowUnixMs)
-        ?? (view.Book.Conditions.IsQuarantined(incident.Victim) ? "the node is quarantined" : null);
+        ?? (view.Book.Conditions.IsQuarantined(incident.Victim) ? "the node is quarantined" : null)
+        ?? ObjectionAfterLoss(view.Book.LostHistory, incident);
 
     public static string? DoubtOfSilence(ClusterView view, Incident incident) =>
         view.Master is null ? "the cluster has no master"
@@ -61,6 +62,7 @@ public static class RecoveryRules
     public static string? ObjectionToCycle(ClusterView view, Incident incident, long nowUnixMs) =>
         ObjectionToAnyAction(incident, view.HealthOf(incident.Victim), view.Book.NoticeRules, nowUnixMs)
         ?? (view.Book.Conditions.IsQuarantined(incident.Victim) ? "the node is quarantined" : null)
+        ?? ObjectionAfterLoss(view.Book.LostHistory, incident)
         ?? HistoryObjection(incident, view.Book.OutagesOf(incident.Victim))
         ?? DoubtOfSilence(view, incident)
         ?? DumpObjection(incident);

@@ -48,6 +48,15 @@ public static class HangRules
         : mutes.IsInMaintenance(incident.Victim, nowUnixMs) ? "the node is in maintenance"
         : null;
 
+    /// <summary>Lost history may have had a quarantine, a maintenance or a power cycle of a node that is down when it resumes.</summary>
+    /// <remarks>The hour is that of <c>power_cycles_per_hour</c>, whose count is lost too.</remarks>
+    public static string? ObjectionAfterLoss(LostHistory lost, Incident incident) =>
+        lost.IsUnconfirmed ? "the ledger was lost, and no administrator has confirmed that"
+        : incident.Id.Index.Value < lost.ResumedAt.Value
+        || incident.OpenedUnixMs < lost.UnixMs + TimeSpan.MillisecondsPerHour
+            ? "the failure began before history was lost, or within an hour after, so orders for the node may be missing"
+        : null;
+
     /// <summary>An open incident that the policy started earlier, and is still examining or has crashed; null: none.</summary>
     /// <remarks>Whoever sees its own start in the log also sees every earlier one, so two nodes never both get null.</remarks>
     public static Incident? Blocker(IEnumerable<Incident> all, Incident incident)

@@ -28,6 +28,7 @@ internal sealed class HangRun(
     public static string? Objection(ClusterView status, Incident incident) =>
         status.Nodes.FindNode(incident.Victim) is not null
             ? HangRules.Objection(incident, status.HealthOf(incident.Victim), status.Book.NoticeRules, Now)
+                ?? HangRules.ObjectionAfterLoss(status.Book.LostHistory, incident)
             : "the node has left the topology";
 
     public async Task<(bool IsComplete, string Summary)> RunAsync(CancellationToken stop)

@@ -104,7 +104,7 @@ public sealed class ConditionTracker : IFaultSink, IDisposable
         var saver = SaveAsync(stop);
         try
         {
-            await Loops.AllAsync(saver, PublishAsync(sink, stop)).ConfigureAwait(false);
+            await Loops.AllAsync(saver, PublishAsync(sink, stop), FollowHistoryAsync(sink, stop)).ConfigureAwait(false);
         }
         finally
         {
@@ -125,6 +125,19 @@ public sealed class ConditionTracker : IFaultSink, IDisposable
         if (loop.CurrentCount == 0)
         {
             loop.Release();
+        }
+    }
+
+    private async Task FollowHistoryAsync(IConditionSink sink, CancellationToken stop)
+    {
+        for (var known = default(HistoryId); ; )
+        {
+            known = await sink.WhenHistoryDiffersAsync(known, stop).ConfigureAwait(false);
+            lock (gate)
+            {
+                table.OnHistory(known);
+                Wake(publishing);
+            }
         }
     }
 
@@ -155,11 +168,11 @@ public sealed class ConditionTracker : IFaultSink, IDisposable
             case ConditionStep.Wait(var until):
                 await publishing.WaitAsync((int)Math.Clamp(until - Now, 1, int.MaxValue), stop).ConfigureAwait(false);
                 return;
-            case ConditionStep.Read:
-                var (current, active) = await sink.ReadAsync(stop).ConfigureAwait(false);
+            case ConditionStep.Read(var incidents):
+                var found = await sink.ReadAsync(incidents, stop).ConfigureAwait(false);
                 lock (gate)
                 {
-                    table.OnRead(current, active, Now);
+                    table.OnRead(found, Now);
                 }
 
                 break;
@@ -167,7 +180,7 @@ public sealed class ConditionTracker : IFaultSink, IDisposable
                 var (refusal, incident) = await sink.SetAsync(condition, trace, stop).ConfigureAwait(false);
                 if (IsAccepted(refusal, condition.Type, condition.Subject))
                 {
-                    OnWritten(condition, write.IsNew ? incident : null);
+                    OnWritten(condition, incident, write.IsNew);
                 }
 
                 break;
@@ -179,12 +192,12 @@ public sealed class ConditionTracker : IFaultSink, IDisposable
         Wake(saving);
     }
 
-    private void OnWritten(Condition condition, IncidentId? newIncident)
+    private void OnWritten(Condition condition, ConditionIncident? incident, bool isNew)
     {
         lock (gate)
         {
-            table.OnWritten(condition, Now);
-            if (newIncident is { } incident)
+            table.OnWritten(condition, incident, Now);
+            if (isNew && incident?.Id() is { } id)
             {
                 RecentKernelLog.Excerpt? excerpt = null;
                 if (condition.Severity == ConditionSeverity.Critical && !excerpts.Remove(condition.Key, out excerpt))
@@ -193,7 +206,7 @@ public sealed class ConditionTracker : IFaultSink, IDisposable
                     excerpt = KernelLog.Begin();
                 }
 
-                opened.Writer.TryWrite(new(ConditionBounds.Fit(condition), incident, excerpt));
+                opened.Writer.TryWrite(new(ConditionBounds.Fit(condition), id, excerpt));
             }
         }
     }

@@ -33,6 +33,7 @@ internal sealed class AgentEvidence(CurrentMap map, IEvidenceSink sink, ClusterC
         var history = new V1.AgentHistory
         {
             FeatureLevel = (uint)book.FeatureLevel,
+            HistoryId = $"{HistoryId.Of(book)}",
             CheckEveryMs = AgentChecks.IntervalMs(book.Agents.Active.Count),
             Current = AgentCall.Write(lives.Current),
             CurrentIndex = (ulong)lives.CurrentIndex.Value,

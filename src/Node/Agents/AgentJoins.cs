@@ -318,7 +318,7 @@ internal sealed class AgentJoins(
                 }),
             },
             AgentPort = (uint)servers.Tuning[ClusterOption.AgentPort],
-            Revision = AgentKeys.Revision(servers, key),
+            Revision = AgentKeys.Revision(servers, book, key),
             History = AgentEvidence.HistoryOf(book, node, map.Master),
         };
         if (servers.Ub.Timeouts.PanicMs is { } panicMs)

@@ -214,7 +214,7 @@ internal sealed class AgentMonitor(
         if (beat.WantsReply || wantsReadiness || wantsMarker || wantsConfiguration)
         {
             Span<byte> reply = stackalloc byte[AgentHeartbeat.Length];
-            revision = revision == 0 ? AgentKeys.Revision(servers, options.ClusterKeys[0]) : revision;
+            revision = revision == 0 ? AgentKeys.Revision(servers, map.Book, options.ClusterKeys[0]) : revision;
             new AgentHeartbeatReply(options.Node.Id, beat.Rail, beat.Sequence, map.Master, revision)
             {
                 WantsReadiness = wantsReadiness,

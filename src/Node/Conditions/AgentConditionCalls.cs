@@ -1,5 +1,6 @@
 using System.Threading.RateLimiting;
 using ClusterRas.Codec;
+using ClusterRas.Evidence.Conditions;
 using ClusterRas.Fabric;
 using ClusterRas.Node.Agents;
 using ClusterRas.Protocol;
@@ -41,6 +42,12 @@ internal sealed class AgentConditionCalls(CurrentMap map, StatusFeed feed, Condi
         var status = await feed.WatchAsync(stop)
             .FirstAsync(one => one.IsReady || (ulong)one.CommitIndex.Value >= request.CommitIndex, stop)
             .ConfigureAwait(false);
+        if (status.IsCatchingUp)
+        {
+            // An agent that has just started names no index, and would take what this copy lacks for lost.
+            status = await feed.ReadInSyncAsync(TimeSpan.MaxValue, stop).ConfigureAwait(false);
+        }
+
         if (request.Condition is { } wire)
         {
             var change = request.Cleared
@@ -54,12 +61,13 @@ internal sealed class AgentConditionCalls(CurrentMap map, StatusFeed feed, Condi
         var set = request.Condition is { } named
             ? status.Book.Conditions.Find(node, (named.Type, named.Subject))
             : null;
+        var log = ConditionLog.Of(status, node, request.Incidents.Select(static number => (long)number));
         return new()
         {
-            Active =
-            {
-                status.Book.Conditions.ActiveOf(node).Select(static one => ConditionEntries.Write(one.Condition)),
-            },
+            Active = { log.Active.Select(static one => ConditionEntries.Write(one.Condition)) },
+            ActiveIncidents = { log.Active.Select(static one => (ulong)one.Incident!.Value.Number) },
+            LostIncidents = { log.Lost.Select(static number => (ulong)number) },
+            HistoryId = $"{log.History}",
             CommitIndex = (ulong)status.CommitIndex.Value,
             Incident = (ulong)(set?.Incident.Index.Value ?? 0),
         };

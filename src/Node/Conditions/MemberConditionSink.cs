@@ -1,21 +1,34 @@
+using ClusterRas.Evidence.Conditions;
 using ClusterRas.Local.Conditions;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Node.Conditions;
 
 /// <summary>A member commits its conditions through its own core.</summary>
-internal sealed class MemberConditionSink(StatusFeed feed, ConditionWriter writer) : IConditionSink
+internal sealed class MemberConditionSink(CurrentMap map, StatusFeed feed, ConditionWriter writer) : IConditionSink
 {
-    public async Task<(BootId Boot, IReadOnlyList<Condition> Active)> ReadAsync(CancellationToken stop)
+    private static readonly TimeSpan CheckHistoryEvery = TimeSpan.FromSeconds(1);
+
+    public async Task<ConditionLog> ReadAsync(IReadOnlyList<long> incidents, CancellationToken stop)
     {
-        var status = await WhenReadyAsync(stop).ConfigureAwait(false);
-        return (
-            status.Life.Boot,
-            [.. status.Book.Conditions.ActiveOf(status.Node).Select(static one => one.Condition)]
-        );
+        await WhenReadyAsync(stop).ConfigureAwait(false);
+
+        // What a copy that is still catching up lacks has been neither cleared nor lost.
+        var status = await feed.ReadInSyncAsync(TimeSpan.MaxValue, stop).ConfigureAwait(false);
+        return ConditionLog.Of(status, status.Node, incidents) with { Boot = status.Life.Boot };
     }
 
-    public async Task<(string Refusal, IncidentId? Incident)> SetAsync(
+    public async Task<HistoryId> WhenHistoryDiffersAsync(HistoryId known, CancellationToken stop)
+    {
+        while (HistoryId.Of(map.Book) == known)
+        {
+            await Task.Delay(CheckHistoryEvery, stop).ConfigureAwait(false);
+        }
+
+        return HistoryId.Of(map.Book);
+    }
+
+    public async Task<(string Refusal, ConditionIncident? Incident)> SetAsync(
         Condition condition,
         string? trace,
         CancellationToken stop
@@ -25,7 +38,8 @@ internal sealed class MemberConditionSink(StatusFeed feed, ConditionWriter write
         var current = condition with { Boot = status.Life.Boot };
         var refusal = await writer.ReportAsync(status.Node, current, trace, stop).ConfigureAwait(false);
         status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-        return (refusal, status.Book.Conditions.Find(status.Node, ConditionBounds.Fit(condition).Key)?.Incident);
+        var set = status.Book.Conditions.Find(status.Node, ConditionBounds.Fit(condition).Key);
+        return (refusal, set is null ? null : new(HistoryId.Of(status.Book).Cluster, set.Incident.Index.Value));
     }
 
     public async Task<string> ClearAsync(string type, string subject, CancellationToken stop)

@@ -1,5 +1,6 @@
 using ClusterRas.Evidence;
 using ClusterRas.Fabric;
+using ClusterRas.Node.Archive;
 using ClusterRas.Node.Collectors.Serial;
 using ClusterRas.Node.Reloading;
 using ClusterRas.Node.Services;
@@ -17,16 +18,28 @@ internal sealed class MasterClusterAccess(
     IEvidenceSink sink,
     StatusView view,
     ConfigurationBoard reports,
+    ArchiveAccess archive,
     DeathQuestions deaths,
     SerialConsolesService consoles
 ) : IClusterState
 {
     private static long Now => ClusterTime.UnixMs;
 
-    public async Task<ClusterSnapshot?> ObserveAsync(string? node, CancellationToken stop)
+    public async Task<ClusterSnapshot?> ObserveAsync(
+        string? node,
+        IReadOnlyList<SchedulerNode> listed,
+        CancellationToken stop
+    )
     {
         var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-        return status.IsReady ? SchedulerView.Of(status, reports, node, Now) : null;
+        var archived = await FindArchivedAsync(status, listed, stop).ConfigureAwait(false);
+        if (archived is not null)
+        {
+            // The disk may have been slow, and a decision needs the newest state.
+            status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        }
+
+        return status.IsReady ? SchedulerView.Of(status, reports, node, Now, archived) : null;
     }
 
     public async Task RecordMarkAsync(ulong incident, string summary, Casualties? lost, CancellationToken stop)
@@ -108,7 +121,7 @@ internal sealed class MasterClusterAccess(
 
     public async Task<bool> ClaimRebootAsync(string node, CancellationToken stop)
     {
-        var snapshot = await ObserveAsync(node, stop).ConfigureAwait(false);
+        var snapshot = await ObserveAsync(node, [], stop).ConfigureAwait(false);
         var faults = snapshot
             ?.Nodes.SelectMany(static one => one.Conditions)
             .Where(static one => one.IsCritical)
@@ -152,6 +165,35 @@ internal sealed class MasterClusterAccess(
         catch (RpcException error)
         {
             throw new SchedulerException(error.Status.Detail);
+        }
+    }
+
+    /// <returns>The node of each incident that was found; null: the archive was not needed.</returns>
+    private async Task<Dictionary<ulong, NodeId>?> FindArchivedAsync(
+        NodeStatus status,
+        IReadOnlyList<SchedulerNode> listed,
+        CancellationToken stop
+    )
+    {
+        var numbers = listed.Select(static target => target.Mark?.Incident).OfType<ulong>().ToHashSet();
+        if (!status.IsReady || numbers.All(number => status.Book.Incidents.ContainsKey(IdOf(number))))
+        {
+            return null;
+        }
+
+        // What an unreadable archive hides stays marked, and is looked for again in the next pass.
+        var (found, _) = await archive
+            .TryReadAsync(status, ArchiveAccess.OverlapEntries, Find, stop)
+            .ConfigureAwait(false);
+        return found;
+
+        Dictionary<ulong, NodeId> Find(Storage.Archive.ArchiveReader? reader)
+        {
+            var record = new ClusterRecord(status, reader);
+            return numbers
+                .Select(number => record.Find((long)number))
+                .OfType<Incident>()
+                .ToDictionary(static incident => (ulong)incident.Id.Index.Value, static incident => incident.Victim);
         }
     }
 

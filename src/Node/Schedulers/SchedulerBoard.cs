@@ -12,6 +12,7 @@ internal sealed class SchedulerBoard(string self, SchedulerOptions options, ILog
 {
     private const int DoneMax = 100;
     private const int ListedMax = 1000;
+    private const int CauseCharsMax = 240;
     private const string Details = "see rasctl scheduler status";
 
     private ImmutableList<V1.SchedulerStep> done = [];
@@ -152,6 +153,20 @@ internal sealed class SchedulerBoard(string self, SchedulerOptions options, ILog
                 self,
                 "Slurm 22.05 hides powered-down cloud nodes without PrivateData=cloud, so one that has failed is never released",
                 "add cloud to PrivateData in slurm.conf, which makes these nodes visible, and restart slurmctld"
+            );
+        }
+
+        if (plan.LostMarks is [var lost, ..])
+        {
+            var hosts = NodeResolver.Shown(plan.LostMarks.Select(static one => one.Name));
+            var cause = Spelling.Plain(lost.Mark.Cause, CauseCharsMax);
+            yield return HealthProblem.Warning(
+                "scheduler_mark_lost",
+                self,
+                plan.LostMarks.Count == 1
+                    ? $"{lost.Name} stays out of service for a mark from lost history: {cause}"
+                    : $"{hosts} stay out of service for marks from lost history; {lost.Name}: {cause}",
+                $"check the node, and quarantine it if it must stay out; then end the mark: {lost.Command(options.Name)}"
             );
         }
 

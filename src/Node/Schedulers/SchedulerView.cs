@@ -23,13 +23,27 @@ internal static class SchedulerView
     private const long SameFaultMs = 24 * HourMs;
 
     /// <param name="name">Only this node; null: all.</param>
-    public static ClusterSnapshot Of(NodeStatus status, ConfigurationBoard reports, string? name, long now)
+    /// <param name="archived">The nodes of the marks' incidents that only the archive has.</param>
+    public static ClusterSnapshot Of(
+        NodeStatus status,
+        ConfigurationBoard reports,
+        string? name,
+        long now,
+        IReadOnlyDictionary<ulong, NodeId>? archived = null
+    )
     {
-        var (index, site) = ((ulong)status.CommitIndex.Value, status.Nodes);
+        var (site, lost) = (status.Nodes, status.Book.LostHistory);
         var repeats = new RepeatSuspects(status.Book);
+        var cluster = new ClusterSnapshot((ulong)status.CommitIndex.Value, now, [])
+        {
+            History = HistoryId.Of(status.Book),
+            UnnamedMarksBelow = UnnamedMarksBelow(status.Book),
+            IsLossUnconfirmed = lost.IsUnconfirmed,
+            IsLossRecent = lost.UnixMs > now - HourMs,
+        };
         if (name is not null)
         {
-            return new(index, now, site.IdOf(name) is { } id ? [Checked(id)] : []);
+            return cluster with { Nodes = site.IdOf(name) is { } id ? [Checked(id)] : [] };
         }
 
         var nodes = NodeQuery.Ordered(site);
@@ -41,8 +55,9 @@ internal static class SchedulerView
             let at = RebootedAt(status.Book, record)
             where at > now - HourMs
             select (node.Id, at);
-        return new(index, now, [.. nodes.Select(node => Checked(node.Id))])
+        return cluster with
         {
+            Nodes = [.. nodes.Select(node => Checked(node.Id))],
             RecentReboots = reboots.Distinct().Count(),
         };
 
@@ -50,6 +65,9 @@ internal static class SchedulerView
             NodeOf(status, site.Listed(node)!, repeats, now) with
             {
                 AwaitedChecks = CheckProof.Missing(status, node, reports),
+                IsForeignIncident = number =>
+                    VictimOf(status.Book, archived, number) is not { } victim
+                    || site.NameOf(victim) != site.NameOf(node),
             };
     }
 
@@ -82,30 +100,36 @@ internal static class SchedulerView
             .Where(record => RebootedAt(book, record) is { } at && (record.IsActive || at > now - SameFaultMs))
             .Select(static record => record.Condition.Type)
             .ToList();
+
+        // An earlier crash may have had its hold, and an administrator's release, in lost history.
+        var isCrashComplete = crash?.Id.Index.Value >= book.LostHistory.ResumedAt.Value;
         return known with
         {
             Failure = open is { Hold.State: HoldState.None } ? FailureOf(open) : null,
             Crash = crash is null ? null : FailureOf(crash),
-            FindSuspect = () => crash is null ? null : JobToHold(crash, repeats),
+            FindSuspect = () => isCrashComplete ? JobToHold(crash!, repeats) : null,
             Conditions = [.. known.Conditions.Select(one => one with { HadReboot = rebootedFor.Contains(one.Type) })],
             InMaintenance = book.NoticeRules.IsInMaintenance(node.Id, now),
-            IsForeignIncident = incident => IsForeign(status, node, incident),
+            SurvivingQuarantines = [.. SurvivingQuarantines(book, node.Id)],
         };
     }
 
-    // New servers that replace lost ones count from 1 again, and soon pass the numbers in the scheduler's marks.
-    private static bool IsForeign(NodeStatus status, TopologyNode node, ulong number)
-    {
-        var incidents = status.Book.Incidents;
-        if (incidents.GetValueOrDefault(new(new((long)number))) is { } incident)
-        {
-            return status.Nodes.NameOf(incident.Victim) != node.Name;
-        }
+    private static NodeId? VictimOf(IncidentBook book, IReadOnlyDictionary<ulong, NodeId>? archived, ulong number) =>
+        archived is not null && archived.TryGetValue(number, out var victim)
+            ? victim
+            : book.Incidents.GetValueOrDefault(new(new((long)number)))?.Victim;
 
-        // Below this limit none has been dropped.
-        var closedMax = status.Map.Topology.Tuning[ClusterOption.ClosedIncidentsMax];
-        return incidents.Values.Where(static one => !one.IsOngoing).Take(closedMax).Count() < closedMax;
-    }
+    // A new cluster starts at this level, so it takes no mark of an earlier cluster for its own, even if the number and the node agree.
+    private static ulong UnnamedMarksBelow(IncidentBook book) =>
+        book.FeatureLevel < FeatureLevels.HistoryLoss ? ulong.MaxValue : (ulong)book.FeatureLevelRaisedAt.Value;
+
+    private static IEnumerable<ulong> SurvivingQuarantines(IncidentBook book, NodeId node) =>
+        from record in book.Conditions.HistoryOf(node)
+        let number = record.Incident.Index.Value
+        let resumedAt = book.LostHistory.ResumedAt.Value
+        where record.Condition.Type == Condition.Quarantine && number < resumedAt && !book.LostHistory.IsLost(number)
+        where record.IsActive || (record.ClearedBy.Length > 0 && record.Index.Value >= resumedAt)
+        select (ulong)number;
 
     // One hold for a series of crashes, so that an administrator's release stands.
     private static Workload? JobToHold(Incident crash, RepeatSuspects repeats) =>

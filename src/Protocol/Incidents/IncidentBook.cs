@@ -20,6 +20,9 @@ public sealed partial record IncidentBook
     /// <summary>The entries that raised the level. A snapshot keeps all, so each still precedes the formats that it allows.</summary>
     private EquatableArray<LogIndex> FeatureLevelEntries { get; init; }
 
+    /// <summary>The entry that set <see cref="FeatureLevel"/>; zero: none.</summary>
+    public LogIndex FeatureLevelRaisedAt => FeatureLevelEntries is [.., var last] ? last : default;
+
     /// <summary>The latest decisions on operators' orders.</summary>
     public OrderRecord Orders { get; private init; } = OrderRecord.Empty;
 

@@ -23,6 +23,9 @@ public sealed record LostHistory
     /// <summary>The index of <see cref="Latest"/>; zero: nothing was lost.</summary>
     public LogIndex ResumedAt => Latest?.Index ?? default;
 
+    /// <summary>When the log continued after the latest loss; null: nothing was lost, or the time was not recorded.</summary>
+    public long? UnixMs => Latest?.UnixMs ?? (Latest?.Payload as EntryPayload.Recovered)?.Warrant.UnixMs;
+
     /// <summary>People's tokens and console sessions from before this time have ended, because their revocation may be lost. 0: none have.</summary>
     public long CredentialsEndedUnixMs { get; private init; }
 

@@ -14,6 +14,8 @@ internal sealed record KubernetesNode(string Name, string Version) : SchedulerNo
     public const string IncidentAnnotation = "clusterras/incident";
     public const string ConditionAnnotation = "clusterras/condition";
     public const string CauseAnnotation = "clusterras/cause";
+    public const string HistoryAnnotation = "clusterras/cluster";
+    public const string ReplacedAnnotation = "clusterras/lost-mark";
     public const string DeadBootAnnotation = "clusterras/dead-boot";
     public const string OutOfService = "node.kubernetes.io/out-of-service";
     public const string FieldManager = "clusterras";
@@ -37,7 +39,14 @@ internal sealed record KubernetesNode(string Name, string Version) : SchedulerNo
     public static string[] MarkLabels => [Failed, Drained];
 
     public static string[] MarkAnnotations =>
-        [IncidentAnnotation, ConditionAnnotation, CauseAnnotation, DeadBootAnnotation];
+        [
+            IncidentAnnotation,
+            ConditionAnnotation,
+            CauseAnnotation,
+            HistoryAnnotation,
+            ReplacedAnnotation,
+            DeadBootAnnotation,
+        ];
 
     /// <summary>A line for each node, which is far smaller than the objects. kubectl prints maps and lists as JSON.</summary>
     public static string Template(bool withManagedFields)
@@ -125,6 +134,10 @@ internal sealed record KubernetesNode(string Name, string Version) : SchedulerNo
         var number = incident ?? Text(annotations, ConditionAnnotation);
         return ulong.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var id)
             ? new(incident is not null, id, Text(annotations, CauseAnnotation) ?? "")
+            {
+                History = Protocol.HistoryId.Parse(Text(annotations, HistoryAnnotation)),
+                Replaced = Text(annotations, ReplacedAnnotation),
+            }
             : null;
     }
 

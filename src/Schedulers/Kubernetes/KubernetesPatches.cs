@@ -18,6 +18,8 @@ internal static class KubernetesPatches
         patch["metadata"]!["labels"]![key] = step.Node;
         patch["metadata"]!["annotations"]![isFailure ? IncidentAnnotation : ConditionAnnotation] = id;
         patch["metadata"]!["annotations"]![CauseAnnotation] = step.Text;
+        patch["metadata"]!["annotations"]![HistoryAnnotation] = $"{step.History}";
+        patch["metadata"]!["annotations"]![ReplacedAnnotation] = step.KeepsLostMark ? step.From!.Cause : null;
         if (settings.Cordon)
         {
             patch["spec"]!["unschedulable"] = true;

@@ -25,8 +25,7 @@ internal sealed class KubernetesScheduler(Client kubectl) : IScheduler
         var (title, verb) = ($"node/{node.Name}", settings.Cordon ? "cordoned and tainted" : "tainted");
         return step.Kind switch
         {
-            StepKind.Mark when node.Mark is { IsFailure: true } mark && mark.Incident == step.Incident =>
-                Task.FromResult<string?>(null),
+            StepKind.Mark when step.IsMarkedIn(node) => Task.FromResult<string?>(null),
             StepKind.Mark => Patch(
                 KubernetesPatches.Mark(node, step, settings),
                 $"{verb} {title} for incident {step.Incident}"

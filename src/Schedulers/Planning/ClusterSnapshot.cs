@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ClusterRas.Protocol;
 using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Schedulers;
@@ -9,6 +10,18 @@ public sealed record ClusterSnapshot(ulong Index, long UnixMs, IReadOnlyList<Clu
 {
     /// <summary>The reboots that the controller has ordered in the last hour.</summary>
     public int RecentReboots { get; init; }
+
+    /// <summary>What new marks carry. A mark with another is from lost history, or another cluster's.</summary>
+    public HistoryId History { get; init; }
+
+    /// <summary>A mark without a history can be ours only below this number, while a master of release 0.5.0 could write it.</summary>
+    public ulong UnnamedMarksBelow { get; init; }
+
+    /// <summary>See <see cref="LostHistory.IsUnconfirmed"/>.</summary>
+    public bool IsLossUnconfirmed { get; init; }
+
+    /// <summary>History was lost in the last hour, so <see cref="RecentReboots"/> may be too low.</summary>
+    public bool IsLossRecent { get; init; }
 }
 
 public enum Presence
@@ -47,9 +60,12 @@ public sealed record ClusterNode(string Name, Presence Presence)
     public bool InMaintenance { get; init; }
 
     /// <summary>The Slurm job that has just been running in the same crash here as elsewhere, unless it has had its hold. It searches all incidents.</summary>
-    public Func<Protocol.Workload?> FindSuspect { get; init; } = static () => null;
+    public Func<Workload?> FindSuspect { get; init; } = static () => null;
 
-    /// <summary>This cluster has never had the incident of that number for this node, so the mark is from a lost ledger.</summary>
+    /// <summary>Its quarantines from before history was lost that still hold, or that an operator has released since.</summary>
+    public ImmutableArray<ulong> SurvivingQuarantines { get; init; } = [];
+
+    /// <summary>Neither the working set nor the archive has the incident of that number for this node.</summary>
     public Func<ulong, bool> IsForeignIncident { get; init; } = static _ => false;
 
     public static ClusterNode Of(V1.NodeView view) =>
@@ -91,7 +107,7 @@ public sealed record Failure(ulong Incident, FailureKind Kind, string Text, long
     public bool IsMarked { get; init; }
 
     /// <summary>What was recorded with the mark.</summary>
-    public Protocol.Casualties? Lost { get; init; }
+    public Casualties? Lost { get; init; }
 
     public static string Describe(FailureKind kind, string cause, string signature, bool isDumping)
     {

@@ -20,6 +20,7 @@ internal sealed class NodeRules
     {
         (this.cluster, this.node, this.target, this.settings) = (cluster, node, target, settings);
         faults = [.. node.Conditions.Where(one => one.IsQuarantine || (settings.Drain && one.IsCritical))];
+        HasLostMark = target is { IsOutOfService: true, Mark: { } mark } && IsLost(mark);
         main = MarkFailure() ?? SpareJobs(Settle());
     }
 
@@ -28,6 +29,9 @@ internal sealed class NodeRules
 
     /// <summary>Set if nothing else keeps it from its release.</summary>
     public AwaitedChecks? AwaitedChecks { get; private set; }
+
+    /// <summary>It stays out of service until a person removes its mark in the scheduler.</summary>
+    public bool HasLostMark { get; }
 
     /// <summary>We keep it out of service for a condition.</summary>
     public bool CountsTowardsCap => target.Mark is { } mark && (!mark.IsFailure || faults.Count > 0);
@@ -44,6 +48,21 @@ internal sealed class NodeRules
     }
 
     private bool IsUnknown(Mark mark) => mark.Incident > cluster.Index || node.IsForeignIncident(mark.Incident);
+
+    private bool IsOfThisHistory(Mark mark) =>
+        mark.History == cluster.History
+        || (
+            mark.History == default
+            && mark.Incident >= (ulong)cluster.History.ResumedAt.Value
+            && mark.Incident < cluster.UnnamedMarksBelow
+        );
+
+    // An incident that is in the backup does not vouch for its mark: the node may have been quarantined later while it was
+    // down, which leaves the mark as it is. A quarantine does, because only a person ends it.
+    private bool IsLost(Mark mark) =>
+        mark.Replaced is not null
+        || IsUnknown(mark)
+        || !(IsOfThisHistory(mark) || node.SurvivingQuarantines.Contains(mark.Incident));
 
     private Step? MarkFailure()
     {
@@ -66,7 +85,10 @@ internal sealed class NodeRules
 
         return target is { HeldFor: not null, HasJobs: false }
             ? null
-            : Step(StepKind.Mark, failure.Incident, failure.Text);
+            : Step(StepKind.Mark, failure.Incident, failure.Text) with
+            {
+                KeepsLostMark = HasLostMark,
+            };
     }
 
     // A kubelet stamps the time by its own clock, and keeps the stamp after that clock has been corrected.
@@ -113,9 +135,12 @@ internal sealed class NodeRules
             return Wait($"{target.Name} is marked for the node {PlainText.Of(target.MarkedFor!)}");
         }
 
-        if (IsUnknown(mark) && !(mark.IsFailure && target.IsPoweredDown))
+        if (HasLostMark)
         {
-            return Wait($"it is marked for {mark}, which is not in this server's log");
+            var why = IsUnknown(mark) ? "which is not in this server's log" : "and history has been lost since";
+            return Wait(
+                $"it stays out of service until an administrator resumes it: it was marked for {PlainText.Of(mark.Cause)}, {why}"
+            );
         }
 
         return faults.Count > 0 ? Keep(mark) : Release(mark);
@@ -174,6 +199,11 @@ internal sealed class NodeRules
             return Wait("it is not rebooted during its maintenance");
         }
 
+        if (cluster.IsLossUnconfirmed || cluster.IsLossRecent)
+        {
+            return Wait("it is not rebooted within an hour of lost history, which may have had reboots");
+        }
+
         return faults.Exists(static fault => fault.HadReboot)
             ? Wait("it has already had its reboot for this fault")
             : drain with
@@ -184,6 +214,11 @@ internal sealed class NodeRules
 
     private Step? Release(Mark mark)
     {
+        if (cluster.IsLossUnconfirmed)
+        {
+            return Wait("nothing is released until the loss of the ledger is confirmed; see rasctl health");
+        }
+
         var isBack =
             node.Presence == Presence.Running || (target.IsPoweredDown && node.Presence != Presence.NeverJoined);
         if (!isBack)
@@ -208,7 +243,7 @@ internal sealed class NodeRules
 
     private Step? Eviction()
     {
-        if (target.Mark is not { IsFailure: true } mark || IsUnknown(mark) || IsAnothersMark)
+        if (target.Mark is not { IsFailure: true } mark || IsAnothersMark)
         {
             return null;
         }
@@ -220,11 +255,12 @@ internal sealed class NodeRules
         }
 
         // The kubelet's new boot counts too, because the eviction may keep rasd's pod away.
+        // Another incident does not after lost history, when the same death gets a second one.
         var hasReturned =
             target.HasRebooted
             || node.Presence == Presence.Running
-            || (node.OpenIncident ?? mark.Incident) != mark.Incident;
-        return hasReturned ? Step(StepKind.EndEviction, mark.Incident, mark.Text) : null;
+            || ((node.OpenIncident ?? mark.Incident) != mark.Incident && IsOfThisHistory(mark) && !IsUnknown(mark));
+        return hasReturned && !cluster.IsLossUnconfirmed ? Step(StepKind.EndEviction, mark.Incident, mark.Text) : null;
     }
 
     private Step? Hold() =>
@@ -251,7 +287,9 @@ internal sealed class NodeRules
             return null;
         }
 
+        // A condition that is missing from an incomplete record has not been cleared.
         var changes = NodeConditions.Changes(node, Failure, published);
+        changes = HasLostMark || cluster.IsLossUnconfirmed ? changes.RemoveAll(static one => !one.IsTrue) : changes;
         var text = string.Join(", ", changes.Select(static one => $"{one.Type}={one.IsTrue}"));
         return changes.IsEmpty ? null : Step(StepKind.Publish, 0, text) with { Conditions = changes };
     }
@@ -266,6 +304,7 @@ internal sealed class NodeRules
         new(kind, node.Name, target.Name, incident, text)
         {
             From = target.Mark,
+            History = cluster.History,
             Boot = node.Boot,
             IsPoweredDown = target.IsPoweredDown,
         };

@@ -40,6 +40,12 @@ public sealed record Step(StepKind Kind, string Node, string Name, ulong Inciden
     /// <summary>The mark that the plan saw.</summary>
     public Mark? From { get; init; }
 
+    /// <summary>The history that a new mark carries.</summary>
+    public Protocol.HistoryId History { get; init; }
+
+    /// <summary><see cref="From"/> is from lost history, so the node must stay out of service after this failure too.</summary>
+    public bool KeepsLostMark { get; init; }
+
     /// <summary>The boot that the plan saw.</summary>
     public string Boot { get; init; } = "";
 
@@ -60,12 +66,27 @@ public sealed record Step(StepKind Kind, string Node, string Name, ulong Inciden
     /// <summary>Its number, or that of its array or heterogeneous job.</summary>
     public string Job => Suspect?.Family()?.Id ?? "";
 
+    /// <summary>The node has the mark that this step would make for a failure.</summary>
+    public bool IsMarkedIn(SchedulerNode target) =>
+        target.Mark is { IsFailure: true } mark && (mark.Incident, mark.History) == (Incident, History);
+
     /// <summary>As rasctl shows it.</summary>
     public string Action => Kind == StepKind.EndEviction ? "end_eviction" : Kind.ToString().ToLowerInvariant();
 }
 
 /// <summary>Why a node is not in the state that its health calls for.</summary>
 public sealed record Obstacle(string Node, string Reason);
+
+/// <summary>A mark that only a person can end, because the record of its causes is lost or incomplete.</summary>
+/// <param name="Name">The scheduler's name for the node.</param>
+public sealed record LostMark(string Name, Mark Mark)
+{
+    /// <summary>The command that ends it.</summary>
+    public string Command(string scheduler) =>
+        scheduler == "slurm"
+            ? $"scontrol update NodeName={Name} State=RESUME"
+            : $"kubectl taint node {Name} {(Mark.IsFailure ? KubernetesNode.Failed : KubernetesNode.Drained)}-";
+}
 
 /// <param name="Names">The scheduler's name for each of our nodes that it knows.</param>
 /// <param name="Unknown">Our nodes that it does not know.</param>
@@ -82,6 +103,8 @@ public sealed record Plan(
 )
 {
     public IReadOnlyList<UnprovenNode> Unproven { get; init; } = [];
+
+    public IReadOnlyList<LostMark> LostMarks { get; init; } = [];
 
     public string? CapProblem =>
         Capped.Count switch

@@ -11,6 +11,10 @@ internal static class Planner
         var (steps, obstacles, unknown) = (new List<Step>(), new List<Obstacle>(), new List<string>());
         var names = new Dictionary<string, string>();
         var unproven = new List<UnprovenNode>();
+        var lost = listed
+            .Where(target => IsLeftOver(cluster, target))
+            .DistinctBy(static target => target.Name)
+            .ToDictionary(static target => target.Name);
         var (joined, drained) = (0, 0);
         foreach (var node in cluster.Nodes)
         {
@@ -22,6 +26,12 @@ internal static class Planner
                 joined += node.Presence == Presence.NeverJoined ? 0 : 1;
                 drained += rules.CountsTowardsCap ? 1 : 0;
                 steps.AddRange(rules.Steps());
+                lost.Remove(target.Name);
+                if (rules.HasLostMark)
+                {
+                    lost[target.Name] = target;
+                }
+
                 if (rules.Obstacle is { } reason)
                 {
                     obstacles.Add(new(node.Name, reason));
@@ -74,6 +84,18 @@ internal static class Planner
         )
         {
             Unproven = unproven,
+            LostMarks =
+            [
+                .. lost
+                    .Values.OrderBy(static target => target.Name, StringComparer.Ordinal)
+                    .Select(static target => new LostMark(target.Name, target.Mark!)),
+            ],
         };
     }
+
+    // For a node that the cluster does not know: it may have joined after the backup, and be down now.
+    private static bool IsLeftOver(ClusterSnapshot cluster, SchedulerNode target) =>
+        target is { IsOutOfService: true, Mark.History: var history }
+        && history.Cluster == cluster.History.Cluster
+        && history != cluster.History;
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ClusterRas.Protocol;
 
 namespace ClusterRas.Schedulers;
 
@@ -7,6 +8,15 @@ namespace ClusterRas.Schedulers;
 /// <param name="Text">May end with what the scheduler has added.</param>
 public sealed record Mark(bool IsFailure, ulong Incident, string Text)
 {
+    /// <summary>The history in which it was written. Release 0.5.0 left that out.</summary>
+    public HistoryId History { get; init; }
+
+    /// <summary>The mark from lost history whose place it has taken; null: none. Only a person ends such a mark.</summary>
+    public string? Replaced { get; init; }
+
+    /// <summary>What a person has to look into before ending it.</summary>
+    public string Cause => Replaced ?? $"{this}: {Text}";
+
     public override string ToString() => $"{(IsFailure ? "incident" : "condition")} {Incident}";
 }
 

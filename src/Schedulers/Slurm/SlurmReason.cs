@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
+using ClusterRas.Protocol;
 
 namespace ClusterRas.Schedulers;
 
@@ -17,7 +18,15 @@ internal static partial class SlurmReason
     [GeneratedRegex(@"(?: : (?:reboot issued|Not responding))+\z")]
     private static partial Regex AddedBySlurm { get; }
 
-    public static string Of(Mark mark) => $"ClusterRas {mark}: [{Checksum(mark)}] {mark.Text}";
+    // Last, and covered by the checksum, so that a master of release 0.5.0 takes it for a part of the text.
+    [GeneratedRegex(@" \(cluster ([0-9a-f]{8}(?:\.[0-9]{1,18})?)\)\z")]
+    private static partial Regex HistorySuffix { get; }
+
+    public static string Of(Mark mark)
+    {
+        var text = mark.History == default ? mark.Text : $"{mark.Text} (cluster {mark.History})";
+        return $"ClusterRas {mark}: [{Checksum(mark with { Text = text })}] {text}";
+    }
 
     /// <returns>Null: somebody else wrote or edited the reason, or Slurm has left the node down.</returns>
     public static Mark? Read(string reason)
@@ -29,7 +38,19 @@ internal static partial class SlurmReason
 
         var incident = ulong.Parse(parts[2].Value, CultureInfo.InvariantCulture);
         var mark = new Mark(parts[1].Value == "incident", incident, parts[4].Value);
-        return parts[3].Value == Checksum(mark with { Text = AddedBySlurm.Replace(mark.Text, "") }) ? mark : null;
+        var written = AddedBySlurm.Replace(mark.Text, "");
+        if (parts[3].Value != Checksum(mark with { Text = written }))
+        {
+            return null;
+        }
+
+        return HistorySuffix.Match(written) is { Success: true } suffix
+            ? mark with
+            {
+                Text = mark.Text.Remove(suffix.Index, suffix.Length),
+                History = HistoryId.Parse(suffix.Groups[1].Value),
+            }
+            : mark;
     }
 
     private static string Checksum(Mark mark) =>

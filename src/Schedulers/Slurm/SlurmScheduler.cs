@@ -29,10 +29,9 @@ internal sealed class SlurmScheduler(Client scontrol) : IScheduler
         var node = (SlurmNode)target;
         switch (step.Kind)
         {
-            case StepKind.Mark
-                when node is { IsDown: true, Mark.IsFailure: true } && node.Mark.Incident == step.Incident:
+            case StepKind.Mark when node.IsDown && step.IsMarkedIn(node):
                 return null;
-            case StepKind.Mark when node.HeldFor is not null:
+            case StepKind.Mark when node.HeldFor is not null || step.KeepsLostMark:
                 await UpdateAsync(node, ["State=DOWN", $"Reason=\"{node.Reason}\""], stop).ConfigureAwait(false);
                 return $"set {node.Name} down for incident {step.Incident}, and kept its reason";
             case StepKind.Mark:
@@ -75,7 +74,8 @@ internal sealed class SlurmScheduler(Client scontrol) : IScheduler
     private static string Reason(Step step, SlurmNode node)
     {
         var ofReboot = node is { Mark: null, HasDefaultReason: false } ? $" (was: {PlainText.Of(node.Reason)})" : "";
-        return $"Reason={SlurmReason.Of(new(step.Kind == StepKind.Mark, step.Incident, step.Text + ofReboot))}";
+        var mark = new Mark(step.Kind == StepKind.Mark, step.Incident, step.Text + ofReboot) { History = step.History };
+        return $"Reason={SlurmReason.Of(mark)}";
     }
 
     private async Task UpdateAsync(SlurmNode node, string[] changes, CancellationToken stop)

@@ -235,20 +235,25 @@ public sealed class ConditionEvidenceTests : IDisposable
         /// <summary>The newest attachment of each incident.</summary>
         public ConcurrentDictionary<long, Attachment> Attached { get; } = [];
 
-        public Task<(BootId Boot, IReadOnlyList<Condition> Active)> ReadAsync(CancellationToken stop)
+        public Task<ConditionLog> ReadAsync(IReadOnlyList<long> incidents, CancellationToken stop)
         {
             var active = Writes.GroupBy(one => one.Key).Select(same => same.Last() with { Boot = new(1) });
-            return Task.FromResult<(BootId, IReadOnlyList<Condition>)>((new(1), [.. active]));
+            return Task.FromResult(
+                new ConditionLog(new(1), [.. active.Select(one => (one, (ConditionIncident?)null))])
+            );
         }
 
-        public Task<(string Refusal, IncidentId? Incident)> SetAsync(
+        public Task<HistoryId> WhenHistoryDiffersAsync(HistoryId known, CancellationToken stop) =>
+            new TaskCompletionSource<HistoryId>().Task.WaitAsync(stop);
+
+        public Task<(string Refusal, ConditionIncident? Incident)> SetAsync(
             Condition condition,
             string? trace,
             CancellationToken stop
         )
         {
             Writes.Add(condition);
-            return Task.FromResult<(string, IncidentId?)>(("", new(new(Writes.Count))));
+            return Task.FromResult<(string, ConditionIncident?)>(("", new(1, Writes.Count)));
         }
 
         public Task<string?> AttachAsync(

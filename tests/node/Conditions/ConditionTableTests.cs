@@ -430,7 +430,7 @@ public sealed class ConditionTableTests : IDisposable
 
         table.Use(new([], []));
         log[written.Key] = written with { Boot = boot };
-        table.OnWritten(written, now);
+        table.OnWritten(written, null, now);
         Run();
 
         log.ShouldBeEmpty();
@@ -473,11 +473,11 @@ public sealed class ConditionTableTests : IDisposable
                     break;
                 case ConditionStep.Read:
                     reads++;
-                    table.OnRead(boot, [.. log.Values], now);
+                    table.OnRead(new(boot, [.. log.Values.Select(one => (one, (ConditionIncident?)null))]), now);
                     break;
                 case ConditionStep.Write(var condition, _) when Accepts(condition.Type, condition.Subject):
                     log[condition.Key] = condition with { Boot = boot };
-                    table.OnWritten(condition, now);
+                    table.OnWritten(condition, null, now);
                     break;
                 case ConditionStep.Clear(var type, var subject) when Accepts(type, subject):
                     log.Remove((type, subject));

@@ -81,7 +81,11 @@ internal sealed class ControllerRun : IClusterState, IWorkloads, IDisposable
         AssertRightStates();
     }
 
-    public Task<ClusterSnapshot?> ObserveAsync(string? node, CancellationToken stop)
+    public Task<ClusterSnapshot?> ObserveAsync(
+        string? node,
+        IReadOnlyList<SchedulerNode> listed,
+        CancellationToken stop
+    )
     {
         var snapshot = new ClusterSnapshot(index, 0, [.. nodes.Where(one => (node ?? one.Name) == one.Name)]);
         return Task.FromResult(IsUnlucky() ? null : snapshot with { RecentReboots = claims });
@@ -160,7 +164,7 @@ internal sealed class ControllerRun : IClusterState, IWorkloads, IDisposable
         try
         {
             var listed = await scheduler.ListAsync(default);
-            if (await ObserveAsync(null, default) is { } snapshot)
+            if (await ObserveAsync(null, listed, default) is { } snapshot)
             {
                 Planner.Make(snapshot, listed, settings).Steps.ToList().ForEach(planned.Enqueue);
                 History.Add("plan");

@@ -20,6 +20,7 @@ internal sealed class ModelKubernetes(IEnumerable<string> names) : ModelSchedule
             ["get", "nodes", _] => string.Concat(nodes.Select(node => node.Show())),
             ["get", "nodes", var filter, _] => Find(filter[ByName.Length..]).Show(),
             ["patch", "node", var name, ..] => Find(name).Patch(JsonNode.Parse(input)!.AsObject()),
+            ["taint", "node", var name, [.. var key, '-']] => Find(name).Untaint(key),
             _ => throw new ArgumentException(string.Join(' ', arguments)),
         };
 
@@ -68,6 +69,12 @@ internal sealed class ModelKubernetes(IEnumerable<string> names) : ModelSchedule
             ((bool?)state["spec"]!["unschedulable"] ?? false).ShouldBe(IsHeld, "the cordon is the administrator's");
             Taints.Count(taint => (string?)taint!["key"] == "site").ShouldBe(hasSiteTaint ? 1 : 0);
             return $"{version}";
+        }
+
+        public string Untaint(string key)
+        {
+            Taints.RemoveAll(taint => (string?)taint!["key"] == key).ShouldBe(1, "kubectl finds no such taint");
+            return $"{++version}";
         }
 
         public override string Disturb(Random random)

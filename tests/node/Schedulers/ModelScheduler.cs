@@ -33,5 +33,8 @@ internal abstract class ModelScheduler
     /// <summary>Returns what the client would print.</summary>
     public abstract string Run(IReadOnlyList<string> arguments, string input);
 
+    /// <summary>An administrator's command line.</summary>
+    public void RunByHand(string command) => Run(command.Split(' ')[1..], "");
+
     public abstract IScheduler Adapt(Client client);
 }

@@ -112,11 +112,17 @@ internal sealed partial class UncleanBoots(
             var joined = await sink.WatchViewAsync(stop)
                 .FirstAsync(status => status.Book.Lives.GetValueOrDefault(status.Node)?.Current == life, stop)
                 .ConfigureAwait(false);
-            var previous = joined.Book.Lives[joined.Node].Previous;
+            var lives = joined.Book.Lives[joined.Node];
+            var (previous, resumedAt) = (lives.Previous, joined.History.ResumedAt.Value);
+
+            // The boots between the log's previous one and this one may be in lost history.
+            var followsLoss = lives.PreviousIndex?.Value < resumedAt && lives.CurrentIndex.Value >= resumedAt;
 
             // An agent notes a boot only once it has joined, so a file without its previous boot is from a copied disk.
             var isCopied =
-                joined.Node.IsAgent && !boots.Exists(boot => boot.Life == default || boot.Life.Boot == previous?.Boot);
+                joined.Node.IsAgent
+                && !followsLoss
+                && !boots.Exists(boot => boot.Life == default || boot.Life.Boot == previous?.Boot);
             Task? lateReports = null;
             foreach (var boot in isCopied ? [] : boots)
             {
@@ -125,7 +131,18 @@ internal sealed partial class UncleanBoots(
                     continue;
                 }
 
-                if (UncleanEnd.Find(joined.Book, joined.Node, ended) is not { } known)
+                // A restored master that misses the node blames the last boot that it knows.
+                var blamed =
+                    followsLoss && boot == boots[^1]
+                        ? UncleanEnd.Find(joined.Book, joined.Node, previous!.Value)
+                        : null;
+                if (
+                    (
+                        UncleanEnd.Find(joined.Book, joined.Node, ended)
+                        ?? (blamed?.Id.Index.Value >= resumedAt ? blamed : null)
+                    )
+                    is not { } known
+                )
                 {
                     await (lateReports ??= Task.Delay(LateReportsWait, stop)).ConfigureAwait(false);
                     await RecordAsync(joined.Node, boot, ended, stop).ConfigureAwait(false);
