@@ -13,6 +13,9 @@ public sealed record LostHistory
     /// <summary>2027-01-01. Counting from here keeps the indexes short.</summary>
     private const long EpochUnixMs = 1_798_761_600_000;
 
+    /// <summary>The end of the year 9999.</summary>
+    private const long UnixMsMax = 253_402_300_799_999;
+
     private const long SkippedWithoutClock = 1_000_000_000;
 
     public static LostHistory None { get; } = new();
@@ -52,7 +55,7 @@ public sealed record LostHistory
     /// If the clock is too far behind for that, a large step makes a collision unlikely.</remarks>
     public static Entry FirstEntryAfter(LogIndex last, Term term, EntryPayload payload, long unixMs)
     {
-        var time = Math.Clamp(unixMs, 0, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds());
+        var time = Math.Clamp(unixMs, 0, UnixMsMax);
         var byClock = (time - EpochUnixMs) * IndexesPerMs;
         var index =
             byClock > last.Next.Value ? byClock : last.Value + SkippedWithoutClock + (time % SkippedWithoutClock);
