@@ -40,6 +40,39 @@ public sealed class LedgerLossTests
     }
 
     [Fact]
+    [System.Runtime.Versioning.SupportedOSPlatform("linux")]
+    public async Task EmptiedServerMeetsItsAgent_ItKeepsRecording_WithNewIds_AndShowsTheLossUntilConfirmed()
+    {
+        using var cluster = new RealCluster(1, tuning: new([new(Fabric.ClusterOption.AgentPort, Ports.Next())]));
+        var files = await TlsFiles.InitAsync(cluster);
+        files.Enable(cluster[1]);
+        await cluster.StartAsync();
+        using var logind = new FakeLogind(cluster.Folder);
+        await logind.StartBusAsync();
+        await logind.StartServiceAsync();
+        using var agent = new RealAgent(cluster, files);
+        await File.WriteAllTextAsync(agent.TokenPath, await files.TokenAsync("site", "join"));
+        agent.LogOom(0);
+        agent.Start(logind);
+        var earlier = (await cluster.SameOnAllAsync("the OOM", list => list.Count > 0))[0].Id;
+        await Task.WhenAll(agent.StopAsync(), cluster[1].StopAsync());
+        Directory.Delete(cluster[1].Data, recursive: true);
+        await cluster.StartAsync();
+        agent.LogOom(1);
+        agent.Start(logind);
+
+        (await ProblemAsync(cluster, cluster[1], "c1 was an agent of the earlier cluster")).Code.ShouldBe("ledger_lost");
+        var later = await cluster.SameOnAllAsync("the next OOM", list => list.Count > 0);
+        later.ShouldAllBe(incident => incident.Id > earlier + 1_000_000);
+
+        var done = await InitAsync(cluster, "--start-empty", "--credentials", files.Admin);
+        done.Out.ShouldContain("tokens and console sessions have ended", customMessage: done.Error);
+        await cluster.UntilAsync("the loss is accepted", async () =>
+            (await cluster[1].StatusAsync())?.Health.Problems.All(one => one.Code != "ledger_lost") == true
+        );
+    }
+
+    [Fact]
     public async Task MostLedgersLost_HealthAdvisesARecoveryFromTheSurvivor()
     {
         using var cluster = new RealCluster(nodeCount: 3);

@@ -38,4 +38,44 @@ public sealed class RestoredDirectoryTests : IDisposable
         node.Kill();
         StoredLog.Read(node).Disk.ShouldNotBe(old);
     }
+
+    [Fact]
+    public async Task OldCopyFormsAMajority_TheServerThatHasTheLostOrder_KeepsIt_AndHealthNamesIt()
+    {
+        await cluster.StartAsync();
+        await Task.WhenAll(cluster[2].StopAsync(), cluster[3].StopAsync());
+        var copy = Directory.CreateDirectory(Path.Combine(cluster.Folder, "copy")).FullName;
+        foreach (var file in Directory.GetFiles(cluster[2].Data))
+        {
+            File.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
+        }
+
+        cluster[2].Start();
+        await cluster.UntilAsync("the quarantine is committed", async () =>
+            (await RasctlAsync("nodes", "quarantine", "n3", "--why", "bad DIMM", "--node", "n1")).Status == 0
+        );
+        await Task.WhenAll(cluster[1].StopAsync(), cluster[2].StopAsync());
+        cluster[2].Data = copy;
+        cluster[2].Start();
+        cluster[3].Start();
+
+        // The two elect a master several times, so that its term is above the one that they have lost.
+        await cluster.UntilAsync("a later term", async () =>
+        {
+            await RasctlAsync("transfer", "--node", "n2");
+            return (await cluster[2].StatusAsync())?.Master?.Term > (ulong)StoredLog.Read(cluster[1]).HardState.Term.Value;
+        });
+        cluster[1].Start();
+
+        foreach (var node in new[] { "n1", "n2" })
+        {
+            await cluster.UntilAsync($"{node} names the divergence", async () =>
+                (await RasctlAsync("health", "--node", node)).Out.Contains("the log of n1 has diverged", StringComparison.Ordinal)
+            );
+        }
+
+        (await RasctlAsync("audit", "--node", "n1")).Out.ShouldContain("bad DIMM");
+    }
+
+    private Task<Rasctl> RasctlAsync(params string[] arguments) => Rasctl.RunAsync(cluster.TopologyPath, arguments);
 }

@@ -167,6 +167,12 @@ internal static class DataScenarios
         await lab.RasctlAsync(0, "cluster", "init", "--start-empty");
         await lab.SettleAsync();
         (await lab.StatusAsync(lab.Master)).Cluster.ShouldNotBe(cluster);
+        (await lab.StatusAsync(lab.Master)).CommitIndex.ShouldBeGreaterThan(1_000_000UL);
+
+        // A server that starts without a ledger reads across the skipped indexes.
+        await lab.StopAsync();
+        Directory.Delete(lab.Nodes[0].DataPath, recursive: true);
+        await lab.BootAllAsync();
         await lab.PanicAsync(lab.Followers[0], lab.Followers[1]);
 
         async Task LoseLedgersAsync()

@@ -40,7 +40,7 @@ public class FollowerEdgeTests
     [InlineData(6, 2, false, 5)]
     [InlineData(8, 1, false, 7)]
     [InlineData(5, 1, true, 5)]
-    [InlineData(4, 9, true, 4)]
+    [InlineData(4, 1, true, 4)]
     public void Request_ThatBuildsOnWhatIsNotThere_IsRefusedWithWhereToBegin(
         int previous,
         int term,
@@ -76,7 +76,40 @@ public class FollowerEdgeTests
         bed.Raft.Last.ShouldBe((new Term(2), new LogIndex(7)));
         bed.Comes(1, Append(5, 1, 5, RaftBed.NoOp(6, 1)));
         bed.Last.ShouldBe(new LogIndex(7), "an older frame takes nothing back");
-        Should.Throw<InvalidOperationException>(() => bed.Comes(1, Append(3, 1, 5, RaftBed.NoOp(4, 2))));
+    }
+
+    // Entries up to 5 are committed here, in term 1.
+    [Theory]
+    [InlineData(4, 2)]
+    [InlineData(5, 2)]
+    [InlineData(9, 0)]
+    public void LeaderWhoseLogContradictsACommittedEntry_RetiresThisDisk(int index, int term)
+    {
+        Message[] messages =
+        [
+            Append(index, term, 5),
+            new Message.InstallSnapshot(new Term(2), default, new(new(20), new(2), [RaftBed.NoOp(index, term)]), 3),
+        ];
+        foreach (var message in messages)
+        {
+            var bed = Follows();
+            bed.Comes(1, message);
+            bed.Raft.WhyRetired.ShouldNotBeNull().ShouldContain("has diverged");
+            (bed.Last, bed.Raft.IsVoter).ShouldBe((new LogIndex(7), false));
+            bed.Said<Message.AppendEntriesReply>().ShouldBeEmpty();
+        }
+    }
+
+    [Fact]
+    public void EntryThatSkipsAhead_ReplacesAnUncommittedTail_AndCanBeReplacedItself()
+    {
+        var bed = Follows();
+        var ahead = RaftBed.NoOp(1000, 2) with { Skipped = 994 };
+        bed.Comes(1, Append(5, 1, 5, ahead, RaftBed.NoOp(1001, 2)));
+        bed.Raft.Uncommitted.Select(entry => entry.Index.Value).ShouldBe([1000, 1001]);
+
+        bed.Comes(2, Append(5, 1, 6, RaftBed.NoOp(6, 3)) with { Term = new Term(3) });
+        (bed.Last, bed.Raft.CommitIndex, bed.Raft.UncommittedCount).ShouldBe((new LogIndex(6), new LogIndex(6), 0));
     }
 
     [Fact]

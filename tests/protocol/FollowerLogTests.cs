@@ -260,6 +260,7 @@ public class FollowerLogTests
             1,
             [RaftBed.NoOp(at, 2)]
         );
-        Should.Throw<InvalidOperationException>(() => bed.Comes(0, other)).Message.ShouldContain("committed");
+        bed.Comes(0, other);
+        (bed.Raft.Last, bed.Raft.RetiredBy).ShouldBe(((new Term(1), new LogIndex(5)), HardState.Diverged));
     }
 }

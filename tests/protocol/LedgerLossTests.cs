@@ -20,6 +20,9 @@ public sealed class LedgerLossTests
         Order(cluster, startsEmpty: true).ShouldBe("");
         cluster.RunUntil(() => all.All(node => cluster.Status(node).Master is not null)).ShouldBeTrue();
         cluster.Status(0).LedgerLoss.ShouldBeNull();
+        var state = cluster.Status(0).Book;
+        (state.LostHistory.IsLost(1_000_000), state.LostHistory.IsUnconfirmed).ShouldBe((true, false));
+        state.Audit.Acts.ShouldHaveSingleItem().ShouldBe(state.Founding);
         Order(cluster, startsEmpty: true).ShouldContain("already belongs");
     }
 

@@ -240,6 +240,25 @@ internal sealed class MiniCluster
         Disks[node].ReplacesLostLedger = true;
     }
 
+    /// <summary>What <c>rasctl ledger restore</c> does to the disks of the stopped nodes. Node 0 gets the backup.</summary>
+    public void Restore(StoredState backup, Warrant warrant)
+    {
+        var log = new BackupLog(backup);
+        foreach (var node in Enumerable.Range(0, Disks.Count))
+        {
+            Disks[node] = new MiniDisk(new DiskId(Disks[node].Id.Value + 10_000));
+            Disks[node].Write(
+                node == 0
+                    ? new(backup.HardState, null, backup.Entries, backup.Snapshot, [], [])
+                    : new(new(backup.HardState.Cluster, new(1), null), null, [log.Book.Founding!], null, [], [])
+            );
+        }
+
+        var continuation = log.Continuation(new(new(0), Disks[0].Id), Files[0], warrant);
+        Disks[0].Write(continuation);
+        Disks[0].CommitIndex = continuation.Append[^1].Index;
+    }
+
     public void Give(int node, Input input) => GiveAfter(TimeSpan.Zero, node, Marked(input));
 
     // A frame that a test has made up is of the process that runs at its sender.

@@ -61,12 +61,25 @@ public sealed class SiteShutdownTests
         Outage.Kind.ShouldBe(EventKind.Silent);
     }
 
-    private void RestartServers(bool inOrder, bool reboots, AgentState? state)
+    [Fact]
+    public void AfterARestore_AMissingAgentHasFailed()
+    {
+        RestartServers(inOrder: true, reboots: true, AgentState.Unreachable, restores: true);
+
+        Outage.Kind.ShouldBe(EventKind.Silent);
+    }
+
+    private void RestartServers(bool inOrder, bool reboots, AgentState? state, bool restores = false)
     {
         var cluster = site.Cluster;
         site.Run(1);
         cluster.StopsInOrder = inOrder;
         Array.ForEach([0, 1, 2], server => cluster.Stop(server));
+        if (restores)
+        {
+            cluster.Restore(cluster.Disks[0].State, new("anna", "", 1));
+        }
+
         foreach (var server in new[] { 0, 1, 2 })
         {
             cluster.Boot[server] += reboots ? 1 : 0;
