@@ -273,6 +273,7 @@ internal static class MessageReader
         )
         {
             Held = TimeSpan.FromMilliseconds(check.DurationMs(wire.HeldMs, "held")),
+            PreviousUnixMs = wire.PreviousUnixMs is > 0 and <= CodecLimits.UnixMsMax ? (long)wire.PreviousUnixMs : null,
         };
 
     // A log takes no gap: the core would end the process for it.

@@ -258,6 +258,7 @@ internal static class MessageWriter
             CommitIndex = (ulong)append.CommitIndex.Value,
             Probe = append.Probe,
             HeldMs = (ulong)append.Held.TotalMilliseconds,
+            PreviousUnixMs = (ulong)(append.PreviousUnixMs ?? 0),
         };
         foreach (var entry in append.Entries.AsSpan())
         {

@@ -244,6 +244,9 @@ public abstract record Message
     {
         /// <summary>How long it was held on its way so far, by those who took it in; a hop that held it for less than a beat adds nothing.</summary>
         public TimeSpan Held { get; init; }
+
+        /// <summary>The time of the entry at <see cref="PreviousIndex"/>, which tells it from another with the same index and term; null: unknown.</summary>
+        public long? PreviousUnixMs { get; init; }
     }
 
     /// <summary>Answer to <see cref="AppendEntries"/>.</summary>

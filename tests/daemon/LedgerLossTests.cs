@@ -61,7 +61,9 @@ public sealed class LedgerLossTests
         agent.LogOom(1);
         agent.Start(logind);
 
-        (await ProblemAsync(cluster, cluster[1], "c1 was an agent of the earlier cluster")).Code.ShouldBe("ledger_lost");
+        (await ProblemAsync(cluster, cluster[1], "c1 was an agent of the earlier cluster")).Code.ShouldBe(
+            "ledger_lost"
+        );
         var later = await cluster.SameOnAllAsync("the next OOM", list => list.Count > 0);
         later.ShouldAllBe(incident => incident.Id > earlier + 1_000_000);
 

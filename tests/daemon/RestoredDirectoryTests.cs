@@ -59,18 +59,22 @@ public sealed class RestoredDirectoryTests : IDisposable
         cluster[2].Start();
         cluster[3].Start();
 
-        // The two elect a master several times, so that its term is above the one that they have lost.
-        await cluster.UntilAsync("a later term", async () =>
+        // With a higher term, n1 could depose their master.
+        var lostTerm = (ulong)StoredLog.Read(cluster[1]).HardState.Term.Value;
+        await cluster.UntilAsync("the two have a master", async () =>
         {
             await RasctlAsync("transfer", "--node", "n2");
-            return (await cluster[2].StatusAsync())?.Master?.Term > (ulong)StoredLog.Read(cluster[1]).HardState.Term.Value;
+            return (await cluster[2].StatusAsync())?.Master is { HasNode: true } master && master.Term >= lostTerm;
         });
         cluster[1].Start();
 
         foreach (var node in new[] { "n1", "n2" })
         {
             await cluster.UntilAsync($"{node} names the divergence", async () =>
-                (await RasctlAsync("health", "--node", node)).Out.Contains("the log of n1 has diverged", StringComparison.Ordinal)
+                (await RasctlAsync("health", "--node", node)).Out.Contains(
+                    "the log of n1 has diverged",
+                    StringComparison.Ordinal
+                )
             );
         }
 

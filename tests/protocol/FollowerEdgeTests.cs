@@ -100,6 +100,18 @@ public class FollowerEdgeTests
         }
     }
 
+    [Theory]
+    [InlineData(1000L, false)]
+    [InlineData(null, false)]
+    [InlineData(1001L, true)]
+    public void EntryWithTheSameIndexAndTerm_ButAnotherTime_IsFromAnotherLog(long? unixMs, bool isDiverged)
+    {
+        var bed = Follows();
+        bed.Comes(1, Append(7, 1, 8, RaftBed.NoOp(8, 2) with { UnixMs = 1000 }));
+        bed.Comes(1, Append(8, 2, 8) with { PreviousUnixMs = unixMs });
+        bed.Raft.IsOut.ShouldBe(isDiverged);
+    }
+
     [Fact]
     public void EntryThatSkipsAhead_ReplacesAnUncommittedTail_AndCanBeReplacedItself()
     {

@@ -8,7 +8,9 @@ public sealed class LostHistoryTests
     private const long June2027 = 1_811_808_000_000;
 
     private static readonly int[] All = [0, 1, 2];
-    private static readonly EntryPayload Noticed = new EntryPayload.LedgerLost(new("rasd", "cn1 knew another", June2027));
+    private static readonly EntryPayload Noticed = new EntryPayload.LedgerLost(
+        new("rasd", "cn1 knew another", June2027)
+    );
 
     [Theory]
     [InlineData(June2027)]
@@ -56,7 +58,9 @@ public sealed class LostHistoryTests
         cluster.Run(3);
 
         var history = cluster.Status(behind).Book.LostHistory;
-        (history.Latest!.Previous, history.IsLost(last.Value), history.IsLost(last.Value + 1)).ShouldBe((last, false, true));
+        (history.Latest!.Previous, history.IsLost(last.Value), history.IsLost(last.Value + 1)).ShouldBe(
+            (last, false, true)
+        );
         history.CredentialsEndedUnixMs.ShouldBe(0);
     }
 
@@ -95,7 +99,9 @@ public sealed class LostHistoryTests
         Ask(cluster, Noticed);
 
         history = cluster.Status(2).Book.LostHistory;
-        (history.IsUnconfirmed, history.ResumedAt, history.CredentialsEndedUnixMs).ShouldBe((false, resumedAt, June2027));
+        (history.IsUnconfirmed, history.ResumedAt, history.CredentialsEndedUnixMs).ShouldBe(
+            (false, resumedAt, June2027)
+        );
 
         void CompactAndRestart()
         {
@@ -130,8 +136,24 @@ public sealed class LostHistoryTests
     /// <returns>The id of a new incident.</returns>
     private static long Drill(MiniCluster cluster)
     {
-        var id = ReportId.ForNonce(new(0), cluster.LifeOf(0).Boot, ReportDoor.Said, EventKind.MemoryFault, (UInt128)cluster.Now.Nanoseconds);
-        var words = new Words(id, null, null, new(0), cluster.LifeOf(0).Boot, cluster.LifeOf(0).Tag, Waiter.Nobody, null, null);
+        var id = ReportId.ForNonce(
+            new(0),
+            cluster.LifeOf(0).Boot,
+            ReportDoor.Said,
+            EventKind.MemoryFault,
+            (UInt128)cluster.Now.Nanoseconds
+        );
+        var words = new Words(
+            id,
+            null,
+            null,
+            new(0),
+            cluster.LifeOf(0).Boot,
+            cluster.LifeOf(0).Tag,
+            Waiter.Nobody,
+            null,
+            null
+        );
         cluster.Give(0, new Input.Raised(new(words, cluster.Now, null), new DeviceRef(0, 1)));
         cluster.Run(1);
         return cluster.Status(0).Book.FindByReport(id).ShouldNotBeNull().Id.Index.Value;

@@ -247,11 +247,12 @@ internal sealed class MiniCluster
         foreach (var node in Enumerable.Range(0, Disks.Count))
         {
             Disks[node] = new MiniDisk(new DiskId(Disks[node].Id.Value + 10_000));
-            Disks[node].Write(
-                node == 0
-                    ? new(backup.HardState, null, backup.Entries, backup.Snapshot, [], [])
-                    : new(new(backup.HardState.Cluster, new(1), null), null, [log.Book.Founding!], null, [], [])
-            );
+            Disks[node]
+                .Write(
+                    node == 0
+                        ? new(backup.HardState, null, backup.Entries, backup.Snapshot, [], [])
+                        : new(new(backup.HardState.Cluster, new(1), null), null, [log.Book.Founding!], null, [], [])
+                );
         }
 
         var continuation = log.Continuation(new(new(0), Disks[0].Id), Files[0], warrant);

@@ -368,7 +368,10 @@ public static class Samples
             new Warrant("anna", "the rack burned", 1_700_000_000_123)
         ),
         new EntryPayload.Recovered(1, default, new Voter(new NodeId(3), Disk), [], new Warrant("", "", 0)),
-        new EntryPayload.Recovered(1, default, new Voter(new NodeId(3), Disk), [], new Warrant("anna", "", 1)) { IsRestore = true },
+        new EntryPayload.Recovered(1, default, new Voter(new NodeId(3), Disk), [], new Warrant("anna", "", 1))
+        {
+            IsRestore = true,
+        },
         new EntryPayload.LedgerLost(null),
         new EntryPayload.LedgerLost(new Warrant("rasd", "cn1 was an agent of the earlier cluster 1a2b3c4d", 1)),
         new EntryPayload.LedgerLossAccepted(new Warrant("anna", "no backup", 1)),

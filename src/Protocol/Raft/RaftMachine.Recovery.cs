@@ -147,14 +147,14 @@ internal sealed partial class RaftMachine
 
     /// <summary>Retires this disk if the leader's log contradicts what is committed here (B9). It keeps its data for the operator.</summary>
     /// <param name="entries">Some of the leader's entries.</param>
-    /// <param name="index">With <paramref name="indexTerm"/>, one more position in the leader's log.</param>
-    private bool HasDiverged(EquatableArray<Entry> entries, LogIndex index, Term indexTerm)
+    /// <param name="index">One more of its entries, of which only the term and time are known.</param>
+    private bool HasDiverged(EquatableArray<Entry> entries, LogIndex index, Term indexTerm, long? unixMs)
     {
-        var isDiverged = Contradicts(index, indexTerm);
+        var isDiverged = Contradicts(index, indexTerm, unixMs);
         foreach (var entry in entries)
         {
             var skipsCommitted = entry.Previous.CompareTo(CommitIndex) < 0 && entry.Index.CompareTo(CommitIndex) > 0;
-            isDiverged |= skipsCommitted || Contradicts(entry.Index, entry.Term);
+            isDiverged |= skipsCommitted || Contradicts(entry.Index, entry.Term, entry.UnixMs);
         }
 
         if (isDiverged)
@@ -166,9 +166,15 @@ internal sealed partial class RaftMachine
         return isDiverged;
     }
 
-    /// <summary>Terms never decrease along a log, so even an index that this log lacks can contradict its last committed entry.</summary>
-    private bool Contradicts(LogIndex index, Term indexTerm)
+    private bool Contradicts(LogIndex index, Term indexTerm, long? unixMs)
     {
+        // A rolled-back voter votes again in a term that it has forgotten, so two leaders can write the same index and term.
+        if (log.Find(index) is { UnixMs: { } ownMs } same && same.Term == indexTerm && (unixMs ?? ownMs) != ownMs)
+        {
+            return true;
+        }
+
+        // Terms never decrease along a log, so even an index that this log lacks can contradict its last committed entry.
         var order = indexTerm.CompareTo(log.TermAt(CommitIndex) ?? default);
         if (index.CompareTo(CommitIndex) > 0)
         {

@@ -199,7 +199,10 @@ internal sealed partial class RaftMachine
         peer.SentAt = outlet.Now;
         peer.ToldCommit = CommitIndex;
         peer.NoteProbe(probe + 1, outlet.Now, previous);
-        var append = new Message.AppendEntries(term, disk, previous, previousTerm, CommitIndex, ++probe, entries);
+        var append = new Message.AppendEntries(term, disk, previous, previousTerm, CommitIndex, ++probe, entries)
+        {
+            PreviousUnixMs = log.Find(previous)?.UnixMs,
+        };
         Say(to, append, SpreadOf(to, entries));
         if (entries.Count > 0)
         {
@@ -331,7 +334,7 @@ internal sealed partial class RaftMachine
             return;
         }
 
-        if (HasDiverged(append.Entries, append.PreviousIndex, append.PreviousTerm))
+        if (HasDiverged(append.Entries, append.PreviousIndex, append.PreviousTerm, append.PreviousUnixMs))
         {
             return;
         }

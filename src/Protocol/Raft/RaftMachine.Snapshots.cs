@@ -89,7 +89,7 @@ internal sealed partial class RaftMachine
         }
 
         var snapshot = install.Snapshot;
-        if (HasDiverged(snapshot.Entries, snapshot.LastIndex, snapshot.LastTerm))
+        if (HasDiverged(snapshot.Entries, snapshot.LastIndex, snapshot.LastTerm, unixMs: null))
         {
             return;
         }

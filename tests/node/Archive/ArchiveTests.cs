@@ -85,7 +85,12 @@ public sealed class ArchiveTests
         var log = RandomLog.Of(seed, 120);
         var kept = log.Take(new Random(seed).Next(20, log.Count - 1)).ToList();
         using var server = Whole(log);
-        kept.Add(new(kept[^1].Index.Next, new(2), new EntryPayload.NoOp()) { UnixMs = log[^1].UnixMs + 1 });
+        var (last, now) = (kept[^1].Index, log[^1].UnixMs!.Value + 1);
+        var next =
+            seed % 2 == 0
+                ? new(last.Next, new(2), new EntryPayload.NoOp())
+                : LostHistory.FirstEntryAfter(last, new(2), new EntryPayload.NoOp(), now);
+        kept.Add(next with { UnixMs = now });
 
         server.LoseLedger();
         server.Commit(kept);
