@@ -191,7 +191,7 @@ public sealed class EtcdLog(EtcdConnection etcd, string cluster, EtcdLogCodec co
     private EquatableArray<Entry> Entries(List<KeyValue> pairs, LogIndex? first, StoreHead head)
     {
         EquatableArray<Entry> entries = [.. pairs.Select(pair => codec.ReadEntry(pair.Value.Memory))];
-        var next = first ?? entries.FirstOrDefault()?.Index ?? head.LastIndex.Next;
+        var next = first ?? (entries.Count > 0 ? entries[0].Index : head.LastIndex.Next);
         foreach (var entry in entries)
         {
             next = entry.Previous.Value < next.Value ? entry.Index.Next : throw Missing();
