@@ -37,6 +37,10 @@ public static class AccessRoles
     /// <summary>It is good only for the Agents service, includes no other role and is included in none.</summary>
     public static bool IsForAgents(this AccessRole role) => role is AccessRole.Join or AccessRole.Agent;
 
+    /// <summary>Its tokens end when the ledger is restored or started empty, because their revocation may have been lost.</summary>
+    /// <remarks>Those of agents and Prometheus go on. They read no incident, and monitoring must not stop.</remarks>
+    public static bool EndsWithLedger(this AccessRole role) => role is >= AccessRole.Viewer and <= AccessRole.Admin;
+
     /// <summary>The role of this name, or null.</summary>
     public static AccessRole? Parse(string? name) =>
         name switch

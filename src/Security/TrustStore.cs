@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using ClusterRas.Fabric;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
 
@@ -11,8 +12,11 @@ public sealed class TrustStore
     /// <summary>The longest token that is parsed. A join token carries its names and networks.</summary>
     public const int JoinTokenCharsMax = 8192;
 
+    /// <summary>How far the clock of the machine that made a token may be ahead.</summary>
+    private static readonly TimeSpan IssuerAheadMax = TimeSpan.FromMinutes(5);
+
     private readonly string? cluster;
-    private readonly HashSet<string> revoked;
+    private readonly HashSet<string> listed;
     private readonly Lazy<TokenValidationParameters> tokens;
 
     /// <summary>Reads the files.</summary>
@@ -25,7 +29,7 @@ public sealed class TrustStore
     {
         this.cluster = cluster;
         Authorities = PemFiles.Certificates(Path.Combine(directory, authorities));
-        revoked = RevocationList.Read(Path.Combine(directory, PemFiles.Revocations));
+        listed = RevocationList.Read(Path.Combine(directory, PemFiles.Revocations));
         tokens = new(() =>
             new TokenValidationParameters
             {
@@ -37,35 +41,30 @@ public sealed class TrustStore
         );
     }
 
-    private TrustStore(TrustStore files, IEnumerable<string> alsoRevoked)
-    {
-        (cluster, tokens, Authorities, Holders) = (files.cluster, files.tokens, files.Authorities, files.Holders);
-        TokenSerials = files.TokenSerials;
-        revoked = [.. files.revoked, .. alsoRevoked];
-    }
+    private TrustStore(TrustStore other) =>
+        (cluster, listed, tokens, Authorities, Revocations) = (
+            other.cluster,
+            other.listed,
+            other.tokens,
+            other.Authorities,
+            other.Revocations
+        );
 
-    /// <summary>The revoked serial numbers.</summary>
-    public IReadOnlySet<string> Revoked => revoked;
+    /// <summary>The serial numbers in the revocation list.</summary>
+    public IReadOnlySet<string> Listed => listed;
 
-    /// <summary>A store that refuses these serial numbers too.</summary>
-    /// <param name="holders">By name, the Unix time in milliseconds up to which its tokens are revoked.</param>
-    /// <param name="tokenSerials">Refused in tokens, but not in certificates.</param>
-    public TrustStore Revoking(
-        IEnumerable<string> serials,
-        IReadOnlyDictionary<string, long>? holders = null,
-        IReadOnlySet<string>? tokenSerials = null
-    ) => new(this, serials) { Holders = holders ?? Holders, TokenSerials = tokenSerials ?? TokenSerials };
+    /// <summary>A store that refuses these as well as the revocation list.</summary>
+    public TrustStore Revoking(RevocationSet revocations) => new(this) { Revocations = revocations };
 
     /// <summary>A store that accepts certificates of these CAs too, but not their tokens.</summary>
     public TrustStore Trusting(X509Certificate2Collection more) =>
-        new(this, []) { Authorities = [.. Authorities, .. more] };
+        new(this) { Authorities = [.. Authorities, .. more] };
 
     /// <summary>The CA certificates.</summary>
     public X509Certificate2Collection Authorities { get; private init; }
 
-    private IReadOnlyDictionary<string, long>? Holders { get; init; }
-
-    private IReadOnlySet<string>? TokenSerials { get; init; }
+    /// <summary>What it refuses besides the revocation list.</summary>
+    public RevocationSet Revocations { get; private init; } = RevocationSet.Empty;
 
     /// <summary>The first half of a certificate's SHA-256 hash.</summary>
     public static UInt128 Fingerprint(X509Certificate2 certificate) =>
@@ -130,16 +129,26 @@ public sealed class TrustStore
     public async Task<Credential> VerifyAsync(string token)
     {
         var (credential, issuedUnixMs) = await ReadAsync(token, tokens.Value).ConfigureAwait(false);
-        return RequireCurrentToken(credential, issuedUnixMs);
+
+        // Until its date such a token would escape a revocation by name, and a restore. So it fails at its first use.
+        if (
+            credential.Role.EndsWithLedger()
+            && issuedUnixMs > (ClusterTime.Now + IssuerAheadMax).ToUnixTimeMilliseconds()
+        )
+        {
+            throw new CredentialException(
+                $"the token of {credential.Name} is dated in the future; check the clocks here and where it was created, and create a new one"
+            );
+        }
+
+        return RequireCurrentToken(credential, new(issuedUnixMs));
     }
 
     /// <summary>Checks the expiry and revocation of a token whose signature has been verified.</summary>
-    /// <param name="issuedUnixMs">Zero: the token does not say, so it is older than any revocation.</param>
     /// <exception cref="CredentialException">It is not valid.</exception>
-    public Credential RequireCurrentToken(Credential credential, long issuedUnixMs) =>
-        TokenSerials?.Contains(credential.Serial) == true
-        || (Holders is not null && Holders.TryGetValue(credential.Name, out var until) && issuedUnixMs <= until)
-            ? throw new CredentialException($"the token of {credential.Name} is revoked")
+    public Credential RequireCurrentToken(Credential credential, IssueTime issued) =>
+        Revocations.Refusal(credential, issued) is { } refusal
+            ? throw new CredentialException(refusal)
             : RequireCurrent(credential, "token");
 
     /// <summary>What a join token says if one of the CAs has signed it, even if it has expired or is revoked. It grants nothing.</summary>
@@ -221,7 +230,7 @@ public sealed class TrustStore
             : RequireCurrent(credential, "certificate");
 
     private Credential RequireCurrent(Credential credential, string kind) =>
-        revoked.Contains(credential.Serial)
+        listed.Contains(credential.Serial) || Revocations.Serials.Contains(credential.Serial)
             ? throw new CredentialException($"the {kind} of {credential.Name} is revoked")
         : credential.Expires < DateTimeOffset.UtcNow
             ? throw new CredentialException($"the {kind} of {credential.Name} expired at {credential.Expires:u}")

@@ -140,12 +140,24 @@ public sealed class SingleSignOnTests : TimeProvider, IDisposable
     [Fact]
     public async Task RevokedName_LosesOnlyItsEarlierTokens()
     {
-        var revoking = trust.Revoking([], new Dictionary<string, long> { ["ada@example.org"] = 1_700_000_000_500 });
+        var revoking = trust.Revoking(RevocationSet.Empty.WithHolder("ada@example.org", 1_700_000_000_500));
 
         await Should.ThrowAsync<CredentialException>(() =>
             login.VerifyAsync(Token("""{"iat":1700000030}"""), revoking)
         );
         (await login.VerifyAsync(Token("""{"iat":1700000061}"""), revoking)).Role.ShouldBe(AccessRole.Operator);
+    }
+
+    [Fact]
+    public async Task Restore_EndsEarlierTokens_ButNotOneOfTheSameSecond()
+    {
+        var restored = trust.Revoking(new() { TokensEndedUnixMs = 1_700_000_000_500 });
+
+        var refusal = await Should.ThrowAsync<CredentialException>(() =>
+            login.VerifyAsync(Token("""{"iat":1699999999}"""), restored)
+        );
+        refusal.Message.ShouldMatch("ledger was restored.*sign-on provider");
+        (await login.VerifyAsync(Token("""{"iat":1700000000}"""), restored)).Role.ShouldBe(AccessRole.Operator);
     }
 
     [Fact]
@@ -170,10 +182,7 @@ public sealed class SingleSignOnTests : TimeProvider, IDisposable
         var authority = new CertificateAuthority(issuer, "lab");
         var admin = authority.NewCredential(AccessRole.Admin, "ada", TimeSpan.FromDays(1));
         using var certificate = X509Certificate2.CreateFromPem(authority.SignCertificate(admin, []).Certificate);
-        var revoking = new TrustStore(folder.FullName, "lab").Revoking(
-            [],
-            tokenSerials: ImmutableHashSet.Create(admin.Serial)
-        );
+        var revoking = new TrustStore(folder.FullName, "lab").Revoking(new() { TokenSerials = [admin.Serial] });
 
         revoking.Verify(certificate).Name.ShouldBe("ada");
         var refusal = await Should.ThrowAsync<CredentialException>(() =>

@@ -8,7 +8,8 @@ import { dateTime, duration, mark, time } from "./words.js";
 export function warning() {
   if (isBlind()) {
     const shown = state.age ? ` This page shows the state of ${dateTime(byMaster(state.age.unixMs))}.` : "";
-    return { level: "Bad", title: "Unknown", text: `Unknown: no server answers, so the cluster may be down.${shown}` };
+    const cause = Object.values(state.refusals).find(Boolean)?.replace(/\.$/, "") ?? "no server answers, so the cluster may be down";
+    return { level: "Bad", title: "Unknown", text: `Unknown: ${cause}.${shown}` };
   }
   if (state.age?.outage) return { level: "Bad", ...state.age.outage };
   return isOutdated() ? { level: "Weak", title: "Not current", text: "Not current: part of this page cannot be updated." } : null;

@@ -39,6 +39,8 @@ export const state = {
   connected: false,
   source: home,
   trouble: "",
+  /** @type {Record<string, string>} By origin: why a server that runs has refused the last request for the stream. */
+  refusals: {},
   skewMs: 0, // this browser's clock minus the master's, or the node's where no master is known
 };
 
@@ -95,8 +97,9 @@ function disconnect() {
 }
 
 // After a node falls silent the next address of the last list is tried at once; after a whole round, each second.
-function next(why) {
+function next(why, isRefusal = false) {
   disconnect();
+  state.refusals[addresses[at]] = isRefusal ? why : "";
   state.connected = false;
   state.trouble = why;
   at = (at + 1) % addresses.length;
@@ -121,7 +124,7 @@ export function leave(message) {
   signIns += 1;
   disconnect();
   lastEventId = "";
-  Object.assign(state, { session: null, overview: null, links: null, elections: null, topology: null, age: null, connected: false, trouble: "" });
+  Object.assign(state, { session: null, overview: null, links: null, elections: null, topology: null, age: null, connected: false, trouble: "", refusals: {} });
   state.signedOut = { message, proxyPath };
   changed();
 }
@@ -310,7 +313,7 @@ function take(origin, name, data) {
   }
   if (name === "age") {
     round = 0;
-    Object.assign(state, { connected: true, trouble: "", heardAt: performance.now(), skewMs: Date.now() - byMaster(state.age.unixMs) });
+    Object.assign(state, { connected: true, trouble: "", refusals: {}, heardAt: performance.now(), skewMs: Date.now() - byMaster(state.age.unixMs) });
   }
   changed();
 }
@@ -347,7 +350,7 @@ function connect() {
       disconnect();
       retry = setTimeout(connect, lookEvery);
     } else {
-      next(why || `${hostOf(origin)} is unreachable`);
+      next(why || `${hostOf(origin)} is unreachable`, Boolean(why));
     }
   };
   listen().then(ended, () => ended());

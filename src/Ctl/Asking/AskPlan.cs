@@ -20,6 +20,12 @@ internal sealed record AskPlan(
     /// <summary>The operator chose <see cref="Within"/> with --timeout.</summary>
     public bool IsTimeoutGiven { get; init; }
 
+    /// <summary>A server will do that has not caught up since its start, and so gives a token only its status.</summary>
+    public bool IsStatusEnough { get; init; }
+
+    /// <summary>What to suggest when a server refuses the credentials.</summary>
+    public string DenialAdvice => Credentials?.TokenAdvice ?? ClientCredentials.Advice;
+
     /// <summary>The same with one door last: it has just failed.</summary>
     public AskPlan Last(Door failed) =>
         this with

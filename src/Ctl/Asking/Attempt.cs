@@ -11,6 +11,9 @@ internal sealed record Attempt(Door Door, ReachedNode? Reached, string Found)
     /// <summary>The node answered, but one side did not accept the other's credentials.</summary>
     public bool IsDenied { get; private init; }
 
+    /// <summary>The node answered, but cannot check a token yet.</summary>
+    public bool IsBehind { get; private init; }
+
     /// <summary>Asks for the status, which every node gives.</summary>
     public static async Task<Attempt> MakeAsync(Door door, AskPlan plan, CancellationToken stop)
     {
@@ -29,6 +32,15 @@ internal sealed record Attempt(Door Door, ReachedNode? Reached, string Found)
                     null,
                     $"it runs a release before {Protocol.FeatureLevels.LastReleaseVersion}; use that release's rasctl"
                 );
+            }
+
+            if (status.TokenRefusal.Length > 0 && !plan.IsStatusEnough)
+            {
+                channel.Dispose();
+                return new Attempt(door, null, "it has not caught up with the cluster since its start")
+                {
+                    IsBehind = true,
+                };
             }
 
             return new Attempt(door, new ReachedNode(door, channel, status, plan), "");

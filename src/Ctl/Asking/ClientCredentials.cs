@@ -31,6 +31,9 @@ internal sealed class ClientCredentials
             trust = token.AsSpan().ContainsAnyExceptInRange('!', '~')
                 ? throw new CredentialException("the token is not one line as printed by rasctl token create")
                 : new TrustStore(directory, cluster);
+            TokenAdvice = surroundings.TokenVariable is { Length: > 0 }
+                ? "rasctl used the token in $CLUSTERRAS_TOKEN; replace it, or unset it and name a certificate's directory with --credentials"
+                : $"rasctl used the token in {Text.Printable.Of(In("token"))}; replace it, or name a certificate's directory with --credentials";
             return;
         }
 
@@ -51,6 +54,9 @@ internal sealed class ClientCredentials
 
     /// <summary>The one node that accepts this certificate; null: all do.</summary>
     public string? Node { get; }
+
+    /// <summary>What to suggest when a server refuses the token; null: these are a certificate.</summary>
+    public string? TokenAdvice { get; }
 
     /// <summary>The directory of a topology file if it is a client bundle, or the TLS directory of the rasd.json there; null: no TLS.</summary>
     public static string? DirectoryBeside(string topologyPath)

@@ -14,7 +14,14 @@ internal sealed class EachServer(AskPlan plan, CancellationToken stop)
     public async Task<(ReachedNode? Reached, string Found)> TryAsync(string name)
     {
         var failed = new List<Attempt>();
-        var own = plan with { Doors = [.. plan.Doors.Where(door => door.NodeName == name)], IsOneNode = true };
+
+        // No other server will do, and one that refuses the token must not pass for lost.
+        var own = plan with
+        {
+            IsStatusEnough = true,
+            Doors = [.. plan.Doors.Where(door => door.NodeName == name)],
+            IsOneNode = true,
+        };
         var reached = await Reach.TryAsync(own, failed, stop).ConfigureAwait(false);
         if (reached is not null && reached.Status.NodeName != name)
         {

@@ -54,6 +54,14 @@ internal static class Reach
         string? tryLast = null
     ) => AnyAsync(asking.Plan(parsed, surroundings).Last(tryLast), surroundings, stop);
 
+    /// <summary>Like <see cref="ConnectAsync"/>, for a command that needs only <see cref="ReachedNode.Status"/>.</summary>
+    public static Task<ReachedNode> ConnectForStatusAsync(
+        this AskingOptions asking,
+        ParseResult parsed,
+        Surroundings surroundings,
+        CancellationToken stop
+    ) => AnyAsync(asking.Plan(parsed, surroundings) with { IsStatusEnough = true }, surroundings, stop);
+
     /// <summary>Like <see cref="ConnectAsync"/>, and warns if the server's copy of the ledger may be behind.</summary>
     public static async Task<ReachedNode> ConnectToReadAsync(
         this AskingOptions asking,
@@ -135,7 +143,15 @@ internal static class Reach
         );
         if (failed.Exists(attempt => attempt.IsDenied))
         {
-            return RefusedException.No($"cannot log in:\n{string.Join('\n', lines)}\n  {ClientCredentials.Advice}");
+            return RefusedException.No($"cannot log in:\n{string.Join('\n', lines)}\n  {plan.DenialAdvice}");
+        }
+
+        if (failed.Exists(attempt => attempt.IsBehind))
+        {
+            return RefusedException.No(
+                $"no server can tell whether the token is revoked:\n{string.Join('\n', lines)}\n"
+                    + "  try again, see rasctl health, or use a certificate instead of the token"
+            );
         }
 
         var advice = plan.IsOneNode

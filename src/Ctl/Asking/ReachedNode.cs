@@ -130,7 +130,7 @@ internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status,
                     CultureInfo.InvariantCulture,
                     $"{Title} did not answer within {waited.TotalMilliseconds} ms.\n  {advice}"
                 )
-                : $"{Title} says: {FailureWords.Of(failure)}\n  {(FailureWords.IsDenial(failure) ? ClientCredentials.Advice : advice)}",
+                : $"{Title} says: {FailureWords.Of(failure)}\n  {(FailureWords.IsDenial(failure) ? plan.DenialAdvice : advice)}",
             failure
         );
 

@@ -25,7 +25,7 @@ internal static class HealthCommand
                         return WriteAgent(asking.IsJson(parsed), surroundings, reply.Name, reply.Status);
                     }
 
-                    using var node = await asking.ConnectAsync(parsed, surroundings, stop);
+                    using var node = await asking.ConnectForStatusAsync(parsed, surroundings, stop);
                     status = node.Status;
                     problems = HealthReport.Of(status);
                 }

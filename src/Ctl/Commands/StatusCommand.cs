@@ -30,7 +30,7 @@ internal static class StatusCommand
                     return ExitCode.Done;
                 }
 
-                using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
+                using var asked = await asking.ConnectForStatusAsync(parsed, surroundings, stop);
                 var withLinks = parsed.GetValue(links);
                 if (asking.IsJson(parsed))
                 {

@@ -54,6 +54,7 @@ internal sealed record Probe(Topology Map, ImmutableArray<ProbedNode> Nodes, Imm
         var plan = new AskPlan(doors, within, IsOneNode: true, (path, map.Digest.ToString()))
         {
             Credentials = credentials,
+            IsStatusEnough = true,
         };
         var attempts = await Task.WhenAll(doors.Select(door => Attempt.MakeAsync(door, plan, over.Token)))
             .ConfigureAwait(false);

@@ -56,6 +56,11 @@ internal sealed class AgentJoins(
         }
 
         RequireWritableLog(request);
+        if (caller.TokenDoubt is { } doubt)
+        {
+            throw AgentCall.Unavailable(doubt);
+        }
+
         await earlierCluster.RecordAsync(wire, stop).ConfigureAwait(false);
         if (await RefusalAsync(request, stop).ConfigureAwait(false) is { } refusal)
         {

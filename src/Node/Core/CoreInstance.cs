@@ -71,15 +71,15 @@ internal sealed class CoreInstance : IAsyncDisposable
         jobs = new JobThread(Post);
         var (machine, runner) = (start.NewMachine(), NewRunner(sources));
         runner.Archive?.Follow(start.Stored, options.Protocol, ledger);
-        var certificates = services.GetService<Security.CertificateWatcher>();
-        certificates?.Follow(machine.Revocations);
+        var revocations = services.GetService<Security.RevocationKeeper>();
+        revocations?.Follow(machine.Book);
         var current = services.GetRequiredService<CurrentMap>();
         current.Follow(machine);
         loop = new NodeLoop(
             machine,
             effects =>
             {
-                certificates?.Follow(machine.Revocations);
+                revocations?.Follow(machine.Book);
                 current.Follow(machine);
                 runner.Run(effects);
                 if (machine.NeedsNewDiskId)

@@ -1,4 +1,5 @@
 using ClusterRas.Security;
+using Grpc.Core;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -17,6 +18,7 @@ internal static class AccessRules
                     .RequireAssertion(check =>
                         check.Resource is HttpContext http
                         && RoleFor(http) is { } role
+                        && TokenRefusal(http) is null
                         && (
                             Caller.Of(http).Has(role)
                             || (AdmitsNodes(http) && Caller.Of(http).Has(AccessRole.Node))
@@ -76,9 +78,41 @@ internal static class AccessRules
             _ => null,
         };
 
+    /// <summary>Why a valid token may not make this request here, whatever its role; null: it may, or the caller has none.</summary>
+    public static Status? TokenRefusal(HttpContext context) =>
+        Caller.Of(context) is { HasToken: true } caller
+            ? RouteOf(context) switch
+            {
+                // The token would stop working halfway.
+                ["clusterras.v1.Restore", _] => new(
+                    StatusCode.PermissionDenied,
+                    "a restore ends all earlier tokens, so it needs an admin's certificate, such as cluster/admin from rasctl init"
+                ),
+                var route when caller.TokenDoubt is { } doubt && !AllowsDoubt(route) => new(
+                    StatusCode.Unavailable,
+                    HttpMethods.IsPost(context.Request.Method) ? $"nothing was changed: {doubt}" : doubt
+                ),
+                _ => null,
+            }
+            : null;
+
     /// <summary>The console's scripts and styles, which show the sign-in form. They are the same in every cluster, so anybody may load them.</summary>
     public static bool IsPageFile(HttpContext context) =>
         Authenticator.UsesTls(context) && context.GetEndpoint() is RouteEndpoint { RoutePattern.RawText: "/{file?}" };
+
+    /// <summary>What a token may do although it may have been revoked.</summary>
+    private static bool AllowsDoubt(string[]? route) =>
+        route switch
+        {
+            ["clusterras.v1.Cluster", "GetStatus"] or ["grpc.health.v1.Health", _] or ["metrics"] => true,
+            // These are the same in every cluster.
+            [_, "ServerReflectionInfo"] or ["{file?}"] => true,
+            // A ticket can do no more than its token, and signing out must always work.
+            ["api", "session"] => true,
+            // It refuses the token itself, once it has noted that the node is alive.
+            ["clusterras.v1.Agents", "Join"] => true,
+            _ => false,
+        };
 
     /// <summary>The Join RPC refuses these itself, once it has read which node is asking.</summary>
     private static bool IsLapsedJoin(HttpContext context, AccessRole needed) =>

@@ -12,6 +12,7 @@ internal sealed class Authenticator(
     CallerLimits limits,
     AgentLogin agents,
     TokenLogin tokens,
+    FirstCatchUp catchUp,
     CurrentMap map,
     NodeOptions options
 )
@@ -23,8 +24,25 @@ internal sealed class Authenticator(
         var token = Presented(context, "Bearer ");
         var ticket = isConsole ? Presented(context, "Session ") : null;
         var certificate = context.Features.Get<ITlsConnectionFeature>()?.ClientCertificate;
+        var isAgent = token?.StartsWith(AgentCredentials.Prefix, StringComparison.Ordinal) == true;
+
+        // Before the trust store is read, so that it has the revocations which catching up brings.
+        var isInDoubt =
+            !isAgent
+            && (token ?? ticket) is not null
+            && !await catchUp.IsDoneSoonAsync(context.RequestAborted).ConfigureAwait(false);
         var trust = certificates.Current.Trust;
         var caller = await IdentifyAsync().ConfigureAwait(false);
+        if (isInDoubt && caller.HasToken)
+        {
+            caller = caller with
+            {
+                TokenDoubt =
+                    $"{options.Node.Name} has not caught up with the cluster since its start, so it cannot tell whether a token is revoked;"
+                    + " try again, ask another server, or use a certificate",
+            };
+        }
+
         context.Features.Set(caller);
         Caller.AuditName = caller.Name;
         if (caller is { Credential: null, IsInsecure: false })
@@ -74,9 +92,9 @@ internal sealed class Authenticator(
 
             try
             {
-                if (token?.StartsWith(AgentCredentials.Prefix, StringComparison.Ordinal) == true)
+                if (isAgent)
                 {
-                    return agents.Identify(token);
+                    return agents.Identify(token!);
                 }
 
                 var verified = await VerifyAsync(trust).ConfigureAwait(false);

@@ -47,6 +47,12 @@ internal sealed record Caller(Credential? Credential, string Failure = "")
     /// <summary>This server cannot check its credential yet; another may.</summary>
     public bool IsUndecided { get; init; }
 
+    /// <summary>It presented a token, or a ticket that holds one.</summary>
+    public bool HasToken => Token is not null || HasTicket;
+
+    /// <summary>Why this server cannot tell yet whether its token is revoked; null: it can.</summary>
+    public string? TokenDoubt { get; init; }
+
     public string? Name => IsLocalRoot ? $"root@{Credential?.Name}" : Credential?.Name;
 
     public static Caller Of(HttpContext context) =>

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using ClusterRas.Protocol;
 using ClusterRas.Security;
 
 namespace ClusterRas.Node.Security;
@@ -19,7 +18,6 @@ internal sealed class CertificateWatcher(NodeCertificate first, ILogger log)
     private readonly ConcurrentDictionary<Lease, TrustStore> leases = [];
     private volatile NodeCertificate current = first;
     private readonly Lock gate = new();
-    private volatile RevocationRecord replicated = RevocationRecord.Empty;
     private string? loaded;
     private string? lastError;
     private (string?, int, bool, DateTime) lastWarning;
@@ -29,28 +27,12 @@ internal sealed class CertificateWatcher(NodeCertificate first, ILogger log)
     /// <summary>Why the files on disk are not in use; null: they are.</summary>
     public string? ReloadError => lastError;
 
-    /// <summary>What the log has revoked.</summary>
-    public RevocationRecord Replicated => replicated;
-
-    /// <summary>Has the credentials of all open requests verified again, within the next interval.</summary>
-    public void RecheckConnections()
+    /// <summary>Refuses these from the next request on, and closes their open requests within the next interval.</summary>
+    public void Enforce(RevocationSet revocations)
     {
         lock (gate)
         {
-            current = WithReplicated(current);
-        }
-    }
-
-    /// <summary>Refuses what the log has revoked, from the next request on. Called after each step of the core.</summary>
-    public void Follow(RevocationRecord revocations)
-    {
-        if (!ReferenceEquals(revocations, replicated))
-        {
-            lock (gate)
-            {
-                replicated = revocations;
-                current = WithReplicated(current);
-            }
+            current = current with { Trust = current.Trust.Revoking(revocations) };
         }
     }
 
@@ -87,12 +69,12 @@ internal sealed class CertificateWatcher(NodeCertificate first, ILogger log)
                 var next = NodeCertificate.Load(current.Directory, current.Credential.Cluster, current.Credential.Name);
                 if (next.Credential.Serial != current.Credential.Serial)
                 {
-                    WithReplicated(next).Trust.Verify(next.Certificate);
+                    WithRevocations(next).Trust.Verify(next.Certificate);
                 }
 
                 lock (gate)
                 {
-                    (current, loaded) = (WithReplicated(next), content);
+                    (current, loaded) = (WithRevocations(next), content);
                 }
 
                 log.CertificateLoaded(next.Credential.Serial, next.Directory, next.Credential.Expires);
@@ -109,17 +91,17 @@ internal sealed class CertificateWatcher(NodeCertificate first, ILogger log)
         }
     }
 
-    private NodeCertificate WithReplicated(NodeCertificate files) =>
+    private NodeCertificate WithRevocations(NodeCertificate files) =>
         files with
         {
-            Trust = files.Trust.Revoking(replicated.Serials, replicated.Holders, replicated.TokenSerials),
+            Trust = files.Trust.Revoking(current.Trust.Revocations),
         };
 
     // After each change, and daily.
     private void Warn()
     {
         var now = DateTime.UtcNow;
-        var state = (loaded, replicated.Serials.Count, current.Credential.Expires < now, now.Date);
+        var state = (loaded, current.Trust.Revocations.Serials.Count, current.Credential.Expires < now, now.Date);
         if (state == lastWarning)
         {
             return;

@@ -79,7 +79,7 @@ internal sealed class OidcLogin : IDisposable
 
         var name = NameOf(user);
         var credential = new Credential(cluster, RoleOf(user, name), name, $"oidc {name}", unverified.ValidTo);
-        return trust.RequireCurrentToken(credential, EarliestIssue(user));
+        return trust.RequireCurrentToken(credential, IssueTimeOf(user));
     }
 
     public void Dispose() => bearer.Dispose();
@@ -96,8 +96,8 @@ internal sealed class OidcLogin : IDisposable
         }
     }
 
-    /// <summary>In Unix milliseconds by our clock, so that a token from before a revocation never passes for a later one.</summary>
-    private static long EarliestIssue(ClaimsPrincipal user)
+    /// <summary>It starts early enough that a token from before a revocation never passes for a later one.</summary>
+    private static IssueTime IssueTimeOf(ClaimsPrincipal user)
     {
         if (!double.TryParse(Values(user, "iat").FirstOrDefault(), CultureInfo.InvariantCulture, out var seconds))
         {
@@ -106,7 +106,7 @@ internal sealed class OidcLogin : IDisposable
 
         var earliest = (seconds * 1000) - ClockSkew.TotalMilliseconds;
         return earliest <= DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()
-            ? (long)earliest
+            ? new((long)earliest, (long)(seconds * 1000) + 999)
             : throw new CredentialException("the token is not valid yet; check the clocks");
     }
 

@@ -39,6 +39,12 @@ internal sealed class Refusals(ILoggerFactory logs) : IAuthorizationMiddlewareRe
             return WriteAsync(context, StatusCode.Unavailable, caller.Failure);
         }
 
+        if (needed is { } wanted && caller.Has(wanted) && AccessRules.TokenRefusal(context) is { } refusal)
+        {
+            log.RequestRefused(address, refusal.Detail);
+            return WriteAsync(context, refusal.StatusCode, refusal.Detail);
+        }
+
         var reason = (caller.Credential, needed) switch
         {
             (null, _) => caller.Failure,

@@ -1,74 +1,139 @@
 using ClusterRas.Fabric;
 using ClusterRas.Local;
+using ClusterRas.Node.Services;
 using ClusterRas.Protocol;
+using ClusterRas.Security;
 
 namespace ClusterRas.Node.Security;
 
-/// <summary>Commits the serial numbers of this node's revocation list to the log, so that every node refuses them.</summary>
+/// <summary>Commits the revocations that this server has and the log lacks, so that every server refuses them.</summary>
+/// <remarks>They come from its ca.crl, from a ledger that was lost, or from a sign-out without a master.</remarks>
 internal sealed class RevocationPublisher(
     CertificateWatcher certificates,
+    RevocationKeeper revocations,
+    FirstCatchUp catchUp,
+    CurrentMap map,
     StatusFeed feed,
     ClusterClient cluster,
     ILogger log
 )
 {
+    private const string Repeated = "repeated after the ledger was lost";
+
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan IntervalAfterRefusal = TimeSpan.FromSeconds(5);
+
+    private volatile bool isLedgerFull;
+
+    /// <summary>The requests that put these revocations into the log.</summary>
+    /// <param name="room">How many more revocations the log takes. Sessions have their own limit.</param>
+    public static IEnumerable<EntryPayload> Requests(
+        RevocationSet missing,
+        int room,
+        string by,
+        LogIndex commit,
+        long nowUnixMs
+    )
+    {
+        // An order revokes a name up to the time of its audit details. The present time would hit the tokens that replaced the revoked ones.
+        var orders = missing
+            .Holders.Select(one => Order(OrderKind.RevokeHolder, one.Key, one.Value))
+            .Concat(missing.TokenSerials.Select(serial => Order(OrderKind.RevokeSerial, serial, nowUnixMs)))
+            .Take(room)
+            .ToList();
+
+        // All or none, or the long list of a shared CA would leave no room for rasctl token revoke.
+        var serials = missing.Serials.Count <= room - orders.Count ? missing.Serials : [];
+        return
+        [
+            .. orders,
+            .. serials
+                .Chunk(RevocationRecord.BatchMax)
+                .Select(batch => new EntryPayload.Revoked([.. batch])
+                {
+                    Warrant = new(by, "listed in ca.crl", nowUnixMs),
+                }),
+            .. missing.Sessions.Select(one => new EntryPayload.SessionEnded(
+                one.Key,
+                one.Value.Holder,
+                one.Value.UntilUnixMs,
+                nowUnixMs
+            )),
+        ];
+
+        EntryPayload.OrderRequested Order(OrderKind kind, string subject, long unixMs) =>
+            new(NodeOrders.New(kind, new Warrant(by, Repeated, unixMs)) with { Subject = subject }, commit);
+    }
 
     public async Task RunAsync(CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(Interval);
-        while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
+        // Before that, the log may have what this server's copy lacks.
+        await catchUp.Done.WaitAsync(stop).ConfigureAwait(false);
+        while (true)
         {
-            if (certificates.Current.Trust.Revoked.Count > 0)
-            {
-                await PublishAsync(await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false), stop)
-                    .ConfigureAwait(false);
-            }
+            var wasRefused = await PublishAsync(stop).ConfigureAwait(false);
+            await Task.Delay(wasRefused ? IntervalAfterRefusal : Interval, stop).ConfigureAwait(false);
         }
     }
 
     public IEnumerable<HealthProblem> Problems(NodeStatus status)
     {
-        if (status.Master is not null && Obstacle(status) is { } reason)
+        if (isLedgerFull)
         {
             var node = status.OwnName();
             yield return HealthProblem.Warning(
                 "revocations_local",
                 node,
-                $"the revocation list of {node} is not replicated, because {reason}",
-                "until that changes, make sure that every node has the same ca.crl"
+                $"some revocations of {node} are not replicated, because the ledger holds at most {RevocationRecord.CountMax} revocations",
+                "revoke them with rasctl pki revoke, and make sure that every node has the same ca.crl"
             );
         }
     }
 
-    private async Task PublishAsync(NodeStatus status, CancellationToken stop)
+    /// <returns>The master refused something.</returns>
+    private async Task<bool> PublishAsync(CancellationToken stop)
     {
-        foreach (var batch in Obstacle(status) is null ? Missing(status).Chunk(RevocationRecord.BatchMax) : [])
+        var (unlogged, now) = (Unlogged(), ClusterTime.UnixMs);
+        if (
+            unlogged is
+            { Serials.IsEmpty: true, TokenSerials.IsEmpty: true, Holders.IsEmpty: true, Sessions.IsEmpty: true }
+        )
         {
-            var request = new EntryPayload.Revoked([.. batch])
-            {
-                Warrant = new($"rasd@{status.OwnName()}", "listed in ca.crl", ClusterTime.UnixMs),
-            };
-            if (!(await cluster.CommitAsync(request, CommitPolicy.Repeatable, stop).ConfigureAwait(false)).IsCommitted)
-            {
-                return;
-            }
-
-            log.RevocationsReplicated(batch.Length);
+            isLedgerFull = false;
+            return false;
         }
+
+        // Unlike the shared copy of the book, the status cannot be a step behind what the keeper has from the log.
+        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        if (!status.IsBootRegistered)
+        {
+            return false;
+        }
+
+        var missing = unlogged.MissingFrom(status.Book.Revocations, now);
+        var room = RevocationRecord.CountMax - status.Book.Revocations.Count;
+        isLedgerFull = missing.Serials.Count + missing.TokenSerials.Count + missing.Holders.Count > room;
+        var wasRefused = false;
+        foreach (var request in Requests(missing, room, $"rasd@{status.OwnName()}", status.CommitIndex, now))
+        {
+            var result = await cluster.CommitAsync(request, CommitPolicy.Repeatable, stop).ConfigureAwait(false);
+            wasRefused |= !result.IsCommitted;
+            if (result.IsCommitted && request is EntryPayload.Revoked revoked)
+            {
+                log.RevocationsReplicated(revoked.Serials.Count);
+            }
+        }
+
+        return wasRefused;
     }
 
-    private IEnumerable<string> Missing(NodeStatus status) =>
-        certificates.Current.Trust.Revoked.Where(serial =>
-            RevocationRecord.IsSerial(serial) && !status.Book.Revocations.Serials.Contains(serial)
-        );
-
-    private string? Obstacle(NodeStatus status) =>
-        Missing(status).Take(RevocationRecord.CountMax + 1).Count() switch
-        {
-            0 => null,
-            var missing when missing + status.Book.Revocations.Count > RevocationRecord.CountMax =>
-                $"the ledger holds at most {RevocationRecord.CountMax} revocations",
-            _ => null,
-        };
+    private RevocationSet Unlogged()
+    {
+        var logged = map.Book.Revocations;
+        var unlogged = revocations.Known.MissingFrom(logged, ClusterTime.UnixMs);
+        var listed = certificates
+            .Current.Trust.Listed.Where(serial => RevocationRecord.IsSerial(serial) && !logged.Serials.Contains(serial))
+            .Take(RevocationRecord.CountMax + 1);
+        return unlogged with { Serials = unlogged.Serials.Union(listed) };
+    }
 }

@@ -24,6 +24,16 @@ internal static partial class SecurityLog
     )]
     public static partial void RevocationsReplicated(this ILogger log, int count);
 
+    /// <summary group="Security">The file in which revocations outlast the ledger is damaged or cannot be written.
+    /// The revocations in the ledger still apply.</summary>
+    /// <remarks>Check the disk of the data directory, and see rasctl health.</remarks>
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        EventName = "auth.revocations_file",
+        Message = "Cannot {Operation} the saved revocations in {Path}: {Reason}"
+    )]
+    public static partial void RevocationFileFailed(this ILogger log, string operation, string path, string reason);
+
     /// <summary group="Security">The changed TLS files are unusable. The previous ones, with their revocation list,
     /// stay in use.</summary>
     /// <remarks>Harmless while files are being copied. Otherwise fix the named file before rasd restarts.</remarks>

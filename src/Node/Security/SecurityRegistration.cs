@@ -24,7 +24,7 @@ internal static class SecurityRegistration
                 .AddSingleton<Authenticator>()
                 .AddSingleton(_ => new SessionTickets(options.ClusterKeys))
                 .AddSingleton<SignOuts>()
-                .AddWorker("sign-out", (provider, stop) => provider.GetRequiredService<SignOuts>().RunAsync(stop))
+                .AddRevocations(options)
                 .AddSingleSignOn(options)
                 .AddSingleton<TokenLogin>()
                 .AddSingleton<RotationAudit>()
@@ -34,16 +34,6 @@ internal static class SecurityRegistration
                 .AddSingleton<ILinkSecurity, PeerSecurity>()
                 .AddSingleton<IConsoleAccess, ConsoleLogin>()
                 .AddAccessRules()
-                .AddSingleton(provider => new RevocationPublisher(
-                    provider.GetRequiredService<CertificateWatcher>(),
-                    provider.GetRequiredService<StatusFeed>(),
-                    provider.GetRequiredService<ClusterClient>(),
-                    provider.Logger("tls")
-                ))
-                .AddProblemSource(provider => provider.GetRequiredService<RevocationPublisher>().Problems)
-                .AddWorker("revocation publisher", (provider, stop) =>
-                    provider.GetRequiredService<RevocationPublisher>().RunAsync(stop)
-                )
                 .AddProblemSource(provider =>
                     status => TlsProblems.Of(status.OwnName(), provider.GetRequiredService<CertificateWatcher>())
                 )
@@ -72,6 +62,35 @@ internal static class SecurityRegistration
             app.Services.Logger("tls").TlsOptional();
         }
     }
+
+    private static IServiceCollection AddRevocations(this IServiceCollection services, NodeOptions options) =>
+        services
+            .AddSingleton(provider => new RevocationKeeper(
+                new(options.DataFolder),
+                provider.GetRequiredService<CertificateWatcher>().Enforce,
+                provider.Logger("auth")
+            ))
+            .AddProblemSource(provider =>
+                status => provider.GetRequiredService<RevocationKeeper>().Problems(status.OwnName())
+            )
+            .AddWorker("revocation keeper", (provider, stop) =>
+                provider.GetRequiredService<RevocationKeeper>().RunAsync(stop)
+            )
+            .AddSingleton<FirstCatchUp>()
+            .AddWorker("first catch-up", (provider, stop) => provider.GetRequiredService<FirstCatchUp>().RunAsync(stop))
+            .AddSingleton(provider => new RevocationPublisher(
+                provider.GetRequiredService<CertificateWatcher>(),
+                provider.GetRequiredService<RevocationKeeper>(),
+                provider.GetRequiredService<FirstCatchUp>(),
+                provider.GetRequiredService<CurrentMap>(),
+                provider.GetRequiredService<StatusFeed>(),
+                provider.GetRequiredService<ClusterClient>(),
+                provider.Logger("tls")
+            ))
+            .AddProblemSource(provider => provider.GetRequiredService<RevocationPublisher>().Problems)
+            .AddWorker("revocation publisher", (provider, stop) =>
+                provider.GetRequiredService<RevocationPublisher>().RunAsync(stop)
+            );
 
     private static IServiceCollection AddSingleSignOn(this IServiceCollection services, NodeOptions options) =>
         options.Oidc is not { } oidc

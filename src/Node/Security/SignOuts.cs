@@ -4,15 +4,15 @@ using ClusterRas.Security;
 
 namespace ClusterRas.Node.Security;
 
+/// <param name="IsEndedHere">This server refuses the session from now on.</param>
+/// <param name="Problem">Why some server may still accept it; null: the log has its end.</param>
+internal readonly record struct SignOutResult(bool IsEndedHere, string? Problem);
+
 /// <summary>Ends console sessions: on this server at once, and on all others through the log.</summary>
-internal sealed class SignOuts(CertificateWatcher certificates, ClusterClient cluster)
+/// <remarks>The <see cref="RevocationPublisher"/> repeats a sign-out that was not committed.</remarks>
+internal sealed class SignOuts(RevocationKeeper revocations, ClusterClient cluster)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
-
-    private readonly PendingSignOuts pending = new(
-        (end, stop) => TryCommitAsync(cluster, end, stop),
-        certificates.RecheckConnections
-    );
 
     /// <exception cref="CredentialException">The session has expired or was ended.</exception>
     public void RequireLive(ConsoleSession session)
@@ -22,43 +22,29 @@ internal sealed class SignOuts(CertificateWatcher certificates, ClusterClient cl
             throw new CredentialException($"the session expired at {session.Expires:u}");
         }
 
-        // In this order: an entry leaves the first only once it is in the second.
-        if (pending.Contains(session.Id) || certificates.Replicated.Sessions.Contains(session.Id))
+        if (revocations.Known.Sessions.ContainsKey(session.Id))
         {
             throw new CredentialException("the session was ended by signing out");
         }
     }
 
-    public Task<SignOutResult> EndAsync(ConsoleSession session, string holder, CancellationToken stop)
+    public async Task<SignOutResult> EndAsync(ConsoleSession session, string holder, CancellationToken stop)
     {
-        var end = new EntryPayload.SessionEnded(
-            session.Id,
-            holder,
-            session.Expires.ToUnixTimeMilliseconds(),
-            ClusterTime.UnixMs
-        );
-        return pending.EndAsync(end, stop);
-    }
-
-    /// <summary>Repeats the sign-outs that the log does not have yet.</summary>
-    public async Task RunAsync(CancellationToken stop)
-    {
-        using var timer = new PeriodicTimer(Patience);
-        while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
-        {
-            await pending.RetryAsync(stop).ConfigureAwait(false);
-        }
-    }
-
-    private static async Task<string?> TryCommitAsync(
-        ClusterClient cluster,
-        EntryPayload.SessionEnded end,
-        CancellationToken stop
-    )
-    {
+        var until = session.Expires.ToUnixTimeMilliseconds();
+        var isKept = revocations.TryEnd(session.Id, new(holder, until));
+        var end = new EntryPayload.SessionEnded(session.Id, holder, until, ClusterTime.UnixMs);
         var result = await cluster
             .CommitAsync(end, CommitPolicy.Repeatable.Within(Patience), stop)
             .ConfigureAwait(false);
-        return result.IsCommitted ? null : result.Reason;
+        if (result.IsCommitted || isKept)
+        {
+            return new(IsEndedHere: true, result.IsCommitted ? null : result.Reason);
+        }
+
+        return new(
+            IsEndedHere: false,
+            $"the session is still valid on every server, because this one already has {RevocationKeeper.PendingSignOutsMax} pending sign-outs and {result.Reason};"
+                + " to end it, have its token revoked with rasctl token revoke"
+        );
     }
 }

@@ -31,7 +31,10 @@ internal sealed class ClusterService(
 
     /// <inheritdoc />
     public override async Task<V1.Status> GetStatus(V1.GetStatusRequest request, ServerCallContext context) =>
-        view.Of(await feed.ReadAsync().ConfigureAwait(false));
+        Security.LimitedStatus.For(
+            context.GetHttpContext().Features.Get<Security.Caller>(),
+            view.Of(await feed.ReadAsync().ConfigureAwait(false))
+        );
 
     /// <inheritdoc />
     public override Task<V1.ListIncidentsReply> ListIncidents(

@@ -17,6 +17,10 @@ internal sealed class ConsoleCall(HttpContext http, CancellationToken stop) : Se
     protected override WriteOptions? WriteOptionsCore { get; set; }
     protected override AuthContext AuthContextCore { get; } = new(null, []);
 
+    // GetHttpContext() looks for this key.
+    protected override IDictionary<object, object> UserStateCore { get; } =
+        new Dictionary<object, object> { ["__HttpContext"] = http };
+
     protected override ContextPropagationToken CreatePropagationTokenCore(ContextPropagationOptions? options) =>
         throw new NotSupportedException();
 

@@ -16,6 +16,9 @@ public sealed record EndedSessions
     /// <summary>How many the log has ever ended.</summary>
     public int Total { get; private init; }
 
+    /// <summary>Those that are kept, in no order.</summary>
+    public IEnumerable<EntryPayload.SessionEnded> Entries => All.Values.Select(static one => one.End);
+
     /// <summary>The entries that a snapshot must keep. The newest is always among them.</summary>
     internal IEnumerable<LogIndex> Retained => All.Values.Select(static one => one.Index);
 

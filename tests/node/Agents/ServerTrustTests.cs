@@ -44,7 +44,7 @@ public sealed class ServerTrustTests : IDisposable
         var (trust, revoked, foreign) = (Open(boot: 1), Issue(newCa), Issue(newCa, "other"));
 
         Vouch(revoked, agoMs: 1000);
-        var files = Files.Revoking([Credential.Of(revoked).Serial]);
+        var files = Files.Revoking(new() { Serials = [Credential.Of(revoked).Serial] });
         Should.Throw<CredentialException>(() => trust.Verify(files, revoked)).Message.ShouldContain("revoked");
         Vouch(foreign);
         Should.Throw<CredentialException>(() => trust.Verify(Files, foreign)).Message.ShouldContain("cluster other");

@@ -67,6 +67,7 @@ clusterras_health_harmless:
   - notification_dropped
   - notification_delayed
   - tls_files
+  - revocations_file
   - insecure
   - handler_missing
   - store_failed
