@@ -16,6 +16,25 @@ public sealed class ReachTests
     }
 
     [Fact]
+    public async Task Asking_FirstNodeCannotCheckTheToken_AsksTheSecondUnlessTheStatusIsEnough()
+    {
+        var behind = Samples.Status("n01");
+        behind.TokenRefusal = "n01 has not caught up";
+        await using var first = await FakeNode.StartAsync(behind);
+        await using var second = await FakeNode.StartAsync(Samples.Status("n02"));
+        using var map = Map.Of(first.Address, second.Address);
+
+        var list = await Run.OfAsync("events", "list", "--topology", map.Path);
+        var named = await Run.OfAsync("events", "list", "--topology", map.Path, "--node", "n01");
+        var status = await Run.OfAsync("status", "--topology", map.Path, "--node", "n01");
+
+        (list.ExitCode, named.ExitCode, status.ExitCode).ShouldBe((0, 1, 0));
+        list.Error.ShouldStartWith("rasctl: asked n02");
+        named.Error.ShouldMatch("has not caught up.*\n.*use a certificate");
+        first.Requests.ShouldBeEmpty();
+    }
+
+    [Fact]
     public async Task Asking_FirstNodeFrozen_AsksTheSecondBesideIt()
     {
         await using var first = await FakeNode.StartAsync(Samples.Status("n01"));
