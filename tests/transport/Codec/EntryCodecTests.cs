@@ -34,8 +34,8 @@ public sealed class EntryCodecTests
     [Fact]
     public void Payload_OfALaterVersion_IsKeptAsItsBytes()
     {
-        // Field 1000 holding two bytes, then field 1001 holding the number 1.
-        byte[] bytes = [0xc2, 0x3e, 0x02, 0x07, 0x08, 0xc8, 0x3e, 0x01];
+        // Field 1000 holding two bytes, then field 1002 holding the number 1.
+        byte[] bytes = [0xc2, 0x3e, 0x02, 0x07, 0x08, 0xd0, 0x3e, 0x01];
 
         EntryCodec.TryDecodePayload(bytes, out var payload, out var reason).ShouldBeTrue(reason);
 
@@ -50,7 +50,7 @@ public sealed class EntryCodecTests
         {
             FellSilent = new V1.FellSilent { Incident = 3, Life = new V1.Life() },
         };
-        byte[] bytes = [.. wire.ToByteArray(), 0xc8, 0x3e, 0x01];
+        byte[] bytes = [.. wire.ToByteArray(), 0xd0, 0x3e, 0x01];
 
         EntryCodec.TryDecodePayload(bytes, out _, out var reason).ShouldBeFalse();
 
