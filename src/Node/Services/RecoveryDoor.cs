@@ -75,18 +75,24 @@ internal sealed class RecoveryDoor(StatusFeed feed, StatusView view, CurrentMap 
         CancellationToken stop
     )
     {
-        // Emptied servers may have bootstrapped before they noticed the loss. Then only the admin's decision is missing.
-        var acceptsLoss = startsEmpty && map.Book.LostHistory.IsUnconfirmed;
-        var after = await OrderAsync(
-                nonce =>
-                    acceptsLoss
-                        ? new Input.Asked(nonce, new EntryPayload.LedgerLossAccepted(warrant))
-                        : new Input.FoundingOrdered(nonce, without, warrant) { StartsEmpty = startsEmpty },
-                "committed",
-                "it may still complete",
-                stop
-            )
-            .ConfigureAwait(false);
+        NodeStatus after;
+        if (startsEmpty && map.Book.LostHistory.IsUnconfirmed)
+        {
+            // Emptied servers have bootstrapped before they noticed the loss, so only the admin's decision is missing.
+            await cluster.CommitOrThrowAsync(new EntryPayload.LedgerLossAccepted(warrant), stop).ConfigureAwait(false);
+            after = await feed.ReadAsync().ConfigureAwait(false);
+        }
+        else
+        {
+            after = await OrderAsync(
+                    nonce => new Input.FoundingOrdered(nonce, without, warrant) { StartsEmpty = startsEmpty },
+                    "committed",
+                    "it may still complete",
+                    stop
+                )
+                .ConfigureAwait(false);
+        }
+
         var shown = view.Of(after);
         return new V1.InitReply
         {
