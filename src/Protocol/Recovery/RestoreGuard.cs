@@ -64,7 +64,11 @@ public sealed record RestoreGuard(ClusterId Cluster, (Term Term, LogIndex Index)
         var incidents = book.Incidents.Values.Count(static one =>
             !one.IsDrill && one.Condition is null or { Condition.Type: Condition.Quarantine }
         );
-        var orders = book.Audit.Acts.Count(static act => act.Payload is EntryPayload.Ordered or EntryPayload.Muted);
+
+        // Each server also keeps the revocations outside its ledger, so a restore does not lose them.
+        var orders = book.Audit.Acts.Count(static act =>
+            act.Payload is EntryPayload.Ordered { Order.Revokes: false } or EntryPayload.Muted
+        );
         return incidents + orders == 0 ? null : $"incidents: {incidents}, operator orders: {orders}";
     }
 
