@@ -68,7 +68,8 @@ internal sealed partial class RaftMachine
 
             var node = progress.GetKeyAtIndex(at);
             var takesMore = IsAnswering(peer) && peer.HasRoom && outlet.Now >= peer.SnapshotUntil;
-            if (takesMore && (IsVoterNode(node) ? BatchFor(node, peer.Next) > 0 : IsFarBehind(peer)))
+            var needsSnapshot = peer.Next.CompareTo(log.SnapshotIndex) <= 0;
+            if (takesMore && (IsVoterNode(node) ? needsSnapshot || BatchFor(node, peer.Next) > 0 : IsFarBehind(peer)))
             {
                 SendAppend(node, peer);
             }
