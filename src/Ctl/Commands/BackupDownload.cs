@@ -59,11 +59,12 @@ internal sealed class BackupDownload(ReachedNode node, TimeSpan timeout, Cancell
     {
         HistorySummary? summary = null;
         await ReadAsync(
-            options => node.Statistics.GetHistory(new() { SummaryOnly = extras is null }, options),
+            options => node.Statistics.GetHistory(new(), options),
             part =>
             {
                 summary ??= part.Summary;
                 extras?.AddHistory(part.ToByteArray());
+                Missing.AddDamaged(part);
             },
             advice
         );

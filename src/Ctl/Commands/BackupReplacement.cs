@@ -50,11 +50,16 @@ internal static class BackupReplacement
             return null;
         }
 
-        var isWorse = !missing.IsEmpty && MissingData.OfBackup(path, isLedgerOnly: old.Contents is null).IsEmpty;
-        return Loss(old, next)
-            ?? LossOfExtras(path, draft)
-            ?? (isWorse ? $"it is complete, and the new backup is not: {missing}" : null);
+        return Loss(old, next) ?? LossOfExtras(path, draft) ?? (missing.IsEmpty ? null : Loss(path, old, missing));
     }
+
+    private static string? Loss(string path, LedgerVerification old, MissingData missing) =>
+        MissingData.OfBackup(path, isLedgerOnly: old.Contents is null) switch
+        {
+            { IsEmpty: true } => $"it is complete, and the new backup is not: {missing}",
+            var before when missing.HasDamageBeyond(before) => $"the new backup has damage that it does not have: {missing}",
+            _ => null,
+        };
 
     private static string? LossOfExtras(string path, string draft)
     {
@@ -78,11 +83,10 @@ internal static class BackupReplacement
             .Any(gap => gap.UntilUnixMs > 0 && gap.AfterIndex < old.LogIndex && !old.Gaps.Contains(gap));
 
     private static ArchiveExtent? ExtentOf(BackupExtras extras) =>
-        extras.History().Select(static bytes => HistoryPart.Parser.ParseFrom(bytes).Summary?.Archive).FirstOrDefault();
+        extras.History().FirstOrDefault()?.Summary?.Archive;
 
     private static int ArchiveRows(BackupExtras extras) =>
         extras
             .History()
-            .Select(static bytes => HistoryPart.Parser.ParseFrom(bytes))
             .Sum(static part => part.Boots.Count + part.Outages.Count + part.Incidents.Count + part.Acts.Count);
 }

@@ -143,6 +143,10 @@ internal static class LedgerCommands
             // Texts are not checked: a server holds only its share of them.
             using var archive = ArchiveReader.OpenIfPresent(path);
             missing.AddArchive(archive?.Summary);
+            foreach (var part in archive?.Export(after: 0, countUpTo: 0) ?? [])
+            {
+                missing.Damaged.AddRange(part.Damaged);
+            }
         }
         catch (Exception error) when (error is SqliteException or IOException or UnauthorizedAccessException)
         {

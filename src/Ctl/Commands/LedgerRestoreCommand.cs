@@ -58,6 +58,8 @@ internal static class LedgerRestoreCommand
                 var (isJson, isDryRun) = (asking.IsJson(parsed), parsed.GetValue(dryRun));
                 var progress = isJson ? surroundings.Error : surroundings.Out;
                 Describe(progress, path, backup, contents, topology);
+                var missing = MissingData.OfBackup(path, isLedgerOnly: contents is null).Describe().ToList();
+                missing.ForEach(clause => progress.WriteLine(Printable.Of($"  incomplete:  {clause}")));
 
                 var target = new V1.RestoreTarget
                 {
@@ -82,6 +84,9 @@ internal static class LedgerRestoreCommand
                             json.WriteNumber("last_index", target.LastIndex);
                             json.WriteBoolean("dry_run", isDryRun);
                             json.WriteBoolean("already_restored", wasRestored);
+                            json.WriteStartArray("missing");
+                            missing.ForEach(json.WriteStringValue);
+                            json.WriteEndArray();
                         })
                         : Result(isDryRun, wasRestored)
                 );
@@ -150,8 +155,7 @@ internal static class LedgerRestoreCommand
         var extras = contents switch
         {
             null => "only the ledger, without the archive and attachment texts",
-            { MissingTextCount: 0 } => $"the archive and {contents.TextCount} attachment texts",
-            _ => $"the archive and {contents.TextCount} attachment texts; it lacks {contents.MissingTextCount} more",
+            _ => $"the archive and {contents.TextCount} attachment texts",
         };
         output.WriteLine(Printable.Of($"{path} ends at entry {backup.Last.Index}{time}. Anything later is lost."));
         output.WriteLine($"  contents:    {extras}");

@@ -104,7 +104,9 @@ internal sealed class ArchiveAccess(ArchiveKeeper keeper) : IDisposable
                 .StartAsync(() =>
                 {
                     using var reader = Open(status);
-                    return read(reader);
+                    var result = read(reader);
+                    keeper.NoteDamaged(reader.Damaged);
+                    return result;
                 })
                 .ConfigureAwait(false);
         }

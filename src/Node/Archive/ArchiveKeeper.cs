@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Threading.Channels;
 using ClusterRas.Evidence;
@@ -37,6 +38,8 @@ internal sealed partial class ArchiveKeeper(
     private readonly Channel<bool> due = Signal();
     private readonly Channel<bool> urgent = Signal();
     private readonly Channel<bool> gaps = Signal();
+    private readonly Channel<bool> damage = Signal();
+    private readonly ConcurrentDictionary<(V1.ArchiveTable, long), V1.DamagedRow> reportedRows = [];
     private readonly SemaphoreSlim gate = new(1);
     private readonly Lock gapGate = new();
     private ArchiveFile? file;
@@ -69,6 +72,9 @@ internal sealed partial class ArchiveKeeper(
 
     /// <summary>Has an item when the archive lacks entries that a peer may have.</summary>
     public ChannelReader<bool> Gaps => gaps.Reader;
+
+    /// <summary>Has an item when the summary lists a damaged row that it did not list before.</summary>
+    public ChannelReader<bool> Damage => damage.Reader;
 
     /// <summary>The archive has skipped entries, and the peers have not been asked for them yet.</summary>
     public bool AwaitsCopy => Index < Volatile.Read(ref restoredIndex) || hasNewGap;
@@ -115,6 +121,19 @@ internal sealed partial class ArchiveKeeper(
         }
     }
 
+    /// <summary>A reader has met these damaged rows.</summary>
+    public void NoteDamaged(IEnumerable<V1.DamagedRow> rows)
+    {
+        var listed = summary?.Archive.Damaged ?? [];
+        foreach (var row in rows.ExceptBy(listed.Select(DamagedRows.Key), DamagedRows.Key))
+        {
+            if (listed.Count + reportedRows.Count < DamagedRows.ListedMax && reportedRows.TryAdd(row.Key(), row))
+            {
+                due.Writer.TryWrite(true);
+            }
+        }
+    }
+
     public void NoteAskedPeers()
     {
         lock (gapGate)
@@ -142,27 +161,7 @@ internal sealed partial class ArchiveKeeper(
 
     /// <summary>Lends out the archive. New entries wait in the ledger meanwhile.</summary>
     /// <returns>False: a file could not be read or written, which <see cref="Problem"/> then says.</returns>
-    public async Task<bool> UseAsync(Func<ArchiveFile, Task> use, CancellationToken stop)
-    {
-        await gate.WaitAsync(stop).ConfigureAwait(false);
-        try
-        {
-            var open = await BlockingCall.StartAsync(Open).ConfigureAwait(false);
-            await use(open).ConfigureAwait(false);
-            (problem, wasSetAside) = (null, false);
-            Publish(open);
-            return true;
-        }
-        catch (Exception error) when (IsFileError(error))
-        {
-            await BlockingCall.StartAsync(() => Recover(error)).ConfigureAwait(false);
-            return false;
-        }
-        finally
-        {
-            gate.Release();
-        }
-    }
+    public Task<bool> UseAsync(Func<ArchiveFile, Task> use, CancellationToken stop) => UseAsync(use, needsRoom: true, stop);
 
     public async Task RunAsync(CancellationToken stop)
     {
@@ -172,7 +171,7 @@ internal sealed partial class ArchiveKeeper(
             await storm.WaitAsync(stop).ConfigureAwait(false);
             due.Reader.TryRead(out _);
             var (hasMore, committed) = (false, Volatile.Read(ref commitIndex));
-            var step = UseAsync(open => BlockingCall.StartAsync(() => hasMore = Step(open)), stop);
+            var step = UseAsync(open => BlockingCall.StartAsync(() => hasMore = Step(open)), needsRoom: false, stop);
             if (!await step.WaitAsync(stop).ConfigureAwait(false))
             {
                 await Task.Delay(problem is null ? TimeSpan.Zero : RetryEvery, stop).ConfigureAwait(false);
@@ -202,7 +201,31 @@ internal sealed partial class ArchiveKeeper(
 
     private static Channel<bool> Signal() => Channel.CreateBounded<bool>(1);
 
+    private static IOException NoRoom() => new($"under {FreeBytesMin >> 20} MiB are free");
+
     private static bool IsDue(long last, TimeSpan every) => last == 0 || Stopwatch.GetElapsedTime(last) >= every;
+
+    private async Task<bool> UseAsync(Func<ArchiveFile, Task> use, bool needsRoom, CancellationToken stop)
+    {
+        await gate.WaitAsync(stop).ConfigureAwait(false);
+        try
+        {
+            var open = await BlockingCall.StartAsync(() => Open(needsRoom)).ConfigureAwait(false);
+            await use(open).ConfigureAwait(false);
+            (problem, wasSetAside) = (null, false);
+            Publish(open);
+            return true;
+        }
+        catch (Exception error) when (IsFileError(error))
+        {
+            await BlockingCall.StartAsync(() => Recover(error)).ConfigureAwait(false);
+            return false;
+        }
+        finally
+        {
+            gate.Release();
+        }
+    }
 
     /// <summary>Has the ledger move its journal into the database, where the archive reads.</summary>
     private async Task FlushLedgerAsync(CancellationToken stop)
@@ -219,7 +242,7 @@ internal sealed partial class ArchiveKeeper(
         await asked.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private ArchiveFile Open()
+    private ArchiveFile Open(bool needsRoom)
     {
         if (file is null)
         {
@@ -227,11 +250,12 @@ internal sealed partial class ArchiveKeeper(
             Publish(file);
         }
 
-        // ramfs reports no size.
-        return new DriveInfo(Path.GetFullPath(folder)) is { TotalSize: > 0, AvailableFreeSpace: < FreeBytesMin }
-            ? throw new IOException($"under {FreeBytesMin >> 20} MiB are free")
-            : file;
+        return needsRoom && FreeBytes() < FreeBytesMin ? throw NoRoom() : file;
     }
+
+    // ramfs reports no size.
+    private long FreeBytes() =>
+        new DriveInfo(Path.GetFullPath(folder)) is { TotalSize: > 0 } drive ? drive.AvailableFreeSpace : long.MaxValue;
 
     /// <returns>True: more entries wait.</returns>
     private bool Step(ArchiveFile open)
@@ -245,6 +269,24 @@ internal sealed partial class ArchiveKeeper(
                 open.Verify();
             }
 
+            if (reportedRows.ToArray() is [_, ..] rows)
+            {
+                open.NoteDamaged(rows.Select(static row => row.Value));
+                Publish(open);
+                Array.ForEach(rows, row => reportedRows.TryRemove(row));
+            }
+
+            // Pruning is what may end a full disk, so it goes on while new entries wait in the ledger.
+            if (FreeBytes() < FreeBytesMin)
+            {
+                PruneIfDue(open, FreeBytes);
+                Publish(open);
+                if (FreeBytes() < FreeBytesMin)
+                {
+                    throw NoRoom();
+                }
+            }
+
             var committed = Volatile.Read(ref commitIndex);
             open.ClosedMax = closedMax;
             if (open.CatchUp(committed) && open.Summary.Archive.LogIndex < committed)
@@ -252,17 +294,7 @@ internal sealed partial class ArchiveKeeper(
                 return true;
             }
 
-            if (
-                open.Summary.Archive.LogIndex > 0
-                && core.Book.Founding is not null
-                && IsDue(prunedAt.Size, CheckSizeEvery / 2)
-            )
-            {
-                var byAge = IsDue(prunedAt.Age, CheckAgeEvery);
-                open.Prune(limits, byAge ? ClusterTime.UnixMs : null, core.Book.Incidents.Keys);
-                prunedAt = (Stopwatch.GetTimestamp(), byAge ? Stopwatch.GetTimestamp() : prunedAt.Age);
-            }
-
+            PruneIfDue(open, freeBytes: null);
             return false;
         }
         finally
@@ -271,10 +303,27 @@ internal sealed partial class ArchiveKeeper(
         }
     }
 
+    private void PruneIfDue(ArchiveFile open, Func<long>? freeBytes)
+    {
+        if (
+            open.Summary.Archive.LogIndex > 0
+            && core.Book.Founding?.Payload is EntryPayload.Founded founded
+            && open.Summary.Cluster == $"{founded.Cluster.Value:x32}"
+            && IsDue(prunedAt.Size, CheckSizeEvery / 2)
+        )
+        {
+            var byAge = IsDue(prunedAt.Age, CheckAgeEvery);
+            open.Prune(limits, byAge ? ClusterTime.UnixMs : null, core.Book.Incidents.Keys, freeBytes);
+            prunedAt = (Stopwatch.GetTimestamp(), byAge ? Stopwatch.GetTimestamp() : prunedAt.Age);
+        }
+    }
+
     private void Publish(ArchiveFile open)
     {
         var known = summary is { } before ? ArchiveGaps.Missed(before.Archive) : [];
         var isNewGap = ArchiveGaps.Missed(open.Summary.Archive).Except(known).Any();
+        var listed = (summary?.Archive.Damaged ?? []).Select(DamagedRows.Key);
+        var damaged = open.Summary.Archive.Damaged.ExceptBy(listed, DamagedRows.Key).ToList();
         lock (gapGate)
         {
             // The signal comes last: a copier that wakes and finds no gap in the summary waits for the next signal.
@@ -284,6 +333,12 @@ internal sealed partial class ArchiveKeeper(
             {
                 gaps.Writer.TryWrite(true);
             }
+        }
+
+        if (damaged.Count > 0)
+        {
+            LogDamaged(log, DamagedRows.Describe(damaged));
+            damage.Writer.TryWrite(true);
         }
 
         (progress.Index, progress.IsMigrated) = (Index, open.IsMigrated);
@@ -325,6 +380,12 @@ internal sealed partial class ArchiveKeeper(
     /// <remarks>Check the free space and permissions of the data directory. Other servers have their own archive.</remarks>
     [LoggerMessage(Level = LogLevel.Warning, EventName = "history.failed", Message = "{Problem}")]
     private static partial void LogFailed(ILogger log, string problem);
+
+    /// <summary group="Archive">Some records of this server's archive cannot be decoded. Lists and backups leave them out until the
+    /// server has repaired them from its ledger or from a peer.</summary>
+    /// <remarks>Check this server's disk and memory.</remarks>
+    [LoggerMessage(Level = LogLevel.Warning, EventName = "history.damaged", Message = "The archive has {Records}")]
+    private static partial void LogDamaged(ILogger log, string records);
 
     /// <summary group="Archive">This server has set a file aside, or has removed incidents that a quorum recovery discarded.</summary>
     /// <remarks>Delete the file once you no longer need it.</remarks>

@@ -1,4 +1,5 @@
 using System.Globalization;
+using ClusterRas.Storage.Archive;
 using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Node.Archive;
@@ -8,20 +9,14 @@ namespace ClusterRas.Node.Archive;
 /// <param name="since">Zero: the list reaches back to the beginning.</param>
 internal sealed class ArchiveWarnings(string server, V1.ArchiveExtent? extent, long since, long until)
 {
-    public IEnumerable<string> OfIncidents() =>
-        extent is { DroppedCount: > 0 } && Overlaps(extent.DroppedFromUnixMs, extent.DroppedUntilUnixMs)
-            ? Limits("incidents")
-                .Append(
-                    $"At its size limit, the archive has dropped {extent.DroppedCount} repeats of its most frequent incidents, "
-                        + $"from {Time(extent.DroppedFromUnixMs)} to {Time(extent.DroppedUntilUnixMs)}."
-                )
-            : Limits("incidents");
+    public IEnumerable<V1.DamagedRow> Damaged { get; init; } = [];
 
-    public IEnumerable<string> OfAudit() =>
-        extent?.AuditFromUnixMs > Math.Max(since, extent?.KeptFromUnixMs ?? 0)
-            ? Gaps("actions")
-                .Append($"An earlier release did not keep the actions before {Time(extent!.AuditFromUnixMs)}.")
-            : Limits("actions");
+    public IEnumerable<string> OfIncidents() => DroppedIncidents().Concat(DamageIn(V1.ArchiveTable.Incidents));
+
+    public IEnumerable<string> OfAudit() => DroppedActions().Concat(DamageIn(V1.ArchiveTable.Acts));
+
+    public IEnumerable<string> OfFailures() =>
+        Gaps("failures").Concat(DamageIn(V1.ArchiveTable.Boots, V1.ArchiveTable.Outages));
 
     /// <param name="what">A plural noun.</param>
     public IEnumerable<string> Gaps(string what) =>
@@ -37,6 +32,30 @@ internal sealed class ArchiveWarnings(string server, V1.ArchiveExtent? extent, l
         DateTimeOffset.FromUnixTimeMilliseconds(unixMs).ToString("u", CultureInfo.InvariantCulture);
 
     private bool Overlaps(long start, long end) => end >= since && start <= until;
+
+    private IEnumerable<string> DroppedIncidents() =>
+        extent is { DroppedCount: > 0 } && Overlaps(extent.DroppedFromUnixMs, extent.DroppedUntilUnixMs)
+            ? Limits("incidents")
+                .Append(
+                    $"At its size limit, the archive has dropped {extent.DroppedCount} repeats of its most frequent incidents, "
+                        + $"from {Time(extent.DroppedFromUnixMs)} to {Time(extent.DroppedUntilUnixMs)}."
+                )
+            : Limits("incidents");
+
+    private IEnumerable<string> DroppedActions() =>
+        extent?.AuditFromUnixMs > Math.Max(since, extent?.KeptFromUnixMs ?? 0)
+            ? Gaps("actions")
+                .Append($"An earlier release did not keep the actions before {Time(extent!.AuditFromUnixMs)}.")
+            : Limits("actions");
+
+    private IEnumerable<string> DamageIn(params V1.ArchiveTable[] tables) =>
+        Damaged
+            .Where(row => row.Table == V1.ArchiveTable.Unspecified || tables.Contains(row.Table))
+            .Where(row => row.UnixMs == 0 || Overlaps(row.UnixMs, row.UnixMs))
+            .ToList()
+            is [_, ..] rows
+            ? [$"The archive of {server} has {DamagedRows.Describe(rows)}, which cannot be shown."]
+            : [];
 
     private IEnumerable<string> Limits(string what) =>
         extent?.KeptFromUnixMs > since

@@ -101,7 +101,7 @@ internal sealed class ClusterRecord(NodeStatus status, ArchiveReader? archive)
                 .ToDictionary();
 
     public ArchiveWarnings Warnings(long since, long until) =>
-        new(status.OwnName(), archive?.Summary.Archive, since, until);
+        new(status.OwnName(), archive?.Summary.Archive, since, until) { Damaged = archive?.Damaged ?? [] };
 
     /// <summary>Both are in descending order. Of two items with one key, that of the first is kept.</summary>
     private static IEnumerable<T> Merged<T>(IEnumerable<T> first, IEnumerable<T> second, Func<T, long> keyOf)

@@ -104,14 +104,17 @@ internal sealed class RecordRpcs(StatusFeed feed, ArchiveAccess archive, SiteRul
         V1.ListCrashesReply List(ArchiveReader reader)
         {
             var record = new ClusterRecord(status, reader);
-            var page = new V1.ListCrashesReply { Warnings = { record.Warnings(since, long.MaxValue).OfIncidents() } };
+            var page = new V1.ListCrashesReply();
             var (names, bytes) = (Names(status, record.ForgottenNames()), 0);
             var signature = reader.SignatureAfter(request.AfterSignature);
             while (signature is not null && bytes < CrashPageBytes && page.Crashes.Count < CrashPageCount)
             {
-                if (reader.Group(signature, since, CountMax) is { } group)
+                if (
+                    reader.Group(signature, since, CountMax) is { } group
+                    && group.Newest.Select(id => record.Find(id.Index.Value)).OfType<Incident>().FirstOrDefault() is { } last
+                )
                 {
-                    newest.Add(reader.Find(group.Newest[0].Index.Value)!.Incident);
+                    newest.Add(last);
                     page.Crashes.Add(Crash(newest[^1], group, names));
                     bytes += page.Crashes[^1].CalculateSize();
                 }
@@ -119,6 +122,7 @@ internal sealed class RecordRpcs(StatusFeed feed, ArchiveAccess archive, SiteRul
                 signature = reader.SignatureAfter(signature);
             }
 
+            page.Warnings.Add(record.Warnings(since, long.MaxValue).OfIncidents());
             page.More = signature is not null;
             return page;
         }

@@ -38,10 +38,13 @@ internal sealed class StatsService(
         }
 
         using var reader = await ReadAsync(() => archive.Open(status)).ConfigureAwait(false);
-        using var parts = await ReadAsync(() => reader.Export(request.AfterIndex, request.LogIndex).GetEnumerator())
+        using var parts = await ReadAsync(() =>
+                (request.Rows.Count > 0 ? reader.Export(request.Rows) : reader.Export(request.AfterIndex, request.LogIndex)).GetEnumerator()
+            )
             .ConfigureAwait(false);
         while (await ReadAsync(parts.MoveNext).ConfigureAwait(false))
         {
+            keeper.NoteDamaged(reader.Damaged);
             parts.Current.Summary?.Problem = keeper.Problem ?? "";
             await responseStream.WriteAsync(parts.Current, stop).ConfigureAwait(false);
             if (request.SummaryOnly)
@@ -127,7 +130,7 @@ internal sealed class StatsService(
                 row.LastIncident = last is null ? 0 : row.LastIncident;
             }
 
-            built.Warnings.Add(record.Warnings(built.FromUnixMs, until).Gaps("failures"));
+            built.Warnings.Add(record.Warnings(built.FromUnixMs, until).OfFailures());
             return built;
         }
     }

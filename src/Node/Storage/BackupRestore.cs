@@ -5,7 +5,7 @@ using ClusterRas.Storage.Archive;
 
 namespace ClusterRas.Node;
 
-/// <summary>Makes a data directory of a backup.</summary>
+/// <summary>Makes a data directory of a backup. Only a damaged ledger stops it: damaged rows and texts are skipped.</summary>
 internal static class BackupRestore
 {
     private const int PackTextsMax = 32;
@@ -17,6 +17,7 @@ internal static class BackupRestore
         var folder = options.DataFolder;
         BackupContents? contents = null;
         string? warning = null;
+        List<string> skipped = [];
         var restored = LedgerRestore.Run(
             backup,
             new LedgerOptions { Folder = folder },
@@ -24,14 +25,20 @@ internal static class BackupRestore
             (extras, state) =>
             {
                 contents = extras.Count();
-                RestoreTexts(extras, new(Path.Combine(folder, Attachments.AttachmentTexts.Directory)));
-                if (contents.HasHistory)
+                var store = new TextStore(Path.Combine(folder, Attachments.AttachmentTexts.Directory));
+                if (RestoreTexts(extras, store) is > 0 and var texts)
                 {
-                    RestoreArchive(extras, folder);
+                    contents = contents with { TextCount = contents.TextCount - texts };
+                    skipped.Add($"Skipped {texts} of the attachment texts because they are damaged.");
+                }
+
+                if (contents.HasHistory && RestoreArchive(extras, folder) is [_, ..] rows)
+                {
+                    skipped.Add($"Skipped {DamagedRows.Describe(rows)} of the archive.");
                 }
             }
         );
-        return (restored, contents, warning);
+        return (restored, contents, skipped.Count > 0 ? string.Join(' ', [warning, .. skipped]).Trim() : warning);
     }
 
     /// <summary>The master answers a report to its witness, so another node would resend it forever.</summary>
@@ -52,25 +59,25 @@ internal static class BackupRestore
             );
     }
 
-    private static void RestoreTexts(BackupExtras extras, TextStore store)
+    /// <returns>How many were damaged.</returns>
+    private static int RestoreTexts(BackupExtras extras, TextStore store)
     {
-        foreach (var texts in extras.Texts().Chunk(PackTextsMax))
+        var damaged = 0;
+        foreach (var texts in extras.Texts().Select(static one => one.Text).Chunk(PackTextsMax))
         {
-            store.WriteAll(texts);
+            store.WriteAll([.. texts.OfType<byte[]>()]);
+            damaged += texts.Count(static text => text is null);
         }
+
+        return damaged;
     }
 
-    private static void RestoreArchive(BackupExtras extras, string folder)
+    /// <returns>The rows that were skipped.</returns>
+    private static List<Wire.V1.DamagedRow> RestoreArchive(BackupExtras extras, string folder)
     {
         ArchiveFile.SetAside(folder, "replaced");
-        try
-        {
-            using var archive = new ArchiveFile(folder);
-            archive.Import(extras.History().Select(static part => Wire.V1.HistoryPart.Parser.ParseFrom(part)));
-        }
-        catch (Exception error) when (ArchiveFile.IsDamage(error))
-        {
-            throw new LedgerException($"The backup's archive is damaged: {error.Message} Use another backup.", error);
-        }
+        using var archive = new ArchiveFile(folder);
+        archive.Import(extras.History());
+        return [.. archive.Summary.Archive.Damaged];
     }
 }

@@ -17,6 +17,20 @@ public sealed record AuditRecord
     /// <summary>The entries that say what was done.</summary>
     public ImmutableList<Entry> Acts { get; init; } = [];
 
+    /// <summary><see cref="Acts"/> has every act after this entry. Zero: it has dropped none.</summary>
+    public LogIndex CompleteAfter
+    {
+        get
+        {
+            var maps = Acts.FindAll(static act => act.Payload is EntryPayload.MapChanged);
+            var oldest =
+                maps.Count >= MapsMax ? maps[0]
+                : Acts.Count >= ActsMax ? Acts[0]
+                : null;
+            return oldest is null ? default : new(oldest.Index.Value - 1);
+        }
+    }
+
     /// <summary>The entry that holds this very wish; null: none.</summary>
     public Entry? Find(EntryPayload wish) => Acts.FindLast(act => act.Payload == wish);
 

@@ -4,36 +4,73 @@ using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Storage.Archive;
 
-/// <summary>The archive's rows as messages, for peers and backups.</summary>
-internal sealed class ArchiveExport(SqliteConnection database, long after)
+/// <summary>The archive's rows as messages, for peers and backups. A damaged row is left out, and named in its part.</summary>
+internal sealed class ArchiveExport(SqliteConnection database, DamageTracker damage)
 {
     private const int PartBytes = 256 << 10;
 
-    /// <summary>The parts that follow the summary. Lazy.</summary>
-    public IEnumerable<V1.HistoryPart> Parts() =>
-        Parts(
-                "SELECT * FROM boots WHERE changed > ?1",
-                static row => HistoryMessages.Of(HistoryTables.ReadBoot(row)),
-                static part => part.Boots
-            )
-            .Concat(
-                Parts(
-                    "SELECT * FROM outages WHERE changed > ?1",
-                    static row => HistoryMessages.Of(HistoryTables.ReadOutage(row)),
-                    static part => part.Outages
-                )
-            )
-            .Concat(Parts("SELECT * FROM nodes WHERE changed > ?1", Node, static part => part.Nodes))
-            .Concat(
-                Parts(
-                    "SELECT entries, texts_dropped FROM incidents CROSS JOIN stories USING(id) WHERE changed > ?1",
-                    Incident,
-                    static part => part.Incidents
-                )
-            )
-            .Concat(
-                Parts("SELECT id, term, payload FROM acts WHERE id > ?1 ORDER BY id", Act, static part => part.Acts)
-            );
+    private static readonly Source[] Sources =
+    [
+        new(V1.ArchiveTable.Boots, "SELECT * FROM boots", "changed > ?1", static (row, part) =>
+            Add(part.Boots, Boot(row))
+        ),
+        new(V1.ArchiveTable.Outages, "SELECT * FROM outages", "changed > ?1", static (row, part) =>
+            Add(part.Outages, HistoryMessages.Of(HistoryTables.ReadOutage(row)))
+        ),
+        new(V1.ArchiveTable.Nodes, "SELECT * FROM nodes", "changed > ?1", static (row, part) =>
+            Add(part.Nodes, Node(row))
+        ),
+        new(
+            V1.ArchiveTable.Incidents,
+            "SELECT id, entries, texts_dropped FROM incidents LEFT JOIN stories USING(id)",
+            "changed > ?1",
+            static (row, part) => Add(part.Incidents, Incident(row))
+        ),
+        new(V1.ArchiveTable.Acts, "SELECT id, term, payload FROM acts", "id > ?1 ORDER BY id", static (row, part) =>
+            Add(part.Acts, Act(row))
+        ),
+    ];
+
+    public static V1.ArchivedEntry Act(SqliteStatement row) =>
+        new()
+        {
+            Index = row.Long(0),
+            Term = row.Long(1),
+            Payload = UnsafeByteOperations.UnsafeWrap(row.Blob(2)),
+        };
+
+    /// <summary>The rows that changed after an entry. Lazy.</summary>
+    public IEnumerable<V1.HistoryPart> After(long index) =>
+        Sources.SelectMany(source => Parts(source, source.ChangedAfter, index)).Select(static one => one.Part);
+
+    /// <summary>One row. If the archive lacks it, it is named as damaged too.</summary>
+    public V1.HistoryPart Row(V1.DamagedRow wanted) =>
+        Sources
+            .Where(source => source.Table == wanted.Table)
+            .SelectMany(source => Parts(source, "id = ?1", wanted.Id))
+            .Select(static one => one.Part)
+            .FirstOrDefault()
+        ?? new() { Damaged = { wanted } };
+
+    /// <summary>Decodes one part's worth of the rows that follow an id.</summary>
+    /// <returns>The last of their ids; null: there are none.</returns>
+    public long? Check(V1.ArchiveTable table, long afterId) =>
+        Sources
+            .Where(source => source.Table == table)
+            .SelectMany(source => Parts(source, "id > ?1 ORDER BY id", afterId))
+            .Select(static one => (long?)one.LastId)
+            .FirstOrDefault();
+
+    private static int Add<T>(ICollection<T> rows, T row)
+        where T : IMessage
+    {
+        rows.Add(row);
+        return row.CalculateSize();
+    }
+
+    // Without its boot id, the message fails to decode as the row did.
+    private static V1.HistoryBoot Boot(SqliteStatement row) =>
+        HistoryTables.TryReadBoot(row) is { } boot ? HistoryMessages.Of(boot) : new() { Id = row.Long(0) };
 
     private static V1.ArchivedNode Node(SqliteStatement row) =>
         new()
@@ -45,37 +82,50 @@ internal sealed class ArchiveExport(SqliteConnection database, long after)
         };
 
     private static V1.ArchivedIncident Incident(SqliteStatement row) =>
-        new() { Entries = UnsafeByteOperations.UnsafeWrap(row.Blob(0)), TextsDroppedIndex = row.Long(1) };
-
-    private static V1.ArchivedEntry Act(SqliteStatement row) =>
         new()
         {
-            Index = row.Long(0),
-            Term = row.Long(1),
-            Payload = UnsafeByteOperations.UnsafeWrap(row.Blob(2)),
+            Id = row.Long(0),
+            Entries = UnsafeByteOperations.UnsafeWrap(row.Blob(1)),
+            TextsDroppedIndex = row.Long(2),
         };
 
-    private IEnumerable<V1.HistoryPart> Parts<T>(
-        string query,
-        Func<SqliteStatement, T> read,
-        Func<V1.HistoryPart, ICollection<T>> listOf
-    )
-        where T : IMessage
+    private IEnumerable<(V1.HistoryPart Part, long LastId)> Parts(Source source, string condition, long value)
     {
-        var (part, bytes) = (new V1.HistoryPart(), 0);
-        foreach (var message in database.Statement(query).Bind(1, after).Rows(read))
+        var (part, bytes, id) = (new V1.HistoryPart(), 0, default(long?));
+        var rows = database.Statement($"{source.Select} WHERE {condition}").Bind(1, value);
+        foreach (var row in rows.Rows(static row => row))
         {
-            listOf(part).Add(message);
-            if ((bytes += message.CalculateSize()) >= PartBytes)
+            id = row.Long(0);
+            bytes += source.Add(row, part);
+            if (bytes >= PartBytes)
             {
-                yield return part;
-                (part, bytes) = (new(), 0);
+                yield return (Sifted(part), id.Value);
+                (part, bytes, id) = (new(), 0, null);
             }
         }
 
-        if (bytes > 0)
+        if (id is { } last)
         {
-            yield return part;
+            yield return (Sifted(part), last);
         }
     }
+
+    private V1.HistoryPart Sifted(V1.HistoryPart part)
+    {
+        foreach (var row in RowDecoder.Sift(part).Damaged)
+        {
+            row.UnixMs = damage.Note(row.Table, row.Id).UnixMs;
+        }
+
+        return part;
+    }
+
+    /// <param name="Select">Its first column is the id.</param>
+    /// <param name="Add">Adds the current row to a part, and returns its size.</param>
+    private sealed record Source(
+        V1.ArchiveTable Table,
+        string Select,
+        string ChangedAfter,
+        Func<SqliteStatement, V1.HistoryPart, int> Add
+    );
 }

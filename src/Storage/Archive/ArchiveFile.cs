@@ -13,6 +13,9 @@ public sealed class ArchiveFile : IDisposable
 
     private const int EntriesPerTransaction = 4096;
 
+    // Dropping an incident can change a page in each of its tables and indexes.
+    private const int WalBytesPerRow = 16 * LedgerFiles.PageBytes;
+
     private static readonly string NoCluster = LedgerSchema.Spell(UInt128.Zero);
 
     private readonly string folder;
@@ -112,24 +115,94 @@ public sealed class ArchiveFile : IDisposable
 
     /// <param name="nowUnixMs">Null: only the size is checked.</param>
     /// <param name="workingSet">The incidents that the core still has.</param>
-    public void Prune(ArchiveLimits limits, long? nowUnixMs, IEnumerable<IncidentId>? workingSet = null)
+    /// <param name="freeBytes">The free space of a nearly full disk, to which all unused pages are then returned; null: there is room.</param>
+    public void Prune(
+        ArchiveLimits limits,
+        long? nowUnixMs,
+        IEnumerable<IncidentId>? workingSet = null,
+        Func<long>? freeBytes = null
+    )
     {
-        Change(transaction =>
+        if (nowUnixMs is { } now)
         {
-            var pruner = new ArchivePruner(transaction, limits);
-            pruner.Keep(workingSet?.Select(static id => id.Index.Value) ?? []);
-            if (nowUnixMs is { } now)
-            {
-                pruner.DropOld(now);
-            }
+            Change(transaction => ArchivePruner.NotePresent(transaction.Summary.Archive, now));
+        }
 
-            pruner.DropSurplus();
-        });
-        if (database.Number("PRAGMA page_count") * LedgerFiles.PageBytes > limits.Bytes * 1.1)
+        for (var hasMore = true; hasMore; )
         {
-            database.Execute("PRAGMA incremental_vacuum");
+            Change(transaction =>
+            {
+                var (extent, damage) = (transaction.Summary.Archive, transaction.Damage);
+                var stored = extent.Damaged.Where(damage.Exists).ToHashSet();
+                var pruner = new ArchivePruner(transaction, limits, StepOf(freeBytes, WalBytesPerRow));
+                pruner.Keep(workingSet?.Select(static id => id.Index.Value) ?? []);
+                if (nowUnixMs is not null)
+                {
+                    pruner.DropOld();
+                }
+
+                pruner.DropSurplus();
+                hasMore = pruner.IsExhausted;
+                DamageTracker.RemoveFrom(
+                    extent,
+                    row =>
+                        damage.Exists(row)
+                            ? damage.IsSound(row)
+                            : stored.Contains(row) || (row.UnixMs > 0 && row.UnixMs < extent.KeptFromUnixMs)
+                );
+            });
+            if (freeBytes is not null)
+            {
+                Shrink(freeBytes);
+            }
+            else if (database.Number("PRAGMA page_count") * LedgerFiles.PageBytes > limits.Bytes * 1.1)
+            {
+                database.Execute("PRAGMA incremental_vacuum");
+            }
         }
     }
+
+    /// <summary>Lists the rows that a reader could not decode, if they are still there and still damaged.</summary>
+    public void NoteDamaged(IEnumerable<V1.DamagedRow> rows) =>
+        Change(transaction =>
+        {
+            foreach (var row in rows.Where(transaction.Damage.Exists))
+            {
+                transaction.Damage.Note(row.Table, row.Id);
+            }
+        });
+
+    /// <summary>Records that no other server has a sound copy of these damaged rows.</summary>
+    public void NoteLost(IEnumerable<V1.DamagedRow> rows, long nowUnixMs) =>
+        Change(transaction =>
+        {
+            var listed = transaction.Summary.Archive.Damaged.Where(static row => row.LostUnixMs == 0);
+            foreach (var row in listed.IntersectBy(rows.Select(DamagedRows.Key), DamagedRows.Key))
+            {
+                row.LostUnixMs = nowUnixMs;
+            }
+        });
+
+    /// <inheritdoc cref="ArchiveRepair.From(Snapshot)"/>
+    public void RepairFromLedger()
+    {
+        using var ledger = new LedgerTail(folder);
+        var (index, term) = (Summary.Archive.LogIndex, Summary.Archive.Term);
+        if (
+            ledger.Cluster == Summary.Cluster
+            && ledger.SnapshotIndex <= index
+            && ledger.StateAt(index) is var state
+            && state.LastTerm.Value == term
+            && (ledger.SnapshotIndex == index || ledger.LastUpTo(index)?.Index.Value == index)
+        )
+        {
+            Change(transaction => new ArchiveRepair(transaction).From(state));
+        }
+    }
+
+    /// <inheritdoc cref="ArchiveRepair.From(IEnumerable{V1.HistoryPart})"/>
+    public void Repair(IEnumerable<V1.HistoryPart> parts) =>
+        Change(transaction => new ArchiveRepair(transaction).From(parts));
 
     /// <exception cref="SqliteException">The file is damaged.</exception>
     public void Verify()
@@ -185,6 +258,22 @@ public sealed class ArchiveFile : IDisposable
         {
             database.Dispose();
             throw;
+        }
+    }
+
+    /// <summary>How many items one transaction may change, so that its write-ahead log takes at most half of the free space.</summary>
+    private static long StepOf(Func<long>? freeBytes, int bytesPerItem) =>
+        freeBytes is null ? int.MaxValue : Math.Max(1, freeBytes() / 2 / bytesPerItem);
+
+    /// <summary>Returns the unused pages to the disk, in steps. The file gets shorter only at a checkpoint.</summary>
+    private void Shrink(Func<long> freeBytes)
+    {
+        var before = long.MaxValue;
+        while (database.CheckpointAll() && database.Number("PRAGMA freelist_count") is > 0 and var left && left < before)
+        {
+            // Moving a page also changes its parent and the map of pages.
+            database.Execute($"PRAGMA incremental_vacuum({Math.Min(left, StepOf(freeBytes, 3 * LedgerFiles.PageBytes))})");
+            before = left;
         }
     }
 
@@ -286,7 +375,7 @@ public sealed class ArchiveFile : IDisposable
             return;
         }
 
-        var mayHaveDropped = oldestAct is not null || book.Incidents.Count >= ClosedMax / 2;
+        var mayHaveDropped = book.Audit.CompleteAfter.Value > 0 || book.Incidents.Count >= ClosedMax / 2;
         extent.Gaps.Add(
             new V1.ArchiveGap
             {

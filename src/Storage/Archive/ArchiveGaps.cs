@@ -29,6 +29,12 @@ public static class ArchiveGaps
         return null;
     }
 
+    /// <summary>The peer's archive is of our cluster, and has seen every entry that ours has seen.</summary>
+    public static bool HasNoOtherGap(V1.HistorySummary theirs, V1.HistorySummary ours) =>
+        theirs.Cluster == ours.Cluster
+        && theirs.Archive?.LogIndex >= ours.Archive.LogIndex
+        && Missed(theirs.Archive).All(gap => Missed(ours.Archive).Any(one => Contains(one, gap)));
+
     private static List<V1.ArchiveGap> Beyond(V1.HistorySummary summary, long after) =>
         [.. Missed(summary.Archive).Where(gap => gap.LastIndex > after)];
 

@@ -5,6 +5,7 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Storage.Archive;
 
 /// <summary>Takes over the rows of a peer or a backup that changed after an entry, all or none. Calls block.</summary>
+/// <remarks>Damaged rows are skipped, and listed in the summary so that another server is asked for them.</remarks>
 public sealed class ArchiveImport : IDisposable
 {
     private readonly ArchiveTransaction transaction;
@@ -24,6 +25,11 @@ public sealed class ArchiveImport : IDisposable
             Begin(part.Summary ?? throw new FormatException("The summary is missing."));
         }
 
+        foreach (var row in RowDecoder.Sift(part).Damaged)
+        {
+            transaction.Damage.NoteSkipped(row);
+        }
+
         var database = transaction.Database;
         var (history, nodes) = (new HistoryTables(database), new NodeTable(database));
         foreach (var boot in part.Boots)
@@ -38,13 +44,7 @@ public sealed class ArchiveImport : IDisposable
 
         foreach (var node in part.Nodes)
         {
-            database
-                .Statement("INSERT OR REPLACE INTO nodes VALUES(?1, ?2, ?3, ?4)")
-                .Bind(1, node.Node)
-                .Bind(2, node.Name)
-                .Bind(3, node.ChangedIndex)
-                .Bind(4, node.Entries.Span)
-                .Run();
+            nodes.Put(node);
         }
 
         foreach (var incident in part.Incidents)
@@ -53,7 +53,7 @@ public sealed class ArchiveImport : IDisposable
 
             // An old incident can change at any time, also during an earlier gap of the source.
             var id = story.Incident.Id.Index.Value;
-            if (id <= after && transaction.Stories.FindSound(id) is { } ours)
+            if (id <= after && transaction.Stories.Find(id) is { } ours)
             {
                 story = story.WithChangesOf(ours, after, earlierGapEnds);
             }
@@ -69,7 +69,11 @@ public sealed class ArchiveImport : IDisposable
         }
     }
 
-    public void Commit() => committed(transaction.Commit());
+    public void Commit()
+    {
+        DamageTracker.RemoveFrom(transaction.Summary.Archive, transaction.Damage.IsSound);
+        committed(transaction.Commit());
+    }
 
     public void Dispose() => transaction.Dispose();
 
@@ -79,7 +83,7 @@ public sealed class ArchiveImport : IDisposable
         if (
             act.Payload is EntryPayload.Ordered
             && IncidentStory.NamedBy(act) is [var id]
-            && transaction.Stories.FindSound(id.Index.Value)?.Entries.ToList() is { } entries
+            && transaction.Stories.Find(id.Index.Value)?.Entries.ToList() is { } entries
             && !entries.Exists(entry => entry.Index == act.Index)
         )
         {
@@ -110,6 +114,12 @@ public sealed class ArchiveImport : IDisposable
         (ours.LogIndex, ours.Term, ours.LastUnixMs) = (theirs.LogIndex, theirs.Term, theirs.LastUnixMs);
         ours.FeatureLevel = theirs.FeatureLevel;
         ours.KeptFromUnixMs = Math.Max(ours.KeptFromUnixMs, theirs.KeptFromUnixMs);
+        ours.DroppedActIndex = Math.Max(ours.DroppedActIndex, theirs.DroppedActIndex);
+        foreach (var row in theirs.Damaged)
+        {
+            transaction.Damage.NoteSkipped(row);
+        }
+
         if (theirs.DroppedCount > 0)
         {
             var more = Math.Max(0, theirs.DroppedCount - ours.DroppedCount);

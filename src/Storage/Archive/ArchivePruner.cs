@@ -5,7 +5,8 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Storage.Archive;
 
 /// <summary>Drops what is beyond the archive's limits, and notes that in its summary. Incidents of the working set stay.</summary>
-internal sealed class ArchivePruner(ArchiveTransaction transaction, ArchiveLimits limits)
+/// <param name="rowsMax">It stops after about so many rows, because the write-ahead log needs room for each.</param>
+internal sealed class ArchivePruner(ArchiveTransaction transaction, ArchiveLimits limits, long rowsMax)
 {
     /// <summary>Of each family, the first incident and so many of the newest are no repeats.</summary>
     private const int NewestKept = 10;
@@ -21,8 +22,18 @@ internal sealed class ArchivePruner(ArchiveTransaction transaction, ArchiveLimit
     private const string Closed = "NOT ongoing AND id NOT IN (SELECT id FROM temp.working_set)";
     private const string WithText = "id IN (SELECT incident FROM texts)";
 
+    /// <summary>The times of the rows that can be dropped, from ?1 and before ?2.</summary>
+    private const string Times = $"""
+        (SELECT ifnull(opened_ms, 0) AS at FROM incidents WHERE {Closed} UNION ALL SELECT ifnull(unix_ms, 0) FROM acts
+            UNION ALL SELECT start_ms FROM boots) WHERE at >= ?1 AND at < ?2
+        """;
+
     private readonly SqliteConnection database = transaction.Database;
     private readonly V1.ArchiveExtent extent = transaction.Summary.Archive;
+    private long rowsDropped;
+
+    /// <summary>There may be more to drop, in another transaction.</summary>
+    public bool IsExhausted => rowsDropped >= rowsMax;
 
     private long Bytes =>
         (database.Number("PRAGMA page_count") - database.Number("PRAGMA freelist_count") ?? 0) * LedgerFiles.PageBytes;
@@ -48,11 +59,21 @@ internal sealed class ArchivePruner(ArchiveTransaction transaction, ArchiveLimit
     }
 
     /// <summary>Call it about once an hour. A clock that has jumped ahead then erases a day's worth each time, not everything.</summary>
-    public void DropOld(long nowUnixMs)
+    public static void NotePresent(V1.ArchiveExtent extent, long nowUnixMs)
     {
         var known = extent.PresentUnixMs > 0 ? extent.PresentUnixMs : extent.LastUnixMs;
         extent.PresentUnixMs = known > 0 ? Math.Min(nowUnixMs, known + TimeSpan.MillisecondsPerDay) : 0;
-        DropBefore(extent.PresentUnixMs - (limits.Days * TimeSpan.MillisecondsPerDay));
+    }
+
+    public void DropOld()
+    {
+        var keptFrom = extent.PresentUnixMs - (limits.Days * TimeSpan.MillisecondsPerDay);
+        if (TryDropOldest(rowsMax, keptFrom))
+        {
+            return;
+        }
+
+        DropBefore(keptFrom);
 
         // A late report is judged by the maintenance of its own time.
         var longOver = extent.PresentUnixMs - (7 * TimeSpan.MillisecondsPerDay);
@@ -63,9 +84,9 @@ internal sealed class ArchivePruner(ArchiveTransaction transaction, ArchiveLimit
     {
         // What cannot be dropped does not count, or it would push out everything else.
         var keptBytes = Bytes > limits.Bytes ? StoryOverhead * database.Number(KeptStoryBytes) ?? 0 : 0;
-        while (Bytes - keptBytes > limits.Bytes && (DropRepeats() || DropOldest())) { }
+        while (!IsExhausted && Bytes - keptBytes > limits.Bytes && (DropRepeats() || DropOldest())) { }
 
-        while (TextsExceed("texts", divisor: 1))
+        while (!IsExhausted && TextsExceed("texts", divisor: 1))
         {
             // A fault on thousands of nodes, each with its collector, must not erase the logs of crashes.
             var conditions = $"texts JOIN incidents ON id = incident WHERE kind = {(int)EventKind.Condition}";
@@ -74,6 +95,7 @@ internal sealed class ArchivePruner(ArchiveTransaction transaction, ArchiveLimit
                 : TextsExceed(conditions, divisor: 2) ? OldestIn(conditions)
                 : OldestIn("texts");
             surplus.ForEach(transaction.Stories.DropTexts);
+            rowsDropped += surplus.Count;
         }
     }
 
@@ -93,7 +115,7 @@ internal sealed class ArchivePruner(ArchiveTransaction transaction, ArchiveLimit
             .Numbers();
     }
 
-    private static long RoundOf(long? rows) => 1 + ((rows ?? 0) / RoundDivisor);
+    private long RoundOf(long? rows) => Math.Min(rowsMax, 1 + ((rows ?? 0) / RoundDivisor));
 
     private bool DropRepeats()
     {
@@ -105,6 +127,7 @@ internal sealed class ArchivePruner(ArchiveTransaction transaction, ArchiveLimit
             transaction.Stories.Delete(id);
         }
 
+        rowsDropped += repeats.Count;
         return repeats.Count > 0;
     }
 
@@ -154,16 +177,18 @@ internal sealed class ArchivePruner(ArchiveTransaction transaction, ArchiveLimit
 
     private bool DropOldest()
     {
-        const string Times = $"""
-            (SELECT ifnull(opened_ms, 0) AS at FROM incidents WHERE {Closed} UNION ALL SELECT ifnull(unix_ms, 0) FROM acts
-                UNION ALL SELECT start_ms FROM boots) WHERE at >= ?1
-            """;
-        var from = extent.KeptFromUnixMs;
-        var count = database.Statement($"SELECT count(*) FROM {Times}").Bind(1, from).Number();
+        var all = database.Statement($"SELECT count(*) FROM {Times}").Bind(1, extent.KeptFromUnixMs);
+        return TryDropOldest(RoundOf(all.Bind(2, long.MaxValue).Number()), long.MaxValue);
+    }
+
+    /// <returns>False: fewer rows are older than the time, and none was dropped.</returns>
+    private bool TryDropOldest(long count, long beforeUnixMs)
+    {
         var last = database
-            .Statement($"SELECT at FROM {Times} ORDER BY at LIMIT 1 OFFSET ?2")
-            .Bind(1, from)
-            .Bind(2, RoundOf(count) - 1)
+            .Statement($"SELECT at FROM {Times} ORDER BY at LIMIT 1 OFFSET ?3")
+            .Bind(1, extent.KeptFromUnixMs)
+            .Bind(2, beforeUnixMs)
+            .Bind(3, count - 1)
             .Number();
         if (last is not { } time)
         {
@@ -172,12 +197,15 @@ internal sealed class ArchivePruner(ArchiveTransaction transaction, ArchiveLimit
 
         DropBefore(time + 1);
         extent.KeptFromUnixMs = time + 1;
+        rowsDropped += count;
         return true;
     }
 
     private void DropBefore(long unixMs)
     {
         var changes = database.Number("SELECT total_changes()");
+        var lastAct = database.Statement("SELECT max(id) FROM acts INDEXED BY acts_time WHERE unix_ms < ?1");
+        extent.DroppedActIndex = Math.Max(extent.DroppedActIndex, lastAct.Bind(1, unixMs).Number() ?? 0);
         var dated = database.Statement($"SELECT id FROM incidents WHERE opened_ms < ?1 AND {Closed}");
         var old = dated.Bind(1, unixMs).Numbers();
         old.ForEach(transaction.Stories.Delete);

@@ -6,6 +6,7 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Storage.Archive;
 
 /// <summary>Queries an archive as of one moment, without holding up its writer. One thread at a time; calls block.</summary>
+/// <remarks>Queries skip damaged rows, and add them to <see cref="Damaged"/>.</remarks>
 public sealed class ArchiveReader : IDisposable
 {
     private const int RelatedMax = 100;
@@ -20,6 +21,7 @@ public sealed class ArchiveReader : IDisposable
 
     private readonly SqliteConnection database;
     private readonly StoryTable stories;
+    private readonly DamageTracker damage;
 
     public ArchiveReader(string folder)
     {
@@ -30,7 +32,8 @@ public sealed class ArchiveReader : IDisposable
             Summary = ArchiveSchema.IsCreated(database)
                 ? ArchiveSchema.ReadSummary(database)
                 : throw new IOException("it is empty");
-            (stories, History) = (new(database), new(database, Summary));
+            damage = new(database);
+            (stories, History) = (new(database, damage), new(database, Summary, damage));
         }
         catch
         {
@@ -43,10 +46,13 @@ public sealed class ArchiveReader : IDisposable
 
     public HistoryReader History { get; }
 
+    /// <summary>The damaged rows that the summary lists, and those that this reader has met so far.</summary>
+    public IEnumerable<V1.DamagedRow> Damaged => Summary.Archive.Damaged.UnionBy(damage.Found, DamagedRows.Key);
+
     public static ArchiveReader? OpenIfPresent(string folder) =>
         new FileInfo(ArchiveFile.PathIn(folder)) is { Exists: true, Length: > 0 } ? new(folder) : null;
 
-    /// <summary>Null: it is sound or absent. It changes nothing.</summary>
+    /// <summary>Checks SQLite's structure, not the rows. Null: it is sound or absent.</summary>
     /// <exception cref="LedgerException">It cannot be read, which says nothing about its contents.</exception>
     public static string? FindDamage(string folder)
     {
@@ -73,18 +79,13 @@ public sealed class ArchiveReader : IDisposable
     public IEnumerable<long> Select(IncidentFilter filter) => filter.Select(database);
 
     /// <summary>The audit entries below a log index, newest first. Lazy.</summary>
-    public IEnumerable<Entry> Acts(long before) =>
-        database
-            .Statement("SELECT id, term, payload FROM acts WHERE id < ?1 ORDER BY id DESC")
-            .Bind(1, before)
-            .Rows(static row => LedgerCodec.Read(new(row.Long(0)), new(row.Long(1)), row.Blob(2)));
+    public IEnumerable<Entry> Acts(long before) => Acts("id < ?1 ORDER BY id DESC", before);
+
+    /// <summary>The audit entries above a log index, oldest first. Lazy.</summary>
+    public IEnumerable<Entry> ActsAfter(long index) => Acts("id > ?1 ORDER BY id", index);
 
     /// <summary>Null: no audit entry has this log index.</summary>
-    public Entry? FindAct(long index) =>
-        database
-            .Statement("SELECT id, term, payload FROM acts WHERE id = ?1")
-            .Bind(1, index)
-            .First(static row => LedgerCodec.Read(new(row.Long(0)), new(row.Long(1)), row.Blob(2)));
+    public Entry? FindAct(long index) => Acts("id = ?1", index).FirstOrDefault();
 
     /// <summary>Every agent that the cluster has had, also those whose names the core has dropped.</summary>
     public IEnumerable<(NodeId Node, string Name)> Agents() =>
@@ -191,10 +192,33 @@ public sealed class ArchiveReader : IDisposable
             .Bind(1, after == 0 ? countUpTo : 0)
             .Number()
             ?? 0;
-        return new ArchiveExport(database, after).Parts().Prepend(new() { Summary = summary });
+        return new ArchiveExport(database, damage).After(after).Prepend(new() { Summary = summary });
     }
 
+    /// <summary>The summary, and then one part for each row, with that row or naming it as damaged. Lazy.</summary>
+    public IEnumerable<V1.HistoryPart> Export(IEnumerable<V1.DamagedRow> rows) =>
+        rows.Select(new ArchiveExport(database, damage).Row).Prepend(new() { Summary = Summary.Clone() });
+
+    /// <inheritdoc cref="ArchiveExport.Check"/>
+    public long? Check(V1.ArchiveTable table, long afterId) => new ArchiveExport(database, damage).Check(table, afterId);
+
     public void Dispose() => database.Dispose();
+
+    private IEnumerable<Entry> Acts(string condition, long index)
+    {
+        var rows = database.Statement($"SELECT id, term, payload FROM acts WHERE {condition}").Bind(1, index);
+        foreach (var row in rows.Rows(ArchiveExport.Act))
+        {
+            if (RowDecoder.Act(row) is { } act)
+            {
+                yield return act;
+            }
+            else
+            {
+                damage.Note(V1.ArchiveTable.Acts, row.Index);
+            }
+        }
+    }
 
     private IEnumerable<Incident> Incidents(SqliteStatement ids) =>
         ids.Numbers().Select(id => Find(id)?.Incident).OfType<Incident>();

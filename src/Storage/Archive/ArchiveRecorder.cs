@@ -59,7 +59,7 @@ internal sealed class ArchiveRecorder
 
             foreach (var id in Affected(entry))
             {
-                if ((unsaved.GetValueOrDefault(id) ?? stories.FindSound(id)) is { } story)
+                if ((unsaved.GetValueOrDefault(id) ?? stories.Find(id)) is { } story)
                 {
                     unsaved[id] = story.After(entry);
                 }
@@ -92,7 +92,7 @@ internal sealed class ArchiveRecorder
         Advance(snapshot.LastIndex, snapshot.LastTerm);
         foreach (var id in database.Statement("SELECT id FROM incidents WHERE ongoing").Numbers())
         {
-            if (!book.Incidents.ContainsKey(new(new(id))) && stories.FindSound(id) is { } story)
+            if (!book.Incidents.ContainsKey(new(new(id))) && stories.Find(id) is { } story)
             {
                 Put(story.After(new(snapshot.LastIndex, snapshot.LastTerm, Ending(story.Incident, book))));
             }
@@ -121,7 +121,7 @@ internal sealed class ArchiveRecorder
         historyIndex = 0;
         foreach (var id in database.Statement("SELECT id FROM incidents WHERE changed >= ?1").Bind(1, index).Numbers())
         {
-            if (stories.FindSound(id) is { } story)
+            if (stories.Find(id) is { } story)
             {
                 Put(IncidentStory.Of([.. story.Entries.Where(entry => entry.Index.Value < index)]));
             }
@@ -131,6 +131,10 @@ internal sealed class ArchiveRecorder
         gaps.ForEach(gap => gap.LastIndex = Math.Min(gap.LastIndex, index - 1));
         extent.Gaps.Clear();
         extent.Gaps.Add(gaps);
+        DamageTracker.RemoveFrom(
+            extent,
+            row => row.Table is not (V1.ArchiveTable.Nodes or V1.ArchiveTable.Unspecified) && row.Id >= index
+        );
         extent.LogIndex = Math.Min(extent.LogIndex, index - 1);
         historyIndex = summary.LogIndex = index - 1;
     }

@@ -10,7 +10,8 @@ internal sealed class ArchiveTransaction : IDisposable
 
     public ArchiveTransaction(SqliteConnection database)
     {
-        (Database, Stories, Summary) = (database, new(database), ArchiveSchema.ReadSummary(database));
+        (Database, Damage, Summary) = (database, new(database), ArchiveSchema.ReadSummary(database));
+        Stories = new(database, Damage);
         database.Execute("BEGIN IMMEDIATE");
     }
 
@@ -18,12 +19,16 @@ internal sealed class ArchiveTransaction : IDisposable
 
     public StoryTable Stories { get; }
 
+    /// <summary>The commit lists what this has found in the summary.</summary>
+    public DamageTracker Damage { get; }
+
     /// <summary>The caller changes it, and the commit stores it.</summary>
     public V1.HistorySummary Summary { get; }
 
     public V1.HistorySummary Commit()
     {
         Summary.Archive.IncidentCount += Stories.CountChange;
+        Damage.AddTo(Summary.Archive);
 
         // A transaction that changes nothing costs no sync.
         if (!Summary.Equals(ArchiveSchema.ReadSummary(Database)))

@@ -9,9 +9,10 @@ public sealed class HistoryReader
 {
     private readonly SqliteConnection database;
     private readonly V1.HistorySummary summary;
+    private readonly DamageTracker damage;
 
-    internal HistoryReader(SqliteConnection database, V1.HistorySummary summary) =>
-        (this.database, this.summary) = (database, summary);
+    internal HistoryReader(SqliteConnection database, V1.HistorySummary summary, DamageTracker damage) =>
+        (this.database, this.summary, this.damage) = (database, summary, damage);
 
     /// <summary>Where the statistics can begin; null: there are no rows.</summary>
     public long? Start() =>
@@ -35,11 +36,11 @@ public sealed class HistoryReader
     {
         var history = new NodeHistory();
         var boots = database.Statement("SELECT * FROM boots WHERE node = ?1 AND id >= ?2 ORDER BY id");
-        history.Boots.AddRange(boots.Bind(1, node.Value).Bind(2, firstBoot).Rows(HistoryTables.ReadBoot));
+        history.Boots.AddRange(boots.Bind(1, node.Value).Bind(2, firstBoot).Rows(Boot).OfType<BootRow>());
         var outages = database.Statement(
             "SELECT * FROM outages WHERE node = ?1 AND boot_row >= ?2 ORDER BY boot_row, id"
         );
-        history.Outages.AddRange(outages.Bind(1, node.Value).Bind(2, firstBoot).Rows(HistoryTables.ReadOutage));
+        history.Outages.AddRange(outages.Bind(1, node.Value).Bind(2, firstBoot).Rows(Outage).OfType<OutageRow>());
         return history;
     }
 
@@ -52,4 +53,27 @@ public sealed class HistoryReader
             .Where(outage => outage.IsFailure && includes(outage.Node))
             .Select(static outage => (long?)outage.StartUnixMs)
             .FirstOrDefault();
+
+    private BootRow? Boot(SqliteStatement row)
+    {
+        var boot = HistoryTables.TryReadBoot(row);
+        if (boot is null)
+        {
+            damage.Note(V1.ArchiveTable.Boots, row.Long(0));
+        }
+
+        return boot;
+    }
+
+    private OutageRow? Outage(SqliteStatement row)
+    {
+        var outage = HistoryTables.ReadOutage(row);
+        if (Enum.IsDefined(outage.Kind))
+        {
+            return outage;
+        }
+
+        damage.Note(V1.ArchiveTable.Outages, outage.Id);
+        return null;
+    }
 }

@@ -26,6 +26,19 @@ internal sealed class HistoryTables(SqliteConnection database)
             Changed = row.Long(9),
         };
 
+    /// <summary>Null: the row is damaged.</summary>
+    public static BootRow? TryReadBoot(SqliteStatement row)
+    {
+        try
+        {
+            return ReadBoot(row);
+        }
+        catch (Exception error) when (error is FormatException or OverflowException)
+        {
+            return null;
+        }
+    }
+
     public static OutageRow ReadOutage(SqliteStatement row) =>
         new(
             row.Long(0),
@@ -43,14 +56,14 @@ internal sealed class HistoryTables(SqliteConnection database)
             Changed = row.Long(10),
         };
 
-    /// <summary>A node's boots as of an entry, newest first. Lazy.</summary>
+    /// <summary>A node's boots as of an entry, newest first and without damaged rows. Lazy.</summary>
     public IEnumerable<BootRow> BootsOf(NodeId node, long upTo)
     {
         var rows = database
             .Statement("SELECT * FROM boots WHERE node = ?1 AND id <= ?2 ORDER BY id DESC")
             .Bind(1, node.Value)
             .Bind(2, upTo);
-        foreach (var boot in rows.Rows(ReadBoot))
+        foreach (var boot in rows.Rows(TryReadBoot).OfType<BootRow>())
         {
             yield return boot;
         }

@@ -1,6 +1,7 @@
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using ClusterRas.Storage.Sqlite;
+using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Storage.Archive;
 
@@ -9,12 +10,12 @@ internal sealed class NodeTable(SqliteConnection database)
 {
     private const int AllNodes = -1;
 
-    /// <summary>The registrations and descriptions of its last two boots, in log order.</summary>
+    /// <summary>The registrations and descriptions of its last two boots, in log order. None if the row is damaged.</summary>
     public List<Entry> BootsOf(NodeId node) =>
         database
             .Statement("SELECT entries FROM nodes WHERE id = ?1")
             .Bind(1, node.Value)
-            .First(static row => HistoryMessages.Decode(row.Blob(0)))
+            .First(static row => RowDecoder.BootsOfNode(row.Blob(0)))
         ?? [];
 
     public bool IsInMaintenance(NodeId node, long unixMs) =>
@@ -94,6 +95,15 @@ internal sealed class NodeTable(SqliteConnection database)
             }
         }
     }
+
+    public void Put(V1.ArchivedNode node) =>
+        database
+            .Statement("INSERT OR REPLACE INTO nodes VALUES(?1, ?2, ?3, ?4)")
+            .Bind(1, node.Node)
+            .Bind(2, node.Name)
+            .Bind(3, node.ChangedIndex)
+            .Bind(4, node.Entries.Span)
+            .Run();
 
     /// <summary>Forgets boots and maintenance, which a snapshot's entries then bring back. The names of removed agents stay.</summary>
     public void Reset() => database.Execute("UPDATE nodes SET entries = x''; DELETE FROM maintenance");

@@ -3,11 +3,12 @@ using System.Security.Cryptography;
 using System.Text;
 using ClusterRas.Protocol;
 using ClusterRas.Storage.Sqlite;
+using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Storage.Archive;
 
 /// <summary>Stores incidents as their log entries, with the rows by which they are found.</summary>
-internal sealed class StoryTable(SqliteConnection database)
+internal sealed class StoryTable(SqliteConnection database, DamageTracker damage)
 {
     /// <summary>The incidents added minus those deleted, through this object.</summary>
     public long CountChange { get; private set; }
@@ -15,24 +16,22 @@ internal sealed class StoryTable(SqliteConnection database)
     /// <summary>Zero: the boot is unknown.</summary>
     public static long KeyOf(BootId boot) => unchecked((long)(ulong)((boot.Value >> 64) ^ boot.Value));
 
-    /// <summary>Null: the archive does not have it.</summary>
-    public IncidentStory? Find(long id) =>
-        database
-            .Statement("SELECT entries FROM stories WHERE id = ?1")
-            .Bind(1, id)
-            .First(static row => IncidentStory.Of(HistoryMessages.Decode(row.Blob(0))));
-
-    /// <summary>Null also if it cannot be decoded: one bad row must not stop the recording of all later ones.</summary>
-    public IncidentStory? FindSound(long id)
+    /// <summary>Null: the archive does not have it, or its row is damaged.</summary>
+    public IncidentStory? Find(long id)
     {
-        try
-        {
-            return Find(id);
-        }
-        catch (Exception error) when (error is not SqliteException && ArchiveFile.IsDamage(error))
+        var row = database.Statement("SELECT entries FROM incidents LEFT JOIN stories USING(id) WHERE id = ?1");
+        if (row.Bind(1, id).First(static row => row.Blob(0)) is not { } entries)
         {
             return null;
         }
+
+        var story = RowDecoder.Story(id, entries);
+        if (story is null)
+        {
+            damage.Note(V1.ArchiveTable.Incidents, id);
+        }
+
+        return story;
     }
 
     /// <param name="textsDropped">The texts that were attached up to this entry are not kept.</param>

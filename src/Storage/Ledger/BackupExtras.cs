@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using ClusterRas.Storage.Sqlite;
+using Google.Protobuf;
+using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Storage;
 
@@ -77,7 +79,7 @@ public sealed class BackupExtras
     public void AddText(ReadOnlySpan<byte> text) =>
         database
             .Statement("INSERT INTO backup_texts VALUES(?1, ?2)")
-            .Bind(1, Convert.ToHexStringLower(SHA256.HashData(text)))
+            .Bind(1, DigestOf(text))
             .Bind(2, text)
             .Run();
 
@@ -98,9 +100,35 @@ public sealed class BackupExtras
     /// <summary>Null: release 0.4.0 wrote the backup.</summary>
     public string? Topology() => TextsIn("backup_topology").SingleOrDefault();
 
-    public IEnumerable<byte[]> History() => Blobs("SELECT part FROM backup_history ORDER BY id");
+    /// <summary>The parts of the archive, of which the first has the summary. One that cannot be parsed is named as damaged. Lazy.</summary>
+    public IEnumerable<V1.HistoryPart> History()
+    {
+        var (isFirst, hasSummary) = (true, true);
+        foreach (var part in database.Statement("SELECT id, part FROM backup_history ORDER BY id").Rows(ReadPart))
+        {
+            if (isFirst && part.Summary is null)
+            {
+                (part.Summary, hasSummary) = (new(), false);
+                part.Damaged.Add(new V1.DamagedRow { Id = 1 });
+            }
 
-    public IEnumerable<byte[]> Texts() => Blobs("SELECT text FROM backup_texts WHERE text IS NOT NULL");
+            // Without a summary the archive follows the ledger from its start, which must not find later boots.
+            if (!hasSummary)
+            {
+                part.Nodes.ToList().ForEach(static node => node.Entries = ByteString.Empty);
+            }
+
+            isFirst = false;
+            yield return part;
+        }
+    }
+
+    /// <summary>Each text with its digest; null if it does not match that digest. Lazy.</summary>
+    public IEnumerable<(string Digest, byte[]? Text)> Texts() =>
+        database
+            .Statement("SELECT sha256, text FROM backup_texts WHERE text IS NOT NULL")
+            .Rows(static row => (Digest: row.Text(0), Text: row.Blob(1)))
+            .Select(static row => (row.Digest, DigestOf(row.Text) == row.Digest ? row.Text : null));
 
     /// <summary>The digests of the texts that it holds, or of those that are missing.</summary>
     public HashSet<string> Digests(bool areMissing)
@@ -117,8 +145,20 @@ public sealed class BackupExtras
         return digests;
     }
 
+    private static string DigestOf(ReadOnlySpan<byte> text) => Convert.ToHexStringLower(SHA256.HashData(text));
+
+    private static V1.HistoryPart ReadPart(SqliteStatement row)
+    {
+        try
+        {
+            return V1.HistoryPart.Parser.ParseFrom(row.Blob(1));
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            return new() { Damaged = { new V1.DamagedRow { Id = row.Long(0) } } };
+        }
+    }
+
     private IEnumerable<string> TextsIn(string table) =>
         database.HasTable(table) ? database.Statement($"SELECT * FROM {table}").Rows(static row => row.Text(0)) : [];
-
-    private IEnumerable<byte[]> Blobs(string query) => database.Statement(query).Rows(static row => row.Blob(0));
 }

@@ -3,7 +3,7 @@ using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Storage;
 
-/// <summary>What an undamaged backup or server lacks of the cluster's data.</summary>
+/// <summary>What a backup or server with a sound ledger lacks of the cluster's data.</summary>
 public sealed class MissingData
 {
     /// <summary>Reasons that name no records, such as a server that was behind.</summary>
@@ -15,8 +15,15 @@ public sealed class MissingData
     /// <summary>Periods of the archive.</summary>
     public List<V1.ArchiveGap> Gaps { get; } = [];
 
-    public bool IsEmpty => Problems.Count + Texts.Count + Gaps.Count == 0;
+    /// <summary>Rows of the archive, which a restore skips.</summary>
+    public List<V1.DamagedRow> Damaged { get; } = [];
 
+    /// <summary>The digests of attachment texts that do not match them, which a restore skips too.</summary>
+    public HashSet<string> DamagedTexts { get; } = [];
+
+    public bool IsEmpty => Problems.Count + Texts.Count + Gaps.Count + Damaged.Count + DamagedTexts.Count == 0;
+
+    /// <summary>Decodes every row and text of a backup.</summary>
     /// <param name="path">A verified backup.</param>
     /// <param name="isLedgerOnly">It need not have the archive and the texts.</param>
     public static MissingData OfBackup(string path, bool isLedgerOnly = false) =>
@@ -43,16 +50,26 @@ public sealed class MissingData
         }
 
         Gaps.AddRange(ArchiveGaps.Missed(summary.Archive ?? new()).Where(static gap => gap.UntilUnixMs > 0));
+        Damaged.AddRange(summary.Archive?.Damaged ?? []);
     }
 
-    /// <summary>Whether this lacks only texts and periods that <paramref name="other"/> lacks too.</summary>
+    /// <summary>Adds the rows that the part's source has left out, and those that cannot be decoded. It changes the part.</summary>
+    public void AddDamaged(V1.HistoryPart part) => Damaged.AddRange(RowDecoder.Sift(part).Damaged);
+
+    public bool HasDamageBeyond(MissingData other) =>
+        Damaged.Select(DamagedRows.Key).Except(other.Damaged.Select(DamagedRows.Key)).Any()
+        || !DamagedTexts.IsSubsetOf(other.DamagedTexts);
+
+    /// <summary>Whether this lacks only texts, rows and periods that <paramref name="other"/> lacks too.</summary>
     public bool IsWithin(MissingData other) =>
-        Problems.Count == 0 && Texts.IsSubsetOf(other.Texts) && Gaps.TrueForAll(other.Gaps.Contains);
+        Problems.Count == 0 && Texts.IsSubsetOf(other.Texts) && Gaps.TrueForAll(other.Gaps.Contains) && !HasDamageBeyond(other);
 
     /// <summary>One clause for each thing that is missing.</summary>
     public IEnumerable<string> Describe() =>
         Problems
             .Concat(Gaps.Select(Describe))
+            .Concat(Damaged.Count > 0 ? [$"its archive has {DamagedRows.Describe(Damaged)}"] : [])
+            .Concat(DamagedTexts.Count > 0 ? [$"{DamagedTexts.Count} of its attachment texts cannot be read"] : [])
             .Concat(Texts.Count > 0 ? [$"it lacks {Texts.Count} of the attachment texts"] : []);
 
     public override string ToString() => string.Join("; ", Describe());
@@ -70,7 +87,15 @@ public sealed class MissingData
         missing.Problems.AddRange(extras.Problems());
         if (!isLedgerOnly)
         {
-            missing.AddArchive(extras.History().Select(V1.HistoryPart.Parser.ParseFrom).FirstOrDefault()?.Summary);
+            missing.AddArchive(extras.History().FirstOrDefault()?.Summary);
+            foreach (var part in extras.History())
+            {
+                missing.AddDamaged(part);
+            }
+
+            missing.DamagedTexts.UnionWith(
+                extras.Texts().Where(static one => one.Text is null).Select(static one => one.Digest)
+            );
             missing.Texts.UnionWith(extras.Digests(areMissing: true));
         }
 
