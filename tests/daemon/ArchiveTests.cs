@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
+using ClusterRas.Beds.History;
 using ClusterRas.Fabric;
 using Grpc.Core;
 
@@ -151,6 +152,40 @@ public sealed class ArchiveTests : IDisposable
         await cluster.UntilAsync("n3 answers", cluster[3].StatusAsync);
         var again = await Rasctl.RunAsync(cluster.TopologyPath, "ledger", "backup", backup, "--force", "--node=n3");
         again.Error.ShouldContain("a period that the new backup lacks");
+    }
+
+    [Fact]
+    public async Task DamagedRow_FailsABackupAndShowsInHealth_UntilAPeerRepairsIt()
+    {
+        await cluster.StartAsync();
+        await SameAsync("incidents", "events", "list");
+        await cluster.UntilAsync("n3 has archived its boots", async () =>
+            (await Rasctl.RunAsync(cluster.TopologyPath, "ledger", "verify", "--node=n3")).Status == 0
+        );
+        await Task.WhenAll(cluster.Nodes.Select(node => node.StopAsync()));
+        ArchivedLedger.Execute(Path.Combine(cluster[3].Data, "archive.db"), "UPDATE boots SET boot = 'not hex'");
+
+        cluster[3].Start();
+        await cluster.UntilAsync("n3 shows the damage", IsDamagedAsync);
+        var backup = await Rasctl.RunAsync(
+            cluster.TopologyPath,
+            "ledger",
+            "backup",
+            cluster.Folder,
+            "--keep=1",
+            "--node=n3"
+        );
+        (backup.Status, backup.Error.Contains("damaged record", StringComparison.Ordinal)).ShouldBe(
+            (1, true),
+            backup.Error
+        );
+
+        cluster[1].Start();
+        await cluster.UntilAsync("n3 is repaired", async () => !await IsDamagedAsync());
+        await RasctlAsync("ledger", "verify", cluster[3].Data);
+
+        async Task<bool> IsDamagedAsync() =>
+            (await cluster[3].StatusAsync())?.Health.Problems.Any(one => one.Code == "archive_damaged") == true;
     }
 
     [Theory(Explicit = true)]

@@ -116,14 +116,14 @@ public sealed class LedgerBackupTests : IDisposable
         Should.Throw<LedgerException>(() =>
             LedgerRestore.Run(Backup, target, _ => true, (_, _) => throw new IOException("disk full"))
         );
-        List<byte[]> restored = [];
+        List<byte[]?> restored = [];
         LedgerRestore.Run(
             Backup,
             target,
             _ => true,
-            (extras, _) => restored = [.. extras.History(), .. extras.Texts()]
+            (extras, _) => restored = [.. extras.Texts().Select(one => one.Text)]
         );
-        restored.Select(bytes => bytes.Length).ShouldBe([1, text.Length]);
+        restored.ShouldHaveSingleItem().ShouldBe(text);
         LedgerVerifier.Run(target.Folder).ShouldBe(saved with { Contents = null });
 
         var bytes = File.ReadAllBytes(Backup);

@@ -25,6 +25,29 @@ public sealed class ChannelHealthTests : TimeProvider
     private List<HealthProblem> Problems => [.. health.Problems(known.Status())];
 
     [Fact]
+    public void AuditChannel_IsShownWhileItWaitsForTheArchive_AndForADayOnceItIsRemoved()
+    {
+        known.Log(new EntryPayload.ChannelDeclared("siem") { Topics = [new("audit", new(2))] });
+        known.Log(new EntryPayload.Audited("rotate", Known.Node(2), "", new("ana", "", 1)));
+        for (var attempt = 0; attempt < 7; attempt++)
+        {
+            Problems.ShouldBeEmpty();
+            now += TimeSpan.FromSeconds(5);
+            health.NoteAuditWait(new(2), "It is behind.");
+        }
+
+        Problems
+            .ShouldHaveSingleItem()
+            .Message.ShouldBe("channel siem waits for the audit entries after entry 2 (It is behind)");
+
+        var removal = known.Log(new EntryPayload.ChannelDeclared("siem") { Topics = [new("bookmark-audit", new(2))] });
+        known.Times[removal] = GetUtcNow().ToUnixTimeMilliseconds();
+        Problems.ShouldHaveSingleItem().Code.ShouldBe("notification_dropped");
+        now += TimeSpan.FromDays(1);
+        Problems.ShouldBeEmpty();
+    }
+
+    [Fact]
     public void GivenUpMessage_IsShownBehindAStorm_UntilOneSucceeds()
     {
         Record(Open(), NoticeStage.Failed);

@@ -57,7 +57,8 @@ internal static class BackupReplacement
         MissingData.OfBackup(path, isLedgerOnly: old.Contents is null) switch
         {
             { IsEmpty: true } => $"it is complete, and the new backup is not: {missing}",
-            var before when missing.HasDamageBeyond(before) => $"the new backup has damage that it does not have: {missing}",
+            var before when missing.HasDamageBeyond(before) =>
+                $"the new backup has damage that it does not have: {missing}",
             _ => null,
         };
 
@@ -82,8 +83,7 @@ internal static class BackupReplacement
             .Missed(next)
             .Any(gap => gap.UntilUnixMs > 0 && gap.AfterIndex < old.LogIndex && !old.Gaps.Contains(gap));
 
-    private static ArchiveExtent? ExtentOf(BackupExtras extras) =>
-        extras.History().FirstOrDefault()?.Summary?.Archive;
+    private static ArchiveExtent? ExtentOf(BackupExtras extras) => extras.History().FirstOrDefault()?.Summary?.Archive;
 
     private static int ArchiveRows(BackupExtras extras) =>
         extras

@@ -15,6 +15,17 @@ public sealed record AuditNotice(LogIndex Index, string Act, string By, string A
     /// <summary>Why entries before this one may be missing; empty: none are.</summary>
     public string Warning { get; init; } = "";
 
+    /// <summary>The warning for an entry that records a loss of the cluster's log; null: it records none.</summary>
+    public static string? LossIn(Entry act) =>
+        act.Payload switch
+        {
+            EntryPayload.Recovered =>
+                $"The cluster has lost any audit entries between entry {act.Previous} and this one. Some may not have been sent.",
+            EntryPayload.Founded { StartsEmpty: true } or EntryPayload.LedgerLost =>
+                "The cluster has lost its earlier audit log. Some of those entries may not have been sent.",
+            _ => null,
+        };
+
     internal (string Name, string Value)[] Fields =>
         [("act", Act), ("by", By), ("about", About), ("why", Why), ("warning", Warning)];
 

@@ -50,7 +50,7 @@ internal sealed class AuditSender(NotificationDoors doors, TimeProvider time, Fu
 
     /// <summary>Sending waits for this, so that the next master continues what this one began.</summary>
     private static bool HasPosition(IncidentBook book, NotificationChannel channel) =>
-        book.NoticeRules.TopicsOf(channel.Name)?.Any(static topic => topic.Name == ChannelTopics.Audit) == true;
+        AuditPositions.OfSending(book.NoticeRules, channel.Name) is not null;
 
     private static Notification MessageOf(NodeStatus status, NotificationChannel channel, AuditNotice entry)
     {

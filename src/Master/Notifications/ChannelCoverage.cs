@@ -9,20 +9,28 @@ public sealed class ChannelCoverage
 
     /// <param name="now">Topics that the channel did not have before begin after this entry.</param>
     /// <param name="replaced">The channel's coverage before a reload.</param>
+    /// <param name="all">This master's channels; null: it has only this one.</param>
     public ChannelCoverage(
         NotificationChannel channel,
         IncidentBook book,
         LogIndex now,
-        ChannelCoverage? replaced = null
+        ChannelCoverage? replaced = null,
+        IEnumerable<NotificationChannel>? all = null
     )
     {
-        var before = (
-            replaced?.Topics ?? book.NoticeRules.TopicsOf(channel.Name) ?? Infer(channel.Name, book)
-        ).ToLookup(static topic => topic.Name, static topic => topic.Since);
+        var before = replaced?.Topics ?? book.NoticeRules.TopicsOf(channel.Name) ?? Infer(channel.Name, book);
+        var starts = before.ToLookup(static topic => topic.Name, static topic => topic.Since);
+        var senders = (all ?? [channel]).Where(static one => one.Policy.SendsAudit).Select(static one => one.Name);
         since = ChannelTopics
             .Of(channel)
             .Distinct()
-            .ToDictionary(name => name, name => before[name].FirstOrDefault(now));
+            .Select(name => new ChannelTopic(name, starts[name].FirstOrDefault(now)))
+            .Concat(
+                channel.Policy.SendsAudit
+                    ? AuditPositions.Sending(channel.Name, before, book, senders, now)
+                    : AuditPositions.NotSending(before)
+            )
+            .ToDictionary(static topic => topic.Name, static topic => topic.Since);
     }
 
     /// <summary>For the ledger.</summary>

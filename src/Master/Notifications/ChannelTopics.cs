@@ -27,6 +27,7 @@ internal static class ChannelTopics
             _ => Of(incident.Kind),
         };
 
+    /// <summary>Without <see cref="Audit"/>, which <see cref="AuditPositions"/> adds.</summary>
     public static IEnumerable<string> Of(NotificationChannel channel)
     {
         var policy = channel.Policy;
@@ -55,11 +56,6 @@ internal static class ChannelTopics
             {
                 yield return Of(severity);
             }
-        }
-
-        if (policy.SendsAudit)
-        {
-            yield return Audit;
         }
 
         if (channel.TellsEnd)

@@ -27,7 +27,10 @@ internal sealed class CoverageRecorder(
     public void Reset(IncidentBook book, LogIndex now)
     {
         missing.Clear();
-        Coverage = channels.ToDictionary(static one => one.Name, one => new ChannelCoverage(one, book, now));
+        Coverage = channels.ToDictionary(
+            static one => one.Name,
+            one => new ChannelCoverage(one, book, now, all: channels)
+        );
     }
 
     /// <summary>Call after a reload. The topics that a channel keeps also keep their start, even if the ledger lacks them yet.</summary>
@@ -36,7 +39,7 @@ internal sealed class CoverageRecorder(
         channels = next;
         Coverage = next.ToDictionary(
             static one => one.Name,
-            one => new ChannelCoverage(one, book, now, Coverage.GetValueOrDefault(one.Name))
+            one => new ChannelCoverage(one, book, now, Coverage.GetValueOrDefault(one.Name), next)
         );
     }
 
@@ -65,7 +68,9 @@ internal sealed class CoverageRecorder(
         var changes = names
             .Select(name => new EntryPayload.ChannelDeclared(name)
             {
-                Topics = Coverage.TryGetValue(name, out var coverage) ? coverage.Topics : [],
+                Topics = Coverage.TryGetValue(name, out var coverage)
+                    ? coverage.Topics
+                    : [.. AuditPositions.NotSending(rules.TopicsOf(name) ?? [])],
             })
             .Where(declared => !rules.Holds(declared))
             .ToList();

@@ -89,6 +89,10 @@ public sealed record Notification
     /// <summary>Tells one <see cref="NoticeMoment.Annotated"/> message of an incident from the next.</summary>
     public int NoteCount { get; init; }
 
+    /// <summary>The restore or recovery between the incident and the change that this reports; zero: there was none.</summary>
+    /// <remarks>The lost history may have had another second note, or another end, and the receiver has seen that one's key.</remarks>
+    public LogIndex AfterLoss { get; init; }
+
     /// <summary><see cref="WithoutKernelLog"/> has left something out.</summary>
     internal bool IsRedacted { get; init; }
 
@@ -98,7 +102,7 @@ public sealed record Notification
     public string Key =>
         string.Create(
             CultureInfo.InvariantCulture,
-            $"{ClusterId.Value:x32}/{KeySubject}{GroupDigest}/{Moment.ToString().ToLowerInvariant()}{NoteSuffix}/{Channel}"
+            $"{ClusterId.Value:x32}/{KeySubject}{GroupDigest}/{Moment.ToString().ToLowerInvariant()}{NoteSuffix}{LossSuffix}/{Channel}"
         );
 
     /// <summary><c>opened</c> or <c>closed</c>. An update repeats the last value, because receivers know only these two.</summary>
@@ -211,6 +215,11 @@ public sealed record Notification
     private string KeySubject => TestId ?? (Audit is { } entry ? $"audit-{entry.Index}" : Incident.ToString());
 
     private string NoteSuffix => Moment == NoticeMoment.Annotated ? $"-{NoteCount}" : "";
+
+    private string LossSuffix =>
+        Group.Append(this).Max(static one => one.AfterLoss.Value) is > 0 and var index
+            ? FormattableString.Invariant($"-after-{index}")
+            : "";
 
     private string Subject => Nodes.Count is > 1 and var count ? $"{count} nodes" : Node;
 

@@ -30,7 +30,7 @@ public sealed record NotificationDoors
     public Func<string, CancellationToken, Task<IReadOnlyList<string>?>> ReadFramesAsync { get; init; } =
         static (_, _) => Task.FromResult<IReadOnlyList<string>?>(null);
 
-    /// <summary>The next few audit entries after this index, oldest first.</summary>
+    /// <summary>The next few audit entries after this index, oldest first. None while an entry that is owed cannot be read yet.</summary>
     public Func<LogIndex, CancellationToken, Task<IReadOnlyList<AuditNotice>>> ReadAuditAsync { get; init; } =
         static (_, _) => Task.FromResult<IReadOnlyList<AuditNotice>>([]);
 

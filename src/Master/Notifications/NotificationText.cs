@@ -52,6 +52,7 @@ internal sealed class NotificationText(NodeStatus status, DateTimeOffset now)
             ConsoleUrl = channel.Policy.ConsoleUrl,
             IsLowered = QuietIssues.Lowers(status.Book.KnownIssues, incident, channel, moment),
             NoteCount = SentContent.NoteCountOf(incident, channel.Name, moment),
+            AfterLoss = SentContent.LossBefore(incident, channel.Name, moment, status.Book.LostHistory),
         };
         return channel.Policy.SendsKernelLog ? notification : notification.WithoutKernelLog();
     }

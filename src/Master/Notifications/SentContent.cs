@@ -44,6 +44,31 @@ internal readonly record struct SentContent(EventKind Kind, Findings Awaited)
     public static int NoteCountOf(Incident incident, string channel, NoticeMoment moment) =>
         incident.FindNotice(channel, moment) is { IsFinal: false } started ? started.NoteCount : incident.Notes.Count;
 
+    /// <summary>See <see cref="Notification.AfterLoss"/>. A page keeps its key, so a receiver that had it before the loss drops the repeat.</summary>
+    public static LogIndex LossBefore(Incident incident, string channel, NoticeMoment moment, LostHistory lost)
+    {
+        if (lost.ResumedAt.Value <= incident.Id.Index.Value)
+        {
+            return default;
+        }
+
+        var change = moment switch
+        {
+            NoticeMoment.Closed => incident.Condition?.Index ?? incident.ClosedAt,
+            NoticeMoment.Annotated => incident
+                .Notes.Take(NoteCountOf(incident, channel, moment))
+                .LastOrDefault()
+                ?.Index,
+            NoticeMoment.Diagnosed => incident
+                .Notices.FirstOrDefault(notice => notice.Channel == channel && notice.Moment == moment)
+                ?.Index
+                ?? lost.ResumedAt,
+            _ => null,
+        };
+        var resumed = lost.ResumedUpTo(change ?? default);
+        return resumed.Value > incident.Id.Index.Value ? resumed : default;
+    }
+
     /// <summary>What every delivered message lacked; none if nothing was delivered.</summary>
     public static Findings StillAwaited(Incident incident, string channel) =>
         incident

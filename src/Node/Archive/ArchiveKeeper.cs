@@ -161,7 +161,8 @@ internal sealed partial class ArchiveKeeper(
 
     /// <summary>Lends out the archive. New entries wait in the ledger meanwhile.</summary>
     /// <returns>False: a file could not be read or written, which <see cref="Problem"/> then says.</returns>
-    public Task<bool> UseAsync(Func<ArchiveFile, Task> use, CancellationToken stop) => UseAsync(use, needsRoom: true, stop);
+    public Task<bool> UseAsync(Func<ArchiveFile, Task> use, CancellationToken stop) =>
+        UseAsync(use, needsRoom: true, stop);
 
     public async Task RunAsync(CancellationToken stop)
     {

@@ -32,9 +32,13 @@ internal static class ArchiveRegistration
             .AddProblemSource(provider => status => Problems(provider.GetRequiredService<ArchiveKeeper>(), status))
             .AddWorker("archive", (provider, stop) => provider.GetRequiredService<ArchiveKeeper>().RunAsync(stop))
             .AddWorker("archive scrubber", (provider, stop) =>
-                new ArchiveScrubber(provider.GetRequiredService<ArchiveKeeper>(), StormPause.Of(provider)).RunAsync(stop)
+                new ArchiveScrubber(provider.GetRequiredService<ArchiveKeeper>(), StormPause.Of(provider)).RunAsync(
+                    stop
+                )
             )
-            .AddWorker("archive repairer", (provider, stop) => provider.GetRequiredService<ArchiveRepairer>().RunAsync(stop))
+            .AddWorker("archive repairer", (provider, stop) =>
+                provider.GetRequiredService<ArchiveRepairer>().RunAsync(stop)
+            )
             .AddWorker("archive copier", (provider, stop) =>
                 new ArchiveCopier(
                     provider.GetRequiredService<ArchiveKeeper>(),
@@ -45,7 +49,8 @@ internal static class ArchiveRegistration
             );
 
     private static IEnumerable<HealthProblem> Damage(ArchiveKeeper keeper, NodeStatus status) =>
-        ArchiveRepairer.ProblemOf(status.OwnName(), keeper.Summary?.Archive.Damaged ?? [], ClusterTime.UnixMs) is { } problem
+        ArchiveRepairer.ProblemOf(status.OwnName(), keeper.Summary?.Archive.Damaged ?? [], ClusterTime.UnixMs)
+            is { } problem
             ? [problem]
             : [];
 

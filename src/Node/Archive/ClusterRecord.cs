@@ -100,6 +100,14 @@ internal sealed class ClusterRecord(NodeStatus status, ArchiveReader? archive)
                 .Where(agent => book.Agents.Listed(agent.Node) is null && !book.Agents.Former.ContainsKey(agent.Node))
                 .ToDictionary();
 
+    public StatusView Names() => Names(status, ForgottenNames());
+
+    public static StatusView Names(NodeStatus status, Dictionary<Fabric.NodeId, string> forgotten)
+    {
+        var site = status.Nodes;
+        return new(node => forgotten.GetValueOrDefault(node) ?? site.NameOf(node), "");
+    }
+
     public ArchiveWarnings Warnings(long since, long until) =>
         new(status.OwnName(), archive?.Summary.Archive, since, until) { Damaged = archive?.Damaged ?? [] };
 

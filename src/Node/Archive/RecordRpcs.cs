@@ -55,7 +55,7 @@ internal sealed class RecordRpcs(StatusFeed feed, ArchiveAccess archive, SiteRul
         }
 
         context = await siteRules.SearchAsync(context, stop).ConfigureAwait(false);
-        var names = Names(status, forgotten);
+        var names = ClusterRecord.Names(status, forgotten);
         var message = names.Of(context.Incident, status.Book.KnownIssues);
         EvidenceView.WriteContext(status, context, message, names);
         return message;
@@ -105,13 +105,14 @@ internal sealed class RecordRpcs(StatusFeed feed, ArchiveAccess archive, SiteRul
         {
             var record = new ClusterRecord(status, reader);
             var page = new V1.ListCrashesReply();
-            var (names, bytes) = (Names(status, record.ForgottenNames()), 0);
+            var (names, bytes) = (record.Names(), 0);
             var signature = reader.SignatureAfter(request.AfterSignature);
             while (signature is not null && bytes < CrashPageBytes && page.Crashes.Count < CrashPageCount)
             {
                 if (
                     reader.Group(signature, since, CountMax) is { } group
-                    && group.Newest.Select(id => record.Find(id.Index.Value)).OfType<Incident>().FirstOrDefault() is { } last
+                    && group.Newest.Select(id => record.Find(id.Index.Value)).OfType<Incident>().FirstOrDefault()
+                        is { } last
                 )
                 {
                     newest.Add(last);
@@ -146,7 +147,7 @@ internal sealed class RecordRpcs(StatusFeed feed, ArchiveAccess archive, SiteRul
         V1.ListActsReply List(ArchiveReader? reader)
         {
             var record = new ClusterRecord(status, reader);
-            var names = Names(status, record.ForgottenNames());
+            var names = record.Names();
             var (rows, matcher) = (
                 new AuditRows(names, record.FindAct, record.Find),
                 new RecordSearch(search, status, names)
@@ -180,12 +181,6 @@ internal sealed class RecordRpcs(StatusFeed feed, ArchiveAccess archive, SiteRul
     private static int CountOf(uint wanted) => wanted == 0 ? CountDefault : (int)Math.Min(wanted, CountMax);
 
     private static long BeforeOf(ulong given) => given is 0 or > long.MaxValue ? long.MaxValue : (long)given;
-
-    private static StatusView Names(NodeStatus status, Dictionary<NodeId, string> forgotten)
-    {
-        var site = status.Nodes;
-        return new(node => forgotten.GetValueOrDefault(node) ?? site.NameOf(node), "");
-    }
 
     private static IncidentFilter FilterOf(V1.ListIncidentsRequest request)
     {
@@ -226,7 +221,7 @@ internal sealed class RecordRpcs(StatusFeed feed, ArchiveAccess archive, SiteRul
             filter = filter with { Nodes = all.Where(status.Nodes.Matcher(hosts, forgotten)).ToHashSet() };
         }
 
-        var names = Names(status, forgotten);
+        var names = ClusterRecord.Names(status, forgotten);
         if (!search.IsEmpty)
         {
             var matcher = new RecordSearch(search, status, names);

@@ -1,42 +1,45 @@
 using ClusterRas.Master.Notifications;
 using ClusterRas.Node.Archive;
 using ClusterRas.Protocol;
+using ClusterRas.Storage.Archive;
 using ClusterRas.Views;
 using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Node;
 
 /// <summary>Reads the audit entries that a channel is owed, from the working set and the archive.</summary>
-internal sealed class AuditReader(RecordRpcs record, StatusFeed feed)
+internal sealed class AuditReader(
+    StatusFeed feed,
+    ArchiveAccess archive,
+    ArchiveRepairer repairer,
+    ChannelHealth health
+)
 {
-    // A failover repeats at most one batch.
-    private const int BatchMax = 20;
-    private const int FirstPageCount = 50;
-
+    /// <returns>None while the archive may yet get an entry that it lacks.</returns>
     public async Task<IReadOnlyList<AuditNotice>> ReadAsync(LogIndex after, CancellationToken stop)
     {
-        var (owed, warnings) = (new List<V1.Act>(), new List<string>());
-        var request = new V1.ListActsRequest { Count = FirstPageCount };
-        while (true)
+        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var needed = AuditBacklog.NeededOfArchive(status.Book.Audit, after);
+        var lag = status.CommitIndex.Value - needed;
+        var ((notices, waitsFor), warning) = await archive.TryReadAsync(status, lag, Read, stop).ConfigureAwait(false);
+        if ((needed > 0 ? warning ?? waitsFor : null) is { } reason)
         {
-            var page = await record.ListActsAsync(request, stop).ConfigureAwait(false);
-            var newer = page.Acts.Where(act => act.LogIndex > (ulong)after.Value).ToList();
-            owed = [.. owed.Concat(newer).TakeLast(BatchMax)];
-            warnings.AddRange(page.Warnings);
-            if (!page.More || newer.Count == 0 || newer.Count < page.Acts.Count)
-            {
-                break;
-            }
-
-            request = new() { Count = RecordRpcs.CountMax, Before = newer[^1].LogIndex };
+            health.NoteAuditWait(after, reason);
+            return [];
         }
 
-        // The archive's gaps matter only to a channel that is further behind than the working set reaches.
-        var kept = (await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false)).Book.Audit.Acts;
-        var isBehind = kept.Count == AuditRecord.ActsMax && kept[0].Index.Value > after.Value;
-        var warning = isBehind ? string.Join(' ', warnings.Distinct()) : "";
-        owed.Reverse();
-        return [.. owed.Select((act, at) => NoticeOf(act) with { Warning = at == 0 ? warning : "" })];
+        return notices;
+
+        (List<AuditNotice>, string?) Read(ArchiveReader? reader)
+        {
+            var backlog = AuditBacklog.Of(status.Book.Audit, after, reader, repairer.IsPending);
+            var record = new ClusterRecord(status, reader);
+            var rows = new AuditRows(record.Names(), record.FindAct, record.Find);
+            return (
+                backlog.Entries.ConvertAll(one => NoticeOf(rows.Of(one.Act)) with { Warning = one.Warning }),
+                backlog.WaitsFor
+            );
+        }
     }
 
     private static AuditNotice NoticeOf(V1.Act act) =>

@@ -21,6 +21,7 @@ internal sealed class ChannelHealth(TimeProvider time)
     private readonly ConcurrentDictionary<string, Failure> failures = [];
     private readonly ConcurrentDictionary<string, (int Count, TimeSpan Waited, long At)> backlogs = [];
     private readonly ConcurrentDictionary<string, long> expiries = [];
+    private volatile AuditWait? auditWait;
 
     public void NoteFailure(FailedTry tried)
     {
@@ -33,6 +34,10 @@ internal sealed class ChannelHealth(TimeProvider time)
 
     /// <summary>An incident has left the ledger while its notification was queued.</summary>
     public void NoteExpired(string channel) => expiries[channel] = time.GetTimestamp();
+
+    /// <summary>The audit entries after this position cannot be read yet.</summary>
+    public void NoteAuditWait(LogIndex position, string reason) =>
+        auditWait = new(position, reason, CurrentAuditWait()?.Since ?? time.GetTimestamp(), time.GetTimestamp());
 
     /// <summary>Call from one thread at a time.</summary>
     public IEnumerable<HealthProblem> Problems(NodeStatus status)
@@ -63,7 +68,23 @@ internal sealed class ChannelHealth(TimeProvider time)
             );
         }
 
-        if (Find(channels, name => WhyDelayed(name, status.IsReady)) is (var delayed, { Length: > 0 } delay))
+        if (
+            Find([.. status.Book.NoticeRules.Channels.Keys], name => WhyAuditDropped(name, status.Book)) is
+            (_, { Length: > 0 } unsent)
+        )
+        {
+            yield return HealthProblem.Warning(
+                "notification_dropped",
+                null,
+                unsent,
+                "see them with rasctl audit. To have them sent, give it the event audit again or add a new audit channel; this ends after a day"
+            );
+        }
+
+        if (
+            Find(channels, name => WhyDelayed(name, status.IsReady) ?? WhyAuditWaits(name, status)) is
+            (var delayed, { Length: > 0 } delay)
+        )
         {
             yield return HealthProblem.Warning(
                 "notification_delayed",
@@ -112,6 +133,25 @@ internal sealed class ChannelHealth(TimeProvider time)
             ? $"was removed or renamed before it accepted the notification of incident {start.Incident}"
             : null;
 
+    private string? WhyAuditDropped(string channel, IncidentBook book) =>
+        time.GetUtcNow().ToUnixTimeMilliseconds() - book.NoticeRules.TopicsEntryOf(channel)?.UnixMs
+            < FailureShownFor.TotalMilliseconds
+        && AuditPositions.Abandoned(book, channel) is { } position
+            ? $"was removed or lost the event audit before it accepted the audit entries after entry {position}"
+            : null;
+
+    private string? WhyAuditWaits(string channel, NodeStatus status) =>
+        status.IsReady
+        && CurrentAuditWait() is { } wait
+        && time.GetElapsedTime(wait.Since, wait.At) >= StuckAfter
+        && AuditPositions.OfSending(status.Book.NoticeRules, channel) == wait.Position
+            ? $"waits for the audit entries after entry {wait.Position} ({wait.Reason.TrimEnd('.')})"
+            : null;
+
+    /// <summary>Null once the next attempt must have been made, and has not had to wait.</summary>
+    private AuditWait? CurrentAuditWait() =>
+        auditWait is { } wait && time.GetElapsedTime(wait.At) < AttemptSlack ? wait : null;
+
     private string? WhyDelayed(string channel, bool isMaster)
     {
         if (
@@ -149,4 +189,6 @@ internal sealed class ChannelHealth(TimeProvider time)
 
     /// <param name="Since">The first of these failures in a row.</param>
     private sealed record Failure(FailedTry Last, long Since, long At);
+
+    private sealed record AuditWait(LogIndex Position, string Reason, long Since, long At);
 }

@@ -39,7 +39,11 @@ internal sealed class StatsService(
 
         using var reader = await ReadAsync(() => archive.Open(status)).ConfigureAwait(false);
         using var parts = await ReadAsync(() =>
-                (request.Rows.Count > 0 ? reader.Export(request.Rows) : reader.Export(request.AfterIndex, request.LogIndex)).GetEnumerator()
+                (
+                    request.Rows.Count > 0
+                        ? reader.Export(request.Rows)
+                        : reader.Export(request.AfterIndex, request.LogIndex)
+                ).GetEnumerator()
             )
             .ConfigureAwait(false);
         while (await ReadAsync(parts.MoveNext).ConfigureAwait(false))

@@ -1,6 +1,12 @@
 namespace ClusterRas.Protocol;
 
 /// <summary>A class of messages that a channel takes, such as those of panics.</summary>
-/// <param name="Name">A DNS label. Only the notifier gives it a meaning.</param>
+/// <param name="Name">A DNS label. Apart from bookmarks, only the notifier gives it a meaning.</param>
 /// <param name="Since">The channel takes what follows this entry, so widening it does not send the past.</param>
-public readonly record struct ChannelTopic(string Name, LogIndex Since);
+public readonly record struct ChannelTopic(string Name, LogIndex Since)
+{
+    public const string BookmarkPrefix = "bookmark-";
+
+    /// <summary>It selects no messages, and only remembers a position. A removed channel can still have these.</summary>
+    public bool IsBookmark => Name.StartsWith(BookmarkPrefix, StringComparison.Ordinal);
+}

@@ -30,12 +30,16 @@ public sealed record NoticeRules
 
     /// <summary>The entries that a snapshot must keep.</summary>
     public IEnumerable<LogIndex> Retained =>
-        Mutes.Keys.Concat(Ends.Retained).Concat(Channels.Values).Concat(Topics.Values.Select(static one => one.Index));
+        Mutes
+            .Keys.Concat(Ends.Retained)
+            .Concat(Channels.Values)
+            .Concat(Topics.Values.Select(static one => one.Entry.Index));
 
     /// <summary>The names of the channels that have not been removed.</summary>
-    public IEnumerable<string> ActiveChannels => Channels.Keys.Where(name => TopicsOf(name) is not { Count: 0 });
+    public IEnumerable<string> ActiveChannels =>
+        Channels.Keys.Where(name => TopicsOf(name)?.All(static topic => topic.IsBookmark) != true);
 
-    private ImmutableDictionary<string, (LogIndex Index, EquatableArray<ChannelTopic> All)> Topics { get; init; } = [];
+    private ImmutableDictionary<string, (Entry Entry, EquatableArray<ChannelTopic> All)> Topics { get; init; } = [];
 
     private MuteIndex Index { get; init; } = MuteIndex.Empty;
 
@@ -44,6 +48,9 @@ public sealed record NoticeRules
     /// <summary>What a master has last recorded for this channel; null: nothing.</summary>
     public EquatableArray<ChannelTopic>? TopicsOf(string channel) =>
         Topics.TryGetValue(channel, out var topics) ? topics.All : default(EquatableArray<ChannelTopic>?);
+
+    /// <summary>The entry that recorded <see cref="TopicsOf"/>.</summary>
+    public Entry? TopicsEntryOf(string channel) => Topics.TryGetValue(channel, out var topics) ? topics.Entry : null;
 
     /// <summary>This declaration would change nothing.</summary>
     public bool Holds(EntryPayload.ChannelDeclared declared) =>
@@ -92,7 +99,7 @@ public sealed record NoticeRules
             EntryPayload.Muted muted => With(entry.Index, muted, level),
             EntryPayload.Unmuted { Nodes.Count: 0 } unmuted => Without(unmuted.Mute),
             EntryPayload.Unmuted unmuted => WithoutNodes(entry.Index, unmuted),
-            EntryPayload.ChannelDeclared declared when !Holds(declared) => With(entry.Index, declared),
+            EntryPayload.ChannelDeclared declared when !Holds(declared) => With(entry, declared),
             _ => this,
         };
 
@@ -119,11 +126,11 @@ public sealed record NoticeRules
         }
     }
 
-    private NoticeRules With(LogIndex index, EntryPayload.ChannelDeclared declared) =>
+    private NoticeRules With(Entry entry, EntryPayload.ChannelDeclared declared) =>
         this with
         {
-            Channels = Channels.ContainsKey(declared.Name) ? Channels : Channels.Add(declared.Name, index),
-            Topics = declared.Topics is { } topics ? Topics.SetItem(declared.Name, (index, topics)) : Topics,
+            Channels = Channels.ContainsKey(declared.Name) ? Channels : Channels.Add(declared.Name, entry.Index),
+            Topics = declared.Topics is { } topics ? Topics.SetItem(declared.Name, (entry, topics)) : Topics,
         };
 
     private NoticeRules With(LogIndex index, EntryPayload.Muted mute, int level)

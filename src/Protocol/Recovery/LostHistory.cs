@@ -68,6 +68,10 @@ public sealed record LostHistory
             number < entry.Index.Value && (number > entry.Previous.Value || entry.Payload is EntryPayload.LedgerLost)
         );
 
+    /// <summary>What <see cref="ResumedAt"/> was when this entry was the last.</summary>
+    public LogIndex ResumedUpTo(LogIndex index) =>
+        Entries.FindLast(entry => entry.Index.Value <= index.Value)?.Index ?? default;
+
     internal LostHistory Apply(Entry entry) =>
         entry.Payload switch
         {

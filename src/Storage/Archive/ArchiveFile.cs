@@ -143,12 +143,10 @@ public sealed class ArchiveFile : IDisposable
 
                 pruner.DropSurplus();
                 hasMore = pruner.IsExhausted;
-                DamageTracker.RemoveFrom(
-                    extent,
-                    row =>
-                        damage.Exists(row)
-                            ? damage.IsSound(row)
-                            : stored.Contains(row) || (row.UnixMs > 0 && row.UnixMs < extent.KeptFromUnixMs)
+                DamageTracker.RemoveFrom(extent, row =>
+                    damage.Exists(row)
+                        ? damage.IsSound(row)
+                        : stored.Contains(row) || (row.UnixMs > 0 && row.UnixMs < extent.KeptFromUnixMs)
                 );
             });
             if (freeBytes is not null)
@@ -269,10 +267,14 @@ public sealed class ArchiveFile : IDisposable
     private void Shrink(Func<long> freeBytes)
     {
         var before = long.MaxValue;
-        while (database.CheckpointAll() && database.Number("PRAGMA freelist_count") is > 0 and var left && left < before)
+        while (
+            database.CheckpointAll() && database.Number("PRAGMA freelist_count") is > 0 and var left && left < before
+        )
         {
             // Moving a page also changes its parent and the map of pages.
-            database.Execute($"PRAGMA incremental_vacuum({Math.Min(left, StepOf(freeBytes, 3 * LedgerFiles.PageBytes))})");
+            database.Execute(
+                $"PRAGMA incremental_vacuum({Math.Min(left, StepOf(freeBytes, 3 * LedgerFiles.PageBytes))})"
+            );
             before = left;
         }
     }

@@ -200,7 +200,8 @@ public sealed class ArchiveReader : IDisposable
         rows.Select(new ArchiveExport(database, damage).Row).Prepend(new() { Summary = Summary.Clone() });
 
     /// <inheritdoc cref="ArchiveExport.Check"/>
-    public long? Check(V1.ArchiveTable table, long afterId) => new ArchiveExport(database, damage).Check(table, afterId);
+    public long? Check(V1.ArchiveTable table, long afterId) =>
+        new ArchiveExport(database, damage).Check(table, afterId);
 
     public void Dispose() => database.Dispose();
 

@@ -131,9 +131,8 @@ internal sealed class ArchiveRecorder
         gaps.ForEach(gap => gap.LastIndex = Math.Min(gap.LastIndex, index - 1));
         extent.Gaps.Clear();
         extent.Gaps.Add(gaps);
-        DamageTracker.RemoveFrom(
-            extent,
-            row => row.Table is not (V1.ArchiveTable.Nodes or V1.ArchiveTable.Unspecified) && row.Id >= index
+        DamageTracker.RemoveFrom(extent, row =>
+            row.Table is not (V1.ArchiveTable.Nodes or V1.ArchiveTable.Unspecified) && row.Id >= index
         );
         extent.LogIndex = Math.Min(extent.LogIndex, index - 1);
         historyIndex = summary.LogIndex = index - 1;

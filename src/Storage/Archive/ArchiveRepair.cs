@@ -32,7 +32,8 @@ internal sealed class ArchiveRepair(ArchiveTransaction transaction)
 
         foreach (var entry in state.Entries)
         {
-            var node = (entry.Payload as EntryPayload.Joined)?.Node ?? (entry.Payload as EntryPayload.BootDescribed)?.Node;
+            var node = (entry.Payload as EntryPayload.Joined)?.Node
+                ?? (entry.Payload as EntryPayload.BootDescribed)?.Node;
             if (node is { } booted && damaged.Contains((V1.ArchiveTable.Nodes, booted.Value)))
             {
                 nodes.Apply(entry);

@@ -24,8 +24,7 @@ internal sealed class DamageTracker(SqliteConnection database)
 
     public bool Exists(V1.DamagedRow row) => TimeOf(row.Table, row.Id) is not null;
 
-    public bool IsSound(V1.DamagedRow row) =>
-        new ArchiveExport(database, new(database)).Row(row).Damaged.Count == 0;
+    public bool IsSound(V1.DamagedRow row) => new ArchiveExport(database, new(database)).Row(row).Damaged.Count == 0;
 
     /// <summary>Adds what was found to the archive's list.</summary>
     public void AddTo(V1.ArchiveExtent extent)

@@ -77,11 +77,7 @@ public sealed class BackupExtras
         database.Statement("INSERT INTO backup_history(part) VALUES(?1)").Bind(1, part).Run();
 
     public void AddText(ReadOnlySpan<byte> text) =>
-        database
-            .Statement("INSERT INTO backup_texts VALUES(?1, ?2)")
-            .Bind(1, DigestOf(text))
-            .Bind(2, text)
-            .Run();
+        database.Statement("INSERT INTO backup_texts VALUES(?1, ?2)").Bind(1, DigestOf(text)).Bind(2, text).Run();
 
     public void AddMissingText(string digest) =>
         database.Statement("INSERT INTO backup_texts VALUES(?1, NULL)").Bind(1, digest).Run();

@@ -62,7 +62,10 @@ public sealed class MissingData
 
     /// <summary>Whether this lacks only texts, rows and periods that <paramref name="other"/> lacks too.</summary>
     public bool IsWithin(MissingData other) =>
-        Problems.Count == 0 && Texts.IsSubsetOf(other.Texts) && Gaps.TrueForAll(other.Gaps.Contains) && !HasDamageBeyond(other);
+        Problems.Count == 0
+        && Texts.IsSubsetOf(other.Texts)
+        && Gaps.TrueForAll(other.Gaps.Contains)
+        && !HasDamageBeyond(other);
 
     /// <summary>One clause for each thing that is missing.</summary>
     public IEnumerable<string> Describe() =>

@@ -1,6 +1,7 @@
 using ClusterRas.Protocol;
 using ClusterRas.Storage;
 using ClusterRas.Storage.Archive;
+using ClusterRas.Storage.Sqlite;
 
 namespace ClusterRas.Beds.History;
 
@@ -95,6 +96,16 @@ public sealed class ArchivedLedger : IDisposable
         Array.ForEach(Directory.GetFiles(Folder, "ledger.*"), File.Delete);
         (ledger, CommitIndex) = (OpenLedger(), 0);
     }
+
+    /// <summary>Changes a database behind the back of its writer.</summary>
+    public static void Execute(string path, string sql)
+    {
+        using var database = SqliteConnection.Open(path, create: false, TimeSpan.FromSeconds(30));
+        database.Execute(sql);
+        database.CheckpointAll();
+    }
+
+    public void Execute(string sql) => Execute(ArchiveFile.PathIn(Folder), sql);
 
     public ArchiveReader Read() => new(Folder);
 

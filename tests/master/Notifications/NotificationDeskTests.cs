@@ -247,7 +247,7 @@ public sealed class NotificationDeskTests
     {
         var known = new Known();
         known.Join(Victim);
-        known.Log(new EntryPayload.ChannelDeclared("pager"));
+        known.Log(new EntryPayload.ChannelDeclared("pager") { Topics = [new("panic", new(1))] });
         known.Open(Victim, EventKind.Panic, Known.Word(3, Victim, EventKind.Panic));
         var observed = System.Threading.Channels.Channel.CreateUnbounded<Task>();
         var doors = new NotificationDoors

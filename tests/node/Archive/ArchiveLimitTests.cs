@@ -52,6 +52,31 @@ public sealed class ArchiveLimitTests : IDisposable
             .ShouldStartWith("The archive no longer has the incidents before 2023-");
     }
 
+    [Theory]
+    [InlineData(36_500, 512 << 10)]
+    [InlineData(0, long.MaxValue)]
+    public void OnAFullDisk_TheFileShrinks_InTransactionsThatFitTheFreeSpace(int days, long bytes)
+    {
+        const long Free = 4 << 20;
+        var newest = Enumerable.Range(0, 1500).Select(at => Crash(at % 50, $"c{at:x3}")).ToList()[^1];
+        Prune(None);
+        server.Reopen();
+        var (before, largest) = (Size(), 0L);
+
+        server.Archive.Prune(new(days, bytes), log.UnixMs, [new(new(newest))], () =>
+        {
+            largest = Math.Max(largest, Size());
+            return Free;
+        });
+
+        Size().ShouldBeLessThan(before / 2);
+        largest.ShouldBeLessThan(before + (1 << 20));
+        using var reader = server.Read();
+        reader.Find(newest).ShouldNotBeNull();
+
+        long Size() => new DirectoryInfo(server.Folder).GetFiles("archive.db*").Sum(file => file.Length);
+    }
+
     [Fact]
     public void WorkingSet_OutlastsEveryLimit_AndPushesNothingOut()
     {

@@ -187,7 +187,7 @@ public sealed class ArchiveTests
         File.ReadAllBytes(path).ShouldBe(bytes);
     }
 
-    private static ArchivedLedger Whole(IReadOnlyList<Entry> log)
+    internal static ArchivedLedger Whole(IReadOnlyList<Entry> log)
     {
         var server = new ArchivedLedger(ClosedMax);
         server.Commit(log);
@@ -220,7 +220,7 @@ public sealed class ArchiveTests
         }
     }
 
-    private static List<string> Rows(ArchivedLedger server)
+    internal static List<string> Rows(ArchivedLedger server)
     {
         using var reader = server.Read();
         return

@@ -71,6 +71,7 @@ clusterras_health_harmless:
   - insecure
   - handler_missing
   - store_failed
+  - archive_damaged
   - bmc_unavailable
   - bmc_wrong
   - bmc_unverified
