@@ -7,7 +7,7 @@ namespace ClusterRas.Daemon.Tests;
 /// <summary>A site of the last release is upgraded: first the servers, then the agent.</summary>
 public sealed class AgentUpgradeTests : IDisposable
 {
-    private const string MarkedKernel = "only-in-the-old-history";
+    private const string MarkedKernel = "only-in-the-old-archive";
 
     private readonly RealCluster cluster = new(3, tuning: new Tuning([new(ClusterOption.AgentPort, Ports.Next())]));
     private readonly TlsFiles files;
@@ -20,7 +20,7 @@ public sealed class AgentUpgradeTests : IDisposable
     public void Dispose() => cluster.Dispose();
 
     [Fact(Explicit = true)]
-    public async Task Site_KeepsItsAgentConditionsSpoolAndHistory()
+    public async Task Site_KeepsItsAgentConditionsSpoolAndArchive()
     {
         old = await Release.GetAsync(Release.Last);
         await OldRasctlAsync("init", "--out", files.In(""));
@@ -44,7 +44,7 @@ public sealed class AgentUpgradeTests : IDisposable
         await OldRasctlAsync("nodes", "quarantine", "c1", "--why", "memory test", "--credentials", files.Admin);
         await ConditionsAreAsync("oops", "quarantine");
         await cluster.UntilAsync("n1 has saved the agent's boot", () =>
-            Task.FromResult(OnHistory("SELECT 1 FROM boots WHERE node > 2 AND kernel IS NOT NULL") is not null)
+            Task.FromResult(OnArchive("SELECT 1 FROM boots WHERE node > 2 AND kernel IS NOT NULL") is not null)
         );
 
         await UpgradeServersAsync(agent);
@@ -76,8 +76,8 @@ public sealed class AgentUpgradeTests : IDisposable
             (await node.StopAsync()).ShouldBe(0);
             if (node == cluster[1])
             {
-                // A history that was derived from the log again would not have this.
-                OnHistory($"UPDATE boots SET kernel = '{MarkedKernel}' WHERE node > 2");
+                // An archive that was derived from the log again would not have this.
+                OnArchive($"UPDATE boots SET kernel = '{MarkedKernel}' WHERE node > 2");
             }
 
             node.Around = [];
@@ -136,9 +136,9 @@ public sealed class AgentUpgradeTests : IDisposable
     private async Task<JsonNode> AgentAsync() =>
         JsonNode.Parse(await files.RunAsync("nodes", "c1", "--json", "--credentials", files.Admin))!["nodes"]![0]!;
 
-    private object? OnHistory(string sql)
+    private object? OnArchive(string sql)
     {
-        var path = Path.Combine(cluster[1].Data, "history.db");
+        var path = Path.Combine(cluster[1].Data, "archive.db");
         if (!File.Exists(path))
         {
             return null;

@@ -190,7 +190,7 @@ public sealed class ArchiveTests : IDisposable
 
     [Theory(Explicit = true)]
     [InlineData("0.2.0")]
-    [InlineData(Release.Last)]
+    [InlineData("0.4.0")]
     public async Task Upgrade_ListsTheIncidentsThatTheReleaseHadDropped(string version)
     {
         var old = await Release.GetAsync(version);

@@ -23,6 +23,7 @@ public sealed class DataUpgradeTests : IDisposable
 
     [Theory(Explicit = true)]
     [InlineData("0.2.0")]
+    [InlineData("0.4.0")]
     [InlineData(Release.Last)]
     public async Task TlsCluster_KeepsItsCredentialsAttachmentsAndBackup(string version)
     {
@@ -79,6 +80,7 @@ public sealed class DataUpgradeTests : IDisposable
 
     [Theory(Explicit = true)]
     [InlineData("0.2.0")]
+    [InlineData("0.4.0")]
     [InlineData(Release.Last)]
     public async Task EtcdCluster_KeepsItsLogSnapshotAndFleetSummary(string version)
     {

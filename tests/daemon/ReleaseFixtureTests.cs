@@ -8,16 +8,14 @@ namespace ClusterRas.Daemon.Tests;
 
 public sealed class Release010FixtureTests() : ReleaseFixtureTests("0.1.0");
 
-public sealed class Release020FixtureTests() : ReleaseFixtureTests("0.2.0")
+public sealed class Release020FixtureTests() : BackupFixtureTests("0.2.0")
 {
     [Fact]
     public async Task Attachment_IsReadWhole()
     {
         await StartAndCompareAsync();
 
-        (await AskAsync("events cat 12 kernel-log")).ShouldContain(
-            File.ReadAllText(Path.Combine(Tests, "evidence/Data/KernelLogs/oops-6.1.txt")).Trim()
-        );
+        (await AskAsync("events cat 12 kernel-log")).ShouldContain(KernelLog);
     }
 }
 
@@ -57,6 +55,12 @@ public abstract class ReleaseFixtureTests : IDisposable
     }
 
     protected string Fixture { get; }
+
+    /// <summary>The one that the fixtures attach.</summary>
+    protected static string KernelLog =>
+        File.ReadAllText(Path.Combine(Tests, "evidence/Data/KernelLogs/oops-6.1.txt")).Trim();
+
+    private protected IReadOnlyList<RealNode> Nodes => nodes;
 
     private protected RealNode First => nodes[0];
 
@@ -107,11 +111,8 @@ public abstract class ReleaseFixtureTests : IDisposable
     [Fact]
     public async Task Restore_ShowsWhatTheReleaseShowed()
     {
-        First.Data = At("restored");
+        await RestoreOfflineAsync(At("n1/data/ledger.db"));
 
-        var (status, output) = await Rasd.RunAsync([.. First.Arguments(), "--restore", At("n1/data/ledger.db")]);
-
-        status.ShouldBe(0, string.Join('\n', output));
         await StartAndCompareAsync();
     }
 
@@ -182,6 +183,13 @@ public abstract class ReleaseFixtureTests : IDisposable
         }
     }
 
+    protected async Task RestoreOfflineAsync(string path)
+    {
+        First.Data = At("restored");
+        var (status, output) = await Rasd.RunAsync([.. First.Arguments(), "--restore", path]);
+        status.ShouldBe(0, string.Join('\n', output));
+    }
+
     // Alone, n1 has no quorum, so it can show only what it stored.
     protected async Task StartAndCompareAsync()
     {
@@ -223,7 +231,7 @@ public abstract class ReleaseFixtureTests : IDisposable
         }
     }
 
-    private async Task UntilAsync(string what, Func<Task<bool>> condition)
+    protected async Task UntilAsync(string what, Func<Task<bool>> condition)
     {
         var holds = false;
         await new Wait(RealCluster.Patience, 100).TryAsync(async () =>

@@ -83,37 +83,9 @@ public sealed class RollingUpgradeTests : IDisposable
     }
 
     [Fact(Explicit = true)]
-    public async Task LastRelease_HeldAtTheFirstLevelByAnAbsentMember_GetsItsFeaturesByTheUpgrade()
-    {
-        using var four = new RealCluster(nodeCount: 4, control: 3);
-        var (previous, present) = ((await Release.GetAsync(Release.Last)).Rasd, four.Nodes.Take(3).ToArray());
-        Array.ForEach(present, node => node.Around = previous);
-        await four.StartAsync(present);
-        (await four[1].StatusAsync())!.FeatureLevel.Level.ShouldBe(1u);
-
-        foreach (var node in present)
-        {
-            (await node.StopAsync()).ShouldBe(0);
-            node.Around = [];
-            await four.StartAsync(node);
-            var report = new ReportRequest { Kind = EventKind.MemoryFault, WindowMs = 60_000 };
-            (await node.Programs.ReportAsync(report)).Ending.ShouldBe(ReportEnding.Acked);
-        }
-
-        // Not the log line: a node that is stopped between the commit and that line never prints it.
-        var kernel = (await File.ReadAllTextAsync("/proc/sys/kernel/osrelease")).Trim();
-        await four.UntilAsync("every boot is recorded", async () =>
-            (await Rasctl.RunAsync(four.TopologyPath, "nodes", "--search", kernel, "--hostlist")).Out.Trim() == "n[1-3]"
-        );
-        (await four[1].StatusAsync())!.FeatureLevel.Level.ShouldBe((uint)Last);
-        var maintenance = await Rasctl.RunAsync(four.TopologyPath, "maintenance", "n[1-2]", "--for", "1h");
-        maintenance.Status.ShouldBe(0, maintenance.Error);
-    }
-
-    [Fact(Explicit = true)]
     public async Task EarlierRelease_IsRefusedWithAdvice_AndJoinsOnceItIsUpgraded()
     {
-        var previous = (await Release.GetAsync("0.3.0")).Rasd;
+        var previous = (await Release.GetAsync("0.4.0")).Rasd;
         cluster.Nodes.ToList().ForEach(node => node.Around = previous);
         await cluster.StartAsync();
         await ReportEverywhereAsync();
@@ -126,7 +98,7 @@ public sealed class RollingUpgradeTests : IDisposable
         }
 
         await StatusShowsAsync($"features level {Last}; level {Current} is held back by n3");
-        await StatusShowsAsync("n3 runs a release before 0.5.0", "--links");
+        await StatusShowsAsync($"n3 runs a release before {Release.Last}", "--links");
         await UpgradeAsync(cluster[3]);
         await StatusShowsAsync($"features level {Current}\n");
         await ReportEverywhereAsync();

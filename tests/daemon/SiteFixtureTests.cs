@@ -6,8 +6,21 @@ namespace ClusterRas.Daemon.Tests;
 public sealed class Release030FixtureTests() : SiteFixtureTests("0.3.0", "127.4.254.101");
 
 /// <summary>The fixture of a release that has agents and conditions; see tests/fixtures/README.md.</summary>
-public abstract class SiteFixtureTests(string release, string agentHost) : ReleaseFixtureTests(release)
+public abstract class SiteFixtureTests(string release, string agentHost) : BackupFixtureTests(release)
 {
+    // These come from heartbeats, and mutes expire.
+    private static readonly string[] NotStored =
+    [
+        "state",
+        "facts",
+        "problems",
+        "panic_reporting",
+        "capture",
+        "capture_gives",
+        "capture_impaired",
+        "mutes",
+    ];
+
     [Fact]
     public async Task ConditionsAndLabels_AreThoseThatTheReleaseShowed()
     {
@@ -45,11 +58,7 @@ public abstract class SiteFixtureTests(string release, string agentHost) : Relea
         var shown = JsonNode.Parse(File.ReadAllText(At(file)))!;
         foreach (var node in shown["nodes"]!.AsArray())
         {
-            // These come from heartbeats, and mutes expire.
-            node!.AsObject().Remove("state");
-            node.AsObject().Remove("panic_reporting");
-            node.AsObject().Remove("capture");
-            node.AsObject().Remove("mutes");
+            Array.ForEach(NotStored, member => node!.AsObject().Remove(member));
         }
 
         File.WriteAllText(At(file), shown.ToJsonString());

@@ -5,7 +5,13 @@ using System.Text.Json.Nodes;
 namespace ClusterRas.Daemon.Tests;
 
 /// <summary>The ledgers are at feature level 8; see tests/fixtures/README.md.</summary>
-public sealed class Release040FixtureTests() : SiteFixtureTests("0.4.0", "127.4.248.101")
+public sealed class Release040FixtureTests() : InventoryFixtureTests("0.4.0", "127.4.248", new(2027, 1, 4));
+
+/// <summary>The fixture of a release that has declared agents, jobs and attachment packs.</summary>
+/// <param name="network">The first three bytes of its addresses.</param>
+/// <param name="day">When it was written.</param>
+public abstract class InventoryFixtureTests(string release, string network, DateOnly day)
+    : SiteFixtureTests(release, $"{network}.101")
 {
     [Theory]
     [InlineData(false)]
@@ -15,9 +21,7 @@ public sealed class Release040FixtureTests() : SiteFixtureTests("0.4.0", "127.4.
         Directory.GetFiles(At("n1/data/attachments"), "pack-*").ShouldNotBeEmpty();
         if (isRestored)
         {
-            First.Data = At("restored");
-            var (status, output) = await Rasd.RunAsync([.. First.Arguments(), "--restore", At("backup.db")]);
-            status.ShouldBe(0, string.Join('\n', output));
+            await RestoreOfflineAsync(At("backup.db"));
         }
 
         await StartAndCompareAsync();
@@ -26,7 +30,7 @@ public sealed class Release040FixtureTests() : SiteFixtureTests("0.4.0", "127.4.
         await CompareAsync("jobs.json", "events list --job 77", "incidents");
         await CompareAsync(
             "stats.json",
-            "stats --since 2027-01-04 --until 2027-01-05",
+            $"stats --since {day:O} --until {day.AddDays(1):O}",
             "history_from_unix_ms",
             "failures",
             "panics",
@@ -50,5 +54,5 @@ public sealed class Release040FixtureTests() : SiteFixtureTests("0.4.0", "127.4.
         Protocol
             .InventoryFile.Read(File.ReadAllText(At("inventory.txt")))
             .Select(node => $"{node.Name} {node.Addresses.Single().Host}")
-            .ShouldBe(["s1 127.4.248.9", "c4 127.4.248.104", "c5 127.4.248.105"]);
+            .ShouldBe([$"s1 {network}.9", $"c4 {network}.104", $"c5 {network}.105"]);
 }
