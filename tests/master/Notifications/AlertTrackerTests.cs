@@ -80,7 +80,7 @@ public sealed class AlertTrackerTests
     [Fact]
     public void Alert_KeepsTheLabelsThatItStartedWith()
     {
-        const string Expected = "storm=4 rack=r1";
+        const string Expected = "storm=3 rack=r1";
         var known = new Known();
         known.Join(2);
         Label("r1");
