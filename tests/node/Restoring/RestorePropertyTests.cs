@@ -253,7 +253,7 @@ public sealed class RestorePropertyTests
             foreach (var step in plan.Steps.Where(step => step.Kind is StepKind.Drain or StepKind.Release))
             {
                 history.Add($"{step.Kind} {step.Node}");
-                await scheduler.ApplyAsync(step, listed.First(target => target.Name == step.Target), Settings, default);
+                await scheduler.ApplyAsync(step, listed.First(target => target.Name == step.Name), Settings, default);
             }
 
             held.ShouldAllBe(name => !NodeOf(name).TakesWork, Story);
