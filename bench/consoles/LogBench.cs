@@ -33,7 +33,7 @@ internal sealed class LogBench(int count, int seconds)
             _ => opened.TrySetResult(),
             problem => opened.TrySetException(new InvalidDataException(problem))
         ).RunAsync(stop.Token);
-        await opened.Task.ConfigureAwait(false);
+        await opened.Task;
 
         // The follower drops the carriage returns.
         var bytes = (Line(0).Length - 1) * seconds * LinesPerSecond;
@@ -43,10 +43,10 @@ internal sealed class LogBench(int count, int seconds)
             .ToList();
         var (clock, before) = (Stopwatch.StartNew(), Environment.CpuUsage.TotalTime);
         using var writer = Process.Start(Environment.ProcessPath!, ["write", directory, .. options]);
-        await writer.WaitForExitAsync().ConfigureAwait(false);
+        await writer.WaitForExitAsync();
         while (pending.Count > 0)
         {
-            await Task.Delay(250).ConfigureAwait(false);
+            await Task.Delay(250);
             pending.RemoveAll(log => log.buffer.Read(log.End).Cursor == log.End);
             if (clock.Elapsed.TotalSeconds > seconds + 120)
             {
@@ -60,7 +60,7 @@ internal sealed class LogBench(int count, int seconds)
             $"follow {count} logs at {LinesPerSecond} lines/s each for {seconds} s (took {clock.Elapsed.TotalSeconds:F1} s, none lost): "
                 + $"{share * 100:F1} % of a core, {self.PeakWorkingSet64 >> 20} MiB peak resident (target for 1000: 20 %, 100 MiB)"
         );
-        await stop.CancelAsync().ConfigureAwait(false);
+        await stop.CancelAsync();
         await polling.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 

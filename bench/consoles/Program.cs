@@ -17,7 +17,7 @@ if (args is not ([] or ["--quick"]))
 var directory = Directory.CreateTempSubdirectory("clusterras-consoles-").FullName;
 try
 {
-    await logs.FollowAsync(directory, args).ConfigureAwait(false);
+    await logs.FollowAsync(directory, args);
     PlanBench.Run(directory, isQuick ? 100 : 10_000);
     return 0;
 }

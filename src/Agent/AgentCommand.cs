@@ -17,12 +17,12 @@ internal static class AgentCommand
             List<string> problems = [];
             if (AgentOptions.Read(commandLine.Read(parsed), problems) is { } options)
             {
-                return parsed.GetValue(check) ? 0 : await AgentDaemon.RunAsync(options).ConfigureAwait(false);
+                return parsed.GetValue(check) ? 0 : await AgentDaemon.RunAsync(options);
             }
 
             foreach (var problem in problems)
             {
-                await System.Console.Error.WriteLineAsync($"rasd: {problem}").ConfigureAwait(false);
+                await System.Console.Error.WriteLineAsync($"rasd: {problem}");
             }
 
             return 2;

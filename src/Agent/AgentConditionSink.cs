@@ -25,12 +25,12 @@ internal sealed class AgentConditionSink(CurrentSession session, ServerClient se
         {
             try
             {
-                var reply = await CallAsync(request, stop).ConfigureAwait(false);
+                var reply = await CallAsync(request, stop);
                 var active = reply.Active.Select(
                     (one, at) =>
                         (ConditionEntries.Read(one), IncidentOf(reply, reply.ActiveIncidents.ElementAtOrDefault(at)))
                 );
-                return new(await BootAsync(stop).ConfigureAwait(false), [.. active])
+                return new(await BootAsync(stop), [.. active])
                 {
                     History = HistoryId.Parse(reply.HistoryId),
                     Lost = [.. reply.LostIncidents.Select(static number => (long)number)],
@@ -39,7 +39,7 @@ internal sealed class AgentConditionSink(CurrentSession session, ServerClient se
             catch (RpcException)
             {
                 // Such as a feature level that is held back.
-                await Task.Delay(RefusedReadDelay, stop).ConfigureAwait(false);
+                await Task.Delay(RefusedReadDelay, stop);
             }
         }
     }
@@ -53,13 +53,13 @@ internal sealed class AgentConditionSink(CurrentSession session, ServerClient se
         CancellationToken stop
     )
     {
-        var current = ConditionBounds.Fit(condition) with { Boot = await BootAsync(stop).ConfigureAwait(false) };
+        var current = ConditionBounds.Fit(condition) with { Boot = await BootAsync(stop) };
         var request = new V1.AgentConditionsRequest
         {
             Condition = ConditionEntries.Write(current),
             Trace = trace is null ? "" : AttachmentBounds.Head(trace, Attachment.MaxTextBytes),
         };
-        return await ChangeAsync(request, stop).ConfigureAwait(false);
+        return await ChangeAsync(request, stop);
     }
 
     public async Task<string> ClearAsync(string type, string subject, CancellationToken stop)
@@ -69,14 +69,13 @@ internal sealed class AgentConditionSink(CurrentSession session, ServerClient se
             Condition = new() { Type = type, Subject = subject },
             Cleared = true,
         };
-        return (await ChangeAsync(request, stop).ConfigureAwait(false)).Refusal;
+        return (await ChangeAsync(request, stop)).Refusal;
     }
 
     private static ConditionIncident? IncidentOf(V1.AgentConditions reply, ulong number) =>
         number == 0 ? null : new(HistoryId.Parse(reply.HistoryId).Cluster, (long)number);
 
-    private async Task<BootId> BootAsync(CancellationToken stop) =>
-        (await session.WaitAsync(stop).ConfigureAwait(false)).Life.Boot;
+    private async Task<BootId> BootAsync(CancellationToken stop) => (await session.WaitAsync(stop)).Life.Boot;
 
     private async Task<(string Refusal, ConditionIncident? Incident)> ChangeAsync(
         V1.AgentConditionsRequest request,
@@ -85,7 +84,7 @@ internal sealed class AgentConditionSink(CurrentSession session, ServerClient se
     {
         try
         {
-            var reply = await CallAsync(request, stop).ConfigureAwait(false);
+            var reply = await CallAsync(request, stop);
             return ("", IncidentOf(reply, reply.Incident));
         }
         catch (RpcException error)
@@ -97,9 +96,7 @@ internal sealed class AgentConditionSink(CurrentSession session, ServerClient se
     private async Task<V1.AgentConditions> CallAsync(V1.AgentConditionsRequest request, CancellationToken stop)
     {
         request.CommitIndex = Volatile.Read(ref commitIndex);
-        var reply = await servers
-            .CallAsync((client, call) => client.SyncConditionsAsync(request, call), stop)
-            .ConfigureAwait(false);
+        var reply = await servers.CallAsync((client, call) => client.SyncConditionsAsync(request, call), stop);
         Volatile.Write(ref commitIndex, reply.CommitIndex);
         return reply;
     }

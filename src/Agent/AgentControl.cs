@@ -44,7 +44,7 @@ internal sealed class AgentControl(
         listener.Listen();
         while (true)
         {
-            supervisor.Observe(Feature, ServeAsync(await listener.AcceptAsync(stop).ConfigureAwait(false), stop));
+            supervisor.Observe(Feature, ServeAsync(await listener.AcceptAsync(stop), stop));
         }
     }
 
@@ -54,7 +54,7 @@ internal sealed class AgentControl(
         limit.CancelAfter(RequestTimeout);
         using var stream = new NetworkStream(socket);
         var bytes = new byte[RequestBytesMax];
-        var length = await stream.ReadAtLeastAsync(bytes, bytes.Length, false, limit.Token).ConfigureAwait(false);
+        var length = await stream.ReadAtLeastAsync(bytes, bytes.Length, false, limit.Token);
         return V1.AgentControlRequest.Parser.ParseFrom(bytes, 0, length);
     }
 
@@ -64,9 +64,9 @@ internal sealed class AgentControl(
         try
         {
             var count = Interlocked.Increment(ref connections);
-            var reply = await AnswerAsync(socket, count, stop).ConfigureAwait(false);
+            var reply = await AnswerAsync(socket, count, stop);
             reply.Name = options.Name;
-            await socket.SendAsync(reply.ToByteArray(), stop).ConfigureAwait(false);
+            await socket.SendAsync(reply.ToByteArray(), stop);
         }
         catch (Exception error) when (error is IOException or SocketException or OperationCanceledException)
         {
@@ -90,10 +90,10 @@ internal sealed class AgentControl(
             return new() { Error = $"{ConnectionsMax} other requests are waiting; try again" };
         }
 
-        var request = await ReadAsync(socket, stop).ConfigureAwait(false);
+        var request = await ReadAsync(socket, stop);
         return request.Report is { } report
-            ? await ReportAsync(report, stop).ConfigureAwait(false)
-            : new() { Status = await StatusAsync(request.TimeoutMs, stop).ConfigureAwait(false) };
+            ? await ReportAsync(report, stop)
+            : new() { Status = await StatusAsync(request.TimeoutMs, stop) };
     }
 
     private async Task<V1.AgentControlReply> ReportAsync(V1.ReportRequest request, CancellationToken stop)
@@ -114,7 +114,7 @@ internal sealed class AgentControl(
             windowMs
         );
         var endsAtMs = ServerContact.NowMs + windowMs;
-        if (await reporter.SubmitAsync(report, stop).ConfigureAwait(false) is not { } answer)
+        if (await reporter.SubmitAsync(report, stop) is not { } answer)
         {
             return new() { Error = "the servers refused the report; see journalctl -u rasd-agent" };
         }
@@ -167,7 +167,7 @@ internal sealed class AgentControl(
 
         if (joiner.IsJoined)
         {
-            status.CallProblem = await ReadConditionsAsync(status, timeoutMs, stop).ConfigureAwait(false);
+            status.CallProblem = await ReadConditionsAsync(status, timeoutMs, stop);
         }
 
         return status;
@@ -180,13 +180,11 @@ internal sealed class AgentControl(
         limit.CancelAfter(TimeSpan.FromMilliseconds(Math.Min(timeoutMs, int.MaxValue)));
         try
         {
-            var reply = await servers
-                .TryEachAsync(
-                    session.Value!.Reply.Credential,
-                    static (client, call) => client.SyncConditionsAsync(new(), call),
-                    limit.Token
-                )
-                .ConfigureAwait(false);
+            var reply = await servers.TryEachAsync(
+                session.Value!.Reply.Credential,
+                static (client, call) => client.SyncConditionsAsync(new(), call),
+                limit.Token
+            );
             into.Conditions.AddRange(reply.Active);
             return "";
         }

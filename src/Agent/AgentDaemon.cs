@@ -117,22 +117,15 @@ internal static class AgentDaemon
             .AddWorker("console marker", (_, stop) => PrintMarkersAsync(new(options), contact, stop))
             .AddNetconsoleSender(options, _ => AgentNetconsole.Targets(session.Last, rails.All, names))
             .AddSystemdWatchdog(_ => heartbeats.WhenRunningAsync())
-            .AddLocalSources(
-                options,
-                async stop => (await session.WaitAsync(stop).ConfigureAwait(false)).Life,
-                !hasJoinedBefore
-            );
+            .AddLocalSources(options, async stop => (await session.WaitAsync(stop)).Life, !hasJoinedBefore);
         using var host = builder.Build();
         heartbeats.HasNewConfigurationFor = host.Services.GetRequiredService<ConfigurationSender>().HasNewsFor;
-        var code = await RasdHost.RunAsync(host, signal, log).ConfigureAwait(false);
+        var code = await RasdHost.RunAsync(host, signal, log);
         return isRenamed ? HostNameWatch.ExitCode : code;
 
         async Task FollowHostNameAsync(CancellationToken stop)
         {
-            if (
-                options.IsNamedByHost
-                && await HostNameWatch.WaitForOtherAsync(options.Name, session, stop).ConfigureAwait(false) is { } name
-            )
+            if (options.IsNamedByHost && await HostNameWatch.WaitForOtherAsync(options.Name, session, stop) is { } name)
             {
                 log.AgentRenamed(options.Name, name);
                 isRenamed = signal.Raise();
@@ -154,9 +147,9 @@ internal static class AgentDaemon
 
     private static async Task PrintMarkersAsync(MarkerPrinter printer, ServerContact contact, CancellationToken stop)
     {
-        await foreach (var _ in contact.MarkerRequests.ReadAllAsync(stop).ConfigureAwait(false))
+        await foreach (var _ in contact.MarkerRequests.ReadAllAsync(stop))
         {
-            await printer.PrintAsync(stop).ConfigureAwait(false);
+            await printer.PrintAsync(stop);
         }
     }
 

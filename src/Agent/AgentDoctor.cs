@@ -24,28 +24,27 @@ internal sealed class AgentDoctor(
     {
         // A server repeats its request with every heartbeat until it has the results.
         var answeredUntilMs = new Dictionary<NodeId, long>();
-        await foreach (var (server, atMs) in contact.ReadinessRequests.ReadAllAsync(stop).ConfigureAwait(false))
+        await foreach (var (server, atMs) in contact.ReadinessRequests.ReadAllAsync(stop))
         {
             if (atMs <= answeredUntilMs.GetValueOrDefault(server))
             {
                 continue;
             }
 
-            var joined = await session.WaitAsync(stop).ConfigureAwait(false);
-            var checks = await results
-                .GetAsync(() => runner.RunAsync(DoctorInputs.OptionsOf(options, SettingsOf(joined)), stop), stop)
-                .ConfigureAwait(false);
+            var joined = await session.WaitAsync(stop);
+            var checks = await results.GetAsync(
+                () => runner.RunAsync(DoctorInputs.OptionsOf(options, SettingsOf(joined)), stop),
+                stop
+            );
             var upload = ReadinessMessages.Write(new(options.Name, checks));
             try
             {
-                await servers
-                    .TryEachAsync(
-                        joined.Reply.Credential,
-                        (client, call) => client.SendReadinessAsync(upload, call),
-                        stop,
-                        server
-                    )
-                    .ConfigureAwait(false);
+                await servers.TryEachAsync(
+                    joined.Reply.Credential,
+                    (client, call) => client.SendReadinessAsync(upload, call),
+                    stop,
+                    server
+                );
                 answeredUntilMs[server] = ServerContact.NowMs;
             }
             catch (RpcException)

@@ -24,15 +24,16 @@ internal sealed class AgentEvidenceSink(AgentOptions options, CurrentSession ses
         {
             try
             {
-                var history = await servers
-                    .CallAsync(static (client, call) => client.GetHistoryAsync(new(), call), stop)
-                    .ConfigureAwait(false);
+                var history = await servers.CallAsync(
+                    static (client, call) => client.GetHistoryAsync(new(), call),
+                    stop
+                );
                 return AgentHistoryView.Of(history, session.Value!, options.Name);
             }
             catch (RpcException)
             {
                 // The node was removed, and has a history again when it has joined again.
-                await PauseAsync(stop).ConfigureAwait(false);
+                await PauseAsync(stop);
             }
         }
     }
@@ -40,15 +41,15 @@ internal sealed class AgentEvidenceSink(AgentOptions options, CurrentSession ses
     /// <summary>Starts with the history that came with the join, which shows that this boot is registered, and then polls.</summary>
     public async IAsyncEnumerable<ClusterView> WatchViewAsync([EnumeratorCancellation] CancellationToken stop)
     {
-        if (await session.WaitAsync(stop).ConfigureAwait(false) is { Reply.History: { } history } joined)
+        if (await session.WaitAsync(stop) is { Reply.History: { } history } joined)
         {
             yield return AgentHistoryView.Of(history, joined, options.Name);
         }
 
         while (true)
         {
-            yield return await ViewAsync(stop).ConfigureAwait(false);
-            await PauseAsync(stop).ConfigureAwait(false);
+            yield return await ViewAsync(stop);
+            await PauseAsync(stop);
         }
     }
 
@@ -73,7 +74,7 @@ internal sealed class AgentEvidenceSink(AgentOptions options, CurrentSession ses
         };
         try
         {
-            await servers.CallAsync((client, call) => client.AttachAsync(request, call), stop).ConfigureAwait(false);
+            await servers.CallAsync((client, call) => client.AttachAsync(request, call), stop);
             attached[key] = true;
             return null;
         }

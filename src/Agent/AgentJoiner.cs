@@ -77,16 +77,16 @@ internal sealed class AgentJoiner(
         {
             while (true)
             {
-                await RunRoundAsync(stop).ConfigureAwait(false);
+                await RunRoundAsync(stop);
                 Store();
                 checkedNow();
                 var waitMs = IsDue() ? Math.Clamp(notBeforeMs - ServerContact.NowMs, 1, CheckEveryMs) : CheckEveryMs;
-                await Task.Delay(TimeSpan.FromMilliseconds(waitMs), stop).ConfigureAwait(false);
+                await Task.Delay(TimeSpan.FromMilliseconds(waitMs), stop);
             }
         }
         finally
         {
-            await file.FlushAsync().ConfigureAwait(false);
+            await file.FlushAsync();
         }
     }
 
@@ -162,12 +162,11 @@ internal sealed class AgentJoiner(
         var isJoining = IsDue() && ServerContact.NowMs >= notBeforeMs;
         try
         {
-            await FollowNetworkAsync(isJoining, stop).ConfigureAwait(false);
+            await FollowNetworkAsync(isJoining, stop);
             if (isJoining)
             {
-                await JoinAsync(stop).ConfigureAwait(false);
-                await FollowNetworkAsync(AllServers.Any(server => names.Of(server).Length == 0), stop)
-                    .ConfigureAwait(false);
+                await JoinAsync(stop);
+                await FollowNetworkAsync(AllServers.Any(server => names.Of(server).Length == 0), stop);
             }
             else if (!IsDue() && staleAtMs is null)
             {
@@ -188,7 +187,7 @@ internal sealed class AgentJoiner(
         var everyMs = contact.ServersHeard < session.Value?.Servers.Length ? ResolveEveryMs / 20 : ResolveEveryMs;
         if (resolves || ServerContact.NowMs - resolvedAtMs >= everyMs)
         {
-            await names.RefreshAsync(AllServers, stop).ConfigureAwait(false);
+            await names.RefreshAsync(AllServers, stop);
             resolvedAtMs = ServerContact.NowMs;
         }
 
@@ -231,7 +230,7 @@ internal sealed class AgentJoiner(
         V1.AgentJoinReply? reply = null;
         try
         {
-            reply = session.Last is { } last ? await CallAsync(last.Reply.Credential).ConfigureAwait(false) : null;
+            reply = session.Last is { } last ? await CallAsync(last.Reply.Credential) : null;
         }
         catch (RpcException error)
             when (ServerClient.IsRefusal(error)
@@ -242,7 +241,7 @@ internal sealed class AgentJoiner(
             // The credential has expired, or the node was removed: the token decides.
         }
 
-        reply ??= await CallAsync(JoinToken.Read(options.TokenPath)).ConfigureAwait(false);
+        reply ??= await CallAsync(JoinToken.Read(options.TokenPath));
         var joined = new AgentSession(reply);
         var isNews =
             renewAtMs == 0

@@ -37,19 +37,19 @@ internal sealed class AgentNode(
     public CaptureState Capture => heartbeats.Capture;
 
     public async Task<IArmingView> ReadArmingAsync(CancellationToken stop) =>
-        new ArmingView(await session.WaitAsync(stop).ConfigureAwait(false), rails.All, names, contact);
+        new ArmingView(await session.WaitAsync(stop), rails.All, names, contact);
 
     public async Task WhenNobodyCanAckAsync(CancellationToken stop)
     {
         while (contact.CanAck)
         {
-            await Task.Delay(ShutdownCheckEvery, stop).ConfigureAwait(false);
+            await Task.Delay(ShutdownCheckEvery, stop);
         }
     }
 
     public async Task<(NodeId Node, BootId Boot, BootDetails? Recorded)> ReadBootAsync(CancellationToken stop)
     {
-        var joined = await session.WaitAsync(stop).ConfigureAwait(false);
+        var joined = await session.WaitAsync(stop);
         var history = session.History;
         var recorded = ReferenceEquals(described.After, history) ? described.Details : RecordedIn(history);
         return (joined.Node, joined.Life.Boot, recorded);
@@ -61,9 +61,7 @@ internal sealed class AgentNode(
         EntryPayload? request = null;
         try
         {
-            await servers
-                .CallAsync((client, call) => Send(client, request = create(), call), stop)
-                .ConfigureAwait(false);
+            await servers.CallAsync((client, call) => Send(client, request = create(), call), stop);
         }
         catch (RpcException error)
         {

@@ -27,7 +27,7 @@ internal sealed class AgentReporter(
 
     /// <summary>True also for a report without a window that the servers refuse, which must not be submitted again.</summary>
     public async Task<bool> ReportAsync(HostReport report, CancellationToken stop) =>
-        await SubmitAsync(report, stop).ConfigureAwait(false) is { Acked: true };
+        await SubmitAsync(report, stop) is { Acked: true };
 
     /// <summary>The same with the servers' answer, which is empty if none came in time.</summary>
     /// <returns>Null: they refused a report with a window.</returns>
@@ -46,11 +46,11 @@ internal sealed class AgentReporter(
             if (report.WindowMs is not null)
             {
                 // A shutdown does not queue behind the spool.
-                return await SendAsync(spooled, isUrgent: true, limit.Token).ConfigureAwait(false);
+                return await SendAsync(spooled, isUrgent: true, limit.Token);
             }
 
             wake.Writer.TryWrite(true);
-            return new() { Acked = await done.Task.WaitAsync(limit.Token).ConfigureAwait(false) };
+            return new() { Acked = await done.Task.WaitAsync(limit.Token) };
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
@@ -68,7 +68,7 @@ internal sealed class AgentReporter(
     {
         try
         {
-            spool.NoteJoin((await session.WaitAsync(stop).ConfigureAwait(false)).Life);
+            spool.NoteJoin((await session.WaitAsync(stop)).Life);
             for (var failures = 0; ; )
             {
                 var next = spool
@@ -77,12 +77,11 @@ internal sealed class AgentReporter(
                     .FirstOrDefault();
                 if (next is null)
                 {
-                    await wake.Reader.ReadAsync(stop).ConfigureAwait(false);
+                    await wake.Reader.ReadAsync(stop);
                 }
-                else if (await SendAsync(next, isUrgent: false, stop).ConfigureAwait(false) is { Recorded: false })
+                else if (await SendAsync(next, isUrgent: false, stop) is { Recorded: false })
                 {
-                    await Task.Delay(TimeSpan.FromMilliseconds(RetryDelay.Ms(failures++, 1000, 30_000)), stop)
-                        .ConfigureAwait(false);
+                    await Task.Delay(TimeSpan.FromMilliseconds(RetryDelay.Ms(failures++, 1000, 30_000)), stop);
                 }
                 else
                 {
@@ -92,7 +91,7 @@ internal sealed class AgentReporter(
         }
         finally
         {
-            await spool.File.FlushAsync().ConfigureAwait(false);
+            await spool.File.FlushAsync();
         }
     }
 
@@ -104,14 +103,12 @@ internal sealed class AgentReporter(
         V1.AgentReportReply? reply = null;
         try
         {
-            reply = await servers
-                .CallAsync(
-                    (client, call) => client.ReportAsync(RequestOf(spooled), call),
-                    stop,
-                    isUrgent,
-                    isHurried: true
-                )
-                .ConfigureAwait(false);
+            reply = await servers.CallAsync(
+                (client, call) => client.ReportAsync(RequestOf(spooled), call),
+                stop,
+                isUrgent,
+                isHurried: true
+            );
         }
         catch (RpcException refusal)
         {

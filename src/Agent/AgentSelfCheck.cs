@@ -35,21 +35,21 @@ internal sealed class AgentSelfCheck(
 
     public async Task RunAsync(CancellationToken stop)
     {
-        inputs = ReadInputs(await session.WaitAsync(stop).ConfigureAwait(false));
+        inputs = ReadInputs(await session.WaitAsync(stop));
         dueAtMs = ServerContact.NowMs + Random.Shared.NextInt64(IntervalMs);
         trust.Save();
         try
         {
             while (true)
             {
-                await RunRoundAsync(session.Value!, stop).ConfigureAwait(false);
+                await RunRoundAsync(session.Value!, stop);
                 trust.File.Retry();
-                await Task.Delay(RoundEvery, stop).ConfigureAwait(false);
+                await Task.Delay(RoundEvery, stop);
             }
         }
         finally
         {
-            await trust.File.FlushAsync().ConfigureAwait(false);
+            await trust.File.FlushAsync();
         }
     }
 
@@ -84,7 +84,7 @@ internal sealed class AgentSelfCheck(
         }
         else if (now >= notBeforeMs && (now >= dueAtMs || servers.Calls.Failing is not null || trust.IsBehind))
         {
-            await CheckAsync(joined, stop).ConfigureAwait(false);
+            await CheckAsync(joined, stop);
         }
 
         var failingSinceMs = Math.Max(unheardAtMs, servers.Calls.Failing?.SinceMs ?? long.MaxValue);
@@ -105,7 +105,7 @@ internal sealed class AgentSelfCheck(
         var request = new V1.AgentHistoryRequest { Check = new() { JoinToken = token } };
         try
         {
-            var history = await servers.TryEachAsync(joined.Reply.Credential, Send, stop).ConfigureAwait(false);
+            var history = await servers.TryEachAsync(joined.Reply.Credential, Send, stop);
             if (history.Check is { } result)
             {
                 trust.Learn(result.Authorities);
@@ -113,8 +113,7 @@ internal sealed class AgentSelfCheck(
 
             session.History = history;
             var canStartAgain =
-                NamesAServer(joined)
-                || await servers.AnswersAsConfiguredAsync(joined.Reply.Credential, Send, stop).ConfigureAwait(false);
+                NamesAServer(joined) || await servers.AnswersAsConfiguredAsync(joined.Reply.Credential, Send, stop);
             findings = findings with
             {
                 TokenProblem = Spelling.Plain(history.Check?.TokenProblem ?? "", 1000),

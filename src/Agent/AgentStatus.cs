@@ -24,7 +24,7 @@ internal sealed class AgentStatus(
     public async Task<TextAnswer> AnswerAsync(string path, ProbeAnswers probes) =>
         path == "/metrics"
             ? new(HttpStatusCode.OK, Metrics(), "text/plain; version=0.0.4")
-            : await probes.AnswerAsync(path).ConfigureAwait(false)
+            : await probes.AnswerAsync(path)
                 ?? new(
                     HttpStatusCode.NotFound,
                     "This is a ClusterRas agent; it serves only GET /metrics, /livez and /readyz.\n"
@@ -34,7 +34,7 @@ internal sealed class AgentStatus(
     /// <returns>Null: it is ready.</returns>
     public async Task<string?> WhyNotReadyAsync()
     {
-        await heartbeats.WhenRunningAsync().ConfigureAwait(false);
+        await heartbeats.WhenRunningAsync();
         if (!joiner.IsJoined)
         {
             return "it has not joined the cluster";

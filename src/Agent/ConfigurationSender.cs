@@ -19,22 +19,20 @@ internal sealed class ConfigurationSender(
 
     public async Task RunAsync(CancellationToken stop)
     {
-        await foreach (var server in contact.ConfigurationRequests.ReadAllAsync(stop).ConfigureAwait(false))
+        await foreach (var server in contact.ConfigurationRequests.ReadAllAsync(stop))
         {
-            var joined = await session.WaitAsync(stop).ConfigureAwait(false);
+            var joined = await session.WaitAsync(stop);
 
             // The call has TLS, and the server keys the digests before anyone sees them.
             var report = own.Describe(withSecrets: true);
             try
             {
-                await servers
-                    .TryEachAsync(
-                        joined.Reply.Credential,
-                        (client, call) => client.SendConfigurationAsync(report, call),
-                        stop,
-                        server
-                    )
-                    .ConfigureAwait(false);
+                await servers.TryEachAsync(
+                    joined.Reply.Credential,
+                    (client, call) => client.SendConfigurationAsync(report, call),
+                    stop,
+                    server
+                );
                 Volatile.Write(ref sentRevisions[server.Value], report.Revision);
             }
             catch (RpcException)

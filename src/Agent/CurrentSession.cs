@@ -60,14 +60,14 @@ internal sealed class CurrentSession(LocalOptions options)
                 return current;
             }
 
-            await next.WaitAsync(stop).ConfigureAwait(false);
+            await next.WaitAsync(stop);
         }
     }
 
     /// <summary>Waits until the agent has joined in this boot.</summary>
     public async Task<AgentSession> WaitAsync(CancellationToken stop)
     {
-        await joined.Task.WaitAsync(stop).ConfigureAwait(false);
+        await joined.Task.WaitAsync(stop);
         return last!;
     }
 }

@@ -55,7 +55,7 @@ internal sealed class HeartbeatSender(ServerContact contact, FeatureSupervisor s
     {
         while (!IsRunning)
         {
-            await Task.Delay(AgentTiming.HeartbeatEvery).ConfigureAwait(false);
+            await Task.Delay(AgentTiming.HeartbeatEvery);
         }
     }
 

@@ -26,7 +26,7 @@ internal static class HostNameWatch
                 return now;
             }
 
-            await Task.Delay(CheckEvery, stop).ConfigureAwait(false);
+            await Task.Delay(CheckEvery, stop);
         }
 
         return null;

@@ -4,4 +4,4 @@ using ClusterRas.Agent;
 using ClusterRas.Local;
 
 var root = new RootCommand("The agent of ClusterRas. Start it with: rasd agent") { AgentCommand.Create() };
-return await NodeCommandLine.RunAsync(root, args).ConfigureAwait(false);
+return await NodeCommandLine.RunAsync(root, args);

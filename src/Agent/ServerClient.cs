@@ -60,17 +60,16 @@ internal sealed class ServerClient(
                 !isUrgent ? Volatile.Read(ref notBeforeMs) - ServerContact.NowMs
                 : attempt == 0 ? 0
                 : RetryDelay.Ms(attempt, 200, 2000);
-            await Task.Delay(TimeSpan.FromMilliseconds(Math.Max(0, waitMs)), stop).ConfigureAwait(false);
-            var joined = await session.WaitAsync(stop).ConfigureAwait(false);
+            await Task.Delay(TimeSpan.FromMilliseconds(Math.Max(0, waitMs)), stop);
+            var joined = await session.WaitAsync(stop);
             try
             {
                 var reply = await TryEachAsync(
-                        joined.Reply.Credential,
-                        call,
-                        stop,
-                        isHurried: isHurried && attempt == 0
-                    )
-                    .ConfigureAwait(false);
+                    joined.Reply.Credential,
+                    call,
+                    stop,
+                    isHurried: isHurried && attempt == 0
+                );
                 Volatile.Write(ref failures, 0);
                 return reply;
             }
@@ -106,7 +105,7 @@ internal sealed class ServerClient(
             var timeout = TimeoutOf(isHurried, candidates.Count - at - 1);
             try
             {
-                var reply = await SendAsync(server, source, bearer, call, timeout, stop).ConfigureAwait(false);
+                var reply = await SendAsync(server, source, bearer, call, timeout, stop);
                 lastAnswered = server;
                 Calls.NoteSuccess();
                 return reply;
@@ -154,7 +153,7 @@ internal sealed class ServerClient(
         {
             try
             {
-                await SendAsync(server, source, bearer, call, AttemptTimeout, stop).ConfigureAwait(false);
+                await SendAsync(server, source, bearer, call, AttemptTimeout, stop);
                 return true;
             }
             catch (RpcException)
@@ -185,7 +184,7 @@ internal sealed class ServerClient(
             new V1.Agents.AgentsClient(connections.To(server, source)),
             new(new() { { "authorization", $"Bearer {bearer}" } }, DateTime.UtcNow + timeout, stop)
         );
-        return await running.ResponseAsync.ConfigureAwait(false);
+        return await running.ResponseAsync;
     }
 
     /// <summary>Those that answer heartbeats first, then the one that may still be connected, and otherwise in random order.</summary>

@@ -53,7 +53,7 @@ internal sealed class ServerConnections(AgentOptions options, CurrentSession ses
         try
         {
             socket.Bind(new IPEndPoint(source, 0));
-            await socket.ConnectAsync(server, stop).AsTask().WaitAsync(ConnectTimeout, stop).ConfigureAwait(false);
+            await socket.ConnectAsync(server, stop).AsTask().WaitAsync(ConnectTimeout, stop);
 
             // Read for each connection, so that a new CA needs no restart.
             var trust = new TrustStore(
@@ -63,9 +63,14 @@ internal sealed class ServerConnections(AgentOptions options, CurrentSession ses
             );
             var stream = new SslStream(new NetworkStream(socket, ownsSocket: true));
             return
-                await TlsClient
-                    .HandshakeAsync(stream, trust, shown => servers.Verify(trust, shown), own: null, node: null, stop)
-                    .ConfigureAwait(false)
+                await TlsClient.HandshakeAsync(
+                    stream,
+                    trust,
+                    shown => servers.Verify(trust, shown),
+                    own: null,
+                    node: null,
+                    stop
+                )
                     is null
                 ? throw new IOException("no TLS handshake; agents need servers with TLS")
                 : stream;

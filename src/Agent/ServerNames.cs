@@ -55,7 +55,7 @@ internal sealed class ServerNames
 
     private async Task LookUpAsync(string name)
     {
-        var found = await Dns.GetHostAddressesAsync(name).ConfigureAwait(false);
+        var found = await Dns.GetHostAddressesAsync(name);
         IPAddress[] usable =
         [
             .. found

@@ -80,12 +80,10 @@ public sealed class ConsoleHost : IAsyncDisposable
         access?.Protect(app);
         app.MapGet("/api/stream", StreamAsync);
         app.MapGet("/api/overview", async context =>
-            await Json(context, await feed.OverviewAsync().ConfigureAwait(false), ConsoleJson.Default.OverviewView)
-                .ConfigureAwait(false)
+            await Json(context, await feed.OverviewAsync(), ConsoleJson.Default.OverviewView)
         );
         app.MapGet("/api/links", async context =>
-            await Json(context, await feed.LinksAsync().ConfigureAwait(false), ConsoleJson.Default.LinksView)
-                .ConfigureAwait(false)
+            await Json(context, await feed.LinksAsync(), ConsoleJson.Default.LinksView)
         );
         app.MapGet("/metrics", MetricsAsync);
         app.MapGet("/{file?}", PageAsync);
@@ -103,13 +101,13 @@ public sealed class ConsoleHost : IAsyncDisposable
     {
         if (Connections.Begun is { } begun)
         {
-            await begun.ConfigureAwait(false);
+            await begun;
 
             // Streams end with their feed; the server would wait for them.
             using var soon = new CancellationTokenSource(TimeSpan.FromMilliseconds(100));
             try
             {
-                await app.StopAsync(soon.Token).ConfigureAwait(false);
+                await app.StopAsync(soon.Token);
             }
             catch (OperationCanceledException)
             {
@@ -117,8 +115,8 @@ public sealed class ConsoleHost : IAsyncDisposable
             }
         }
 
-        await feed.DisposeAsync().ConfigureAwait(false);
-        await app.DisposeAsync().ConfigureAwait(false);
+        await feed.DisposeAsync();
+        await app.DisposeAsync();
         if (metrics.IsValueCreated)
         {
             metrics.Value.Dispose();
@@ -135,11 +133,9 @@ public sealed class ConsoleHost : IAsyncDisposable
         if (!IsOurs(context))
         {
             context.Response.StatusCode = StatusCodes.Status421MisdirectedRequest;
-            await context
-                .Response.WriteAsync(
-                    "Unknown host name. Use a node's name or address, or allow this name with rasd --console-host NAME.\n"
-                )
-                .ConfigureAwait(false);
+            await context.Response.WriteAsync(
+                "Unknown host name. Use a node's name or address, or allow this name with rasd --console-host NAME.\n"
+            );
             return;
         }
 
@@ -166,7 +162,7 @@ public sealed class ConsoleHost : IAsyncDisposable
             }
         }
 
-        await next(context).ConfigureAwait(false);
+        await next(context);
     }
 
     // DNS rebinding needs a public name, which has a dot, and fails under TLS. Prometheus scrapes by whatever name its discovery gives.
@@ -186,9 +182,9 @@ public sealed class ConsoleHost : IAsyncDisposable
         {
             Interlocked.Decrement(ref streams);
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
-            await context
-                .Response.WriteAsync("This node has too many open consoles. Close one, or use another node.\n")
-                .ConfigureAwait(false);
+            await context.Response.WriteAsync(
+                "This node has too many open consoles. Close one, or use another node.\n"
+            );
             return;
         }
 
@@ -201,9 +197,11 @@ public sealed class ConsoleHost : IAsyncDisposable
             var last = context.Request.Headers["Last-Event-ID"].ToString() is { Length: > 0 } header
                 ? header
                 : context.Request.Query["last"].ToString();
-            await new EventStream(feed, clock) { IsOnce = context.Request.Query["once"] == "true" }
-                .WriteAsync(context.Response.Body, last, context.RequestAborted)
-                .ConfigureAwait(false);
+            await new EventStream(feed, clock) { IsOnce = context.Request.Query["once"] == "true" }.WriteAsync(
+                context.Response.Body,
+                last,
+                context.RequestAborted
+            );
         }
         catch (Exception error) when (error is OperationCanceledException or ObjectDisposedException or IOException)
         {
@@ -217,10 +215,10 @@ public sealed class ConsoleHost : IAsyncDisposable
 
     private async Task MetricsAsync(HttpContext context)
     {
-        var status = await source.Read().ConfigureAwait(false);
-        var text = await metrics.Value.TextAsync(status).ConfigureAwait(false);
+        var status = await source.Read();
+        var text = await metrics.Value.TextAsync(status);
         context.Response.ContentType = MetricsText.ContentType;
-        await context.Response.WriteAsync(text, context.RequestAborted).ConfigureAwait(false);
+        await context.Response.WriteAsync(text, context.RequestAborted);
     }
 
     private async Task PageAsync(HttpContext context)
@@ -229,7 +227,7 @@ public sealed class ConsoleHost : IAsyncDisposable
         if (!page.IsThere && name == "index.html")
         {
             context.Response.ContentType = "text/plain; charset=utf-8";
-            await context.Response.WriteAsync(PageFiles.Absence + "\n").ConfigureAwait(false);
+            await context.Response.WriteAsync(PageFiles.Absence + "\n");
             return;
         }
 
@@ -243,7 +241,7 @@ public sealed class ConsoleHost : IAsyncDisposable
         // Scripts of this origin only; the stream may come from any node.
         context.Response.Headers.ContentSecurityPolicy =
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src http: https:; base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
-        await context.Response.BodyWriter.WriteAsync(file.Bytes, context.RequestAborted).ConfigureAwait(false);
+        await context.Response.BodyWriter.WriteAsync(file.Bytes, context.RequestAborted);
     }
 
     private static Task Json<T>(HttpContext context, T value, JsonTypeInfo<T> type)

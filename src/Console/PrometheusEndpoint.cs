@@ -33,20 +33,20 @@ internal sealed class PrometheusEndpoint : IDisposable
     /// <summary>One scrape, in the classic text format.</summary>
     public async Task<string> TextAsync(NodeStatus status)
     {
-        await turn.WaitAsync().ConfigureAwait(false);
+        await turn.WaitAsync();
         try
         {
             latest = status;
-            var text = await ScrapeAsync().ConfigureAwait(false);
+            var text = await ScrapeAsync();
             if (!text.Contains("otel_metric_overflow", StringComparison.Ordinal))
             {
                 return text;
             }
 
             // A provider takes 2,000 series of a metric, and never forgets those that have ended.
-            await provider.DisposeAsync().ConfigureAwait(false);
+            await provider.DisposeAsync();
             (provider, scrape) = CreateExporter();
-            return await ScrapeAsync().ConfigureAwait(false);
+            return await ScrapeAsync();
         }
         finally
         {
@@ -85,7 +85,7 @@ internal sealed class PrometheusEndpoint : IDisposable
     {
         using var body = new MemoryStream();
         var context = new DefaultHttpContext { Response = { Body = body } };
-        await scrape(context).ConfigureAwait(false);
+        await scrape(context);
         if (context.Response.StatusCode != StatusCodes.Status200OK)
         {
             throw new InvalidOperationException($"The Prometheus exporter answered {context.Response.StatusCode}.");

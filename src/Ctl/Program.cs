@@ -28,17 +28,15 @@ var surroundings = new Surroundings(
 };
 if (FenceAgent.IsProgramName)
 {
-    return await FenceAgent
-        .RunAsync(args, new StreamReader(Console.OpenStandardInput()), surroundings, stop.Token)
-        .ConfigureAwait(false);
+    return await FenceAgent.RunAsync(args, new StreamReader(Console.OpenStandardInput()), surroundings, stop.Token);
 }
 
 if (Sentryctl.IsProgramName)
 {
-    return await Sentryctl.RunAsync(args, surroundings, stop.Token).ConfigureAwait(false);
+    return await Sentryctl.RunAsync(args, surroundings, stop.Token);
 }
 
-return await Rasctl.RunAsync(args, surroundings, stop.Token).ConfigureAwait(false);
+return await Rasctl.RunAsync(args, surroundings, stop.Token);
 
 void Stop(PosixSignalContext signal)
 {

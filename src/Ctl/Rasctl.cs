@@ -20,13 +20,13 @@ internal static class Rasctl
         var (parsed, problems) = CommandLineCheck.Run(CreateRoot(surroundings), args);
         try
         {
-            var exitCode = await InvokeAsync(parsed, problems, surroundings, stop).ConfigureAwait(false);
-            await surroundings.Out.FlushAsync(stop).ConfigureAwait(false);
+            var exitCode = await InvokeAsync(parsed, problems, surroundings, stop);
+            await surroundings.Out.FlushAsync(stop);
             return exitCode;
         }
         catch (RefusedException refused)
         {
-            await surroundings.Out.FlushAsync(CancellationToken.None).ConfigureAwait(false);
+            await surroundings.Out.FlushAsync(CancellationToken.None);
             surroundings.Note(refused.Message);
             return MonitoringCommands.ExitCodeOf(parsed, args, refused.ExitCode);
         }
@@ -195,6 +195,6 @@ internal static class Rasctl
             // Signals are ours: the token ends commands, and 130 is the answer.
             ProcessTerminationTimeout = null,
         };
-        return await parsed.InvokeAsync(invocation, stop).ConfigureAwait(false);
+        return await parsed.InvokeAsync(invocation, stop);
     }
 }

@@ -28,16 +28,14 @@ internal static class Sentryctl
         }
 
         using var errors = new StringWriter();
-        var exitCode = await Rasctl
-            .RunAsync(translated, surroundings with { Error = errors }, stop)
-            .ConfigureAwait(false);
+        var exitCode = await Rasctl.RunAsync(translated, surroundings with { Error = errors }, stop);
         if (exitCode != ExitCode.Refused)
         {
-            await surroundings.Error.WriteAsync(errors.ToString(), CancellationToken.None).ConfigureAwait(false);
+            await surroundings.Error.WriteAsync(errors.ToString(), CancellationToken.None);
             return exitCode;
         }
 
-        await surroundings.Out.WriteAsync($"failed\n{errors}", CancellationToken.None).ConfigureAwait(false);
+        await surroundings.Out.WriteAsync($"failed\n{errors}", CancellationToken.None);
         return Failed;
     }
 }

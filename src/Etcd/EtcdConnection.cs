@@ -59,12 +59,12 @@ public sealed class EtcdConnection(EtcdSettings settings) : IDisposable
         while (true)
         {
             var token = TokenAsync();
-            var headers = Headers(await token.WaitAsync(stop).ConfigureAwait(false));
+            var headers = Headers(await token.WaitAsync(stop));
             var at = Volatile.Read(ref current);
             try
             {
                 using var call = send(endpoints[at], new CallOptions(headers, DateTime.UtcNow + timeout, stop));
-                return await call.ResponseAsync.ConfigureAwait(false);
+                return await call.ResponseAsync;
             }
             catch (RpcException error)
             {
@@ -85,7 +85,7 @@ public sealed class EtcdConnection(EtcdSettings settings) : IDisposable
     /// <summary>Passes on a watch's responses. Returns when etcd cancels it, as it does if the revision was compacted.</summary>
     public async Task WatchAsync(WatchCreateRequest request, Action<WatchResponse> receive, CancellationToken stop)
     {
-        var headers = Headers(await TokenAsync().WaitAsync(stop).ConfigureAwait(false));
+        var headers = Headers(await TokenAsync().WaitAsync(stop));
         var at = Volatile.Read(ref current);
         Action<int>? abandon = null;
         try
@@ -94,10 +94,8 @@ public sealed class EtcdConnection(EtcdSettings settings) : IDisposable
 
             // A watch on a hung member would stay silent until the keep-alive fails.
             EndpointFailed += abandon = failed => (failed == at ? call : null)?.Dispose();
-            await call.RequestStream.WriteAsync(new() { CreateRequest = request }, stop).ConfigureAwait(false);
-            while (
-                await call.ResponseStream.MoveNext(stop).ConfigureAwait(false) && !call.ResponseStream.Current.Canceled
-            )
+            await call.RequestStream.WriteAsync(new() { CreateRequest = request }, stop);
+            while (await call.ResponseStream.MoveNext(stop) && !call.ResponseStream.Current.Canceled)
             {
                 receive(call.ResponseStream.Current);
             }
@@ -196,7 +194,7 @@ public sealed class EtcdConnection(EtcdSettings settings) : IDisposable
             }
 
             var pause = Task.Delay(asked < endpoints.Length ? NextLoginAfter : LoginTimeout, done.Token);
-            var ended = await Task.WhenAny([.. attempts.Keys, pause]).ConfigureAwait(false);
+            var ended = await Task.WhenAny([.. attempts.Keys, pause]);
             if (!attempts.Remove(ended, out var at))
             {
                 continue;
@@ -204,15 +202,15 @@ public sealed class EtcdConnection(EtcdSettings settings) : IDisposable
 
             try
             {
-                var token = await ((Task<string>)ended).ConfigureAwait(false);
+                var token = await ((Task<string>)ended);
                 Interlocked.CompareExchange(ref current, at, first);
-                await done.CancelAsync().ConfigureAwait(false);
+                await done.CancelAsync();
                 return token;
             }
             catch (RpcException error)
                 when (!IsMemberFault(error) || (asked == endpoints.Length && attempts.Count == 0))
             {
-                await done.CancelAsync().ConfigureAwait(false);
+                await done.CancelAsync();
                 throw EtcdException.From(endpoints[at].Url, error);
             }
             catch (RpcException)
@@ -239,7 +237,7 @@ public sealed class EtcdConnection(EtcdSettings settings) : IDisposable
                 DateTime.UtcNow + LoginTimeout,
                 stop
             );
-            return (await call.ResponseAsync.ConfigureAwait(false)).Token;
+            return (await call.ResponseAsync).Token;
         }
         catch (RpcException error) when (error.Status.Detail.EndsWith("is not enabled", StringComparison.Ordinal))
         {

@@ -60,7 +60,7 @@ internal sealed class EtcdEndpoint : IDisposable
         SslStream? tls = null;
         try
         {
-            await socket.ConnectAsync(context.DnsEndPoint, stop).ConfigureAwait(false);
+            await socket.ConnectAsync(context.DnsEndPoint, stop);
             var stream = new NetworkStream(socket, ownsSocket: true);
             if (Url.Scheme == Uri.UriSchemeHttp)
             {
@@ -68,14 +68,14 @@ internal sealed class EtcdEndpoint : IDisposable
             }
 
             tls = new SslStream(stream);
-            await tls.AuthenticateAsClientAsync(EtcdCredentials.Tls(settings, Url.IdnHost), stop).ConfigureAwait(false);
+            await tls.AuthenticateAsClientAsync(EtcdCredentials.Tls(settings, Url.IdnHost), stop);
             return tls;
         }
         catch
         {
             if (tls is not null)
             {
-                await tls.DisposeAsync().ConfigureAwait(false);
+                await tls.DisposeAsync();
             }
 
             socket.Dispose();

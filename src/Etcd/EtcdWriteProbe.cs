@@ -33,7 +33,7 @@ public sealed class EtcdWriteProbe(EtcdConnection etcd, string cluster)
         };
         try
         {
-            await etcd.TxnAsync(request, stop).ConfigureAwait(false);
+            await etcd.TxnAsync(request, stop);
         }
         catch (EtcdException error)
         {
@@ -48,7 +48,7 @@ public sealed class EtcdWriteProbe(EtcdConnection etcd, string cluster)
             return last;
         }
 
-        return last = await CheckSpaceAsync(node, stop).ConfigureAwait(false);
+        return last = await CheckSpaceAsync(node, stop);
     }
 
     private async Task<HealthProblem?> CheckSpaceAsync(string node, CancellationToken stop)
@@ -56,11 +56,10 @@ public sealed class EtcdWriteProbe(EtcdConnection etcd, string cluster)
         try
         {
             var status = await etcd.InvokeAsync(
-                    (invoker, options) =>
-                        new Maintenance.MaintenanceClient(invoker).StatusAsync(new StatusRequest(), options),
-                    stop
-                )
-                .ConfigureAwait(false);
+                (invoker, options) =>
+                    new Maintenance.MaintenanceClient(invoker).StatusAsync(new StatusRequest(), options),
+                stop
+            );
 
             // Before 3.6, etcd does not tell its quota.
             return status.DbSizeQuota > 0 && status.DbSize * 100 / status.DbSizeQuota is >= WarnAtPercent and var used

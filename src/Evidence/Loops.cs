@@ -7,9 +7,9 @@ public static class Loops
     /// <remarks><see cref="Task.WhenAll(IEnumerable{Task})"/> would hide the exception for as long as another loop runs.</remarks>
     public static async Task AllAsync(params IEnumerable<Task> loops)
     {
-        await foreach (var ended in Task.WhenEach(loops).ConfigureAwait(false))
+        await foreach (var ended in Task.WhenEach(loops))
         {
-            await ended.ConfigureAwait(false);
+            await ended;
         }
     }
 }

@@ -32,13 +32,11 @@ public sealed class PendingEvidence(IEvidenceSink sink, Action<string> count)
     {
         while (true)
         {
-            await (items.IsEmpty ? wake.Reader.ReadAsync(stop).AsTask() : Task.Delay(Interval, stop)).ConfigureAwait(
-                false
-            );
-            var status = await sink.ViewAsync(stop).ConfigureAwait(false);
+            await (items.IsEmpty ? wake.Reader.ReadAsync(stop).AsTask() : Task.Delay(Interval, stop));
+            var status = await sink.ViewAsync(stop);
             foreach (var (key, item) in items.ToArray().OrderBy(static pair => pair.Value.At))
             {
-                if (await SettleAsync(item, status, stop).ConfigureAwait(false))
+                if (await SettleAsync(item, status, stop))
                 {
                     items.TryRemove(key, out _);
                 }
@@ -59,7 +57,7 @@ public sealed class PendingEvidence(IEvidenceSink sink, Action<string> count)
         {
             if (!incident.Attachments.Any(record => record.Attachment.Key == item.Attachment.Key))
             {
-                await sink.AttachAsync(incident.Id, item.Attachment, null, stop).ConfigureAwait(false);
+                await sink.AttachAsync(incident.Id, item.Attachment, null, stop);
             }
         }
         else if (status.At - item.At > MaxWait)

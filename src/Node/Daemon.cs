@@ -31,7 +31,7 @@ internal static class Daemon
 {
     /// <summary>Runs until a signal arrives, and returns the exit code.</summary>
     public static async Task<int> RunAsync(NodeOptions options) =>
-        await RunOnceAsync(options).ConfigureAwait(false) ?? ProcessImage.Restart();
+        await RunOnceAsync(options) ?? ProcessImage.Restart();
 
     /// <returns>Null: a restore has asked for a restart.</returns>
     private static async Task<int?> RunOnceAsync(NodeOptions options)
@@ -66,9 +66,9 @@ internal static class Daemon
             );
             names.Resolve = app.Services.GetRequiredService<CurrentMap>().Name;
             int exitCode;
-            await using (app.ConfigureAwait(false))
+            await using (app)
             {
-                exitCode = await RasdHost.RunAsync(app, signal, log).ConfigureAwait(false);
+                exitCode = await RasdHost.RunAsync(app, signal, log);
             }
 
             return signal.Restarts ? null : exitCode;

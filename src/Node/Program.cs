@@ -28,7 +28,7 @@ root.SetAction(async parsed =>
     {
         foreach (var problem in problems)
         {
-            await Console.Error.WriteLineAsync($"rasd: {problem}").ConfigureAwait(false);
+            await Console.Error.WriteLineAsync($"rasd: {problem}");
         }
 
         return 2;
@@ -38,18 +38,16 @@ root.SetAction(async parsed =>
     {
         foreach (var warning in options.TopologyWarnings)
         {
-            await Console.Error.WriteLineAsync($"rasd: {warning}").ConfigureAwait(false);
+            await Console.Error.WriteLineAsync($"rasd: {warning}");
         }
 
         return 0;
     }
 
-    return parsed.GetValue(restore) is { } copy
-        ? await RestoreAsync(options, copy).ConfigureAwait(false)
-        : await Daemon.RunAsync(options).ConfigureAwait(false);
+    return parsed.GetValue(restore) is { } copy ? await RestoreAsync(options, copy) : await Daemon.RunAsync(options);
 });
 
-return await NodeCommandLine.RunAsync(root, args).ConfigureAwait(false);
+return await NodeCommandLine.RunAsync(root, args);
 
 static async Task<int> RestoreAsync(NodeOptions options, string copy)
 {
@@ -58,27 +56,23 @@ static async Task<int> RestoreAsync(NodeOptions options, string copy)
         var (state, contents, warning) = BackupRestore.Run(copy, options);
         if (warning is not null)
         {
-            await Console.Error.WriteLineAsync($"rasd: {warning}").ConfigureAwait(false);
+            await Console.Error.WriteLineAsync($"rasd: {warning}");
         }
 
-        await Console
-            .Out.WriteLineAsync(
-                contents is null
-                    ? "The backup has only the ledger, without the archive and attachment text."
-                    : $"Restored the archive and {contents.TextCount} attachment texts."
-                        + (contents.MissingTextCount > 0 ? $" The backup lacks {contents.MissingTextCount} more." : "")
-            )
-            .ConfigureAwait(false);
-        await Console
-            .Out.WriteLineAsync(
-                $"Restored the ledger of cluster {state.HardState.Cluster} on {options.Node.Name}, with disk id {state.Disk}: start rasd"
-            )
-            .ConfigureAwait(false);
+        await Console.Out.WriteLineAsync(
+            contents is null
+                ? "The backup has only the ledger, without the archive and attachment text."
+                : $"Restored the archive and {contents.TextCount} attachment texts."
+                    + (contents.MissingTextCount > 0 ? $" The backup lacks {contents.MissingTextCount} more." : "")
+        );
+        await Console.Out.WriteLineAsync(
+            $"Restored the ledger of cluster {state.HardState.Cluster} on {options.Node.Name}, with disk id {state.Disk}: start rasd"
+        );
         return 0;
     }
     catch (LedgerException error)
     {
-        await Console.Error.WriteLineAsync($"rasd: {error.Message}").ConfigureAwait(false);
+        await Console.Error.WriteLineAsync($"rasd: {error.Message}");
         return 1;
     }
 }

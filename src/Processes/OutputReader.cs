@@ -22,7 +22,7 @@ internal sealed partial class OutputReader(PipeStream pipe, OutputLimit limit)
         {
             while (isOpen)
             {
-                isOpen = Keep(await ReadChunkAsync(stop).ConfigureAwait(false));
+                isOpen = Keep(await ReadChunkAsync(stop));
             }
         }
         catch (OperationCanceledException)
@@ -30,7 +30,7 @@ internal sealed partial class OutputReader(PipeStream pipe, OutputLimit limit)
             // On a loaded machine the wait can end before the pipe has been read. That must not lose a result.
             for (var left = PipeBytesMax; isOpen && left >= 0 && IsReadable(); left -= buffer.Length)
             {
-                isOpen = Keep(await ReadChunkAsync(CancellationToken.None).ConfigureAwait(false));
+                isOpen = Keep(await ReadChunkAsync(CancellationToken.None));
             }
         }
 
@@ -57,7 +57,7 @@ internal sealed partial class OutputReader(PipeStream pipe, OutputLimit limit)
         {
             while (isOpen)
             {
-                isOpen = await ReadChunkAsync(CancellationToken.None).ConfigureAwait(false) > 0;
+                isOpen = await ReadChunkAsync(CancellationToken.None) > 0;
             }
         }
     }

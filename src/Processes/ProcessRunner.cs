@@ -122,12 +122,12 @@ public static class ProcessRunner
             var input = WriteAsync(process.StandardInput.BaseStream, command.Input, streams.Token);
             var output = ReadAsync(command.Output, () => process.StandardOutput, streams.Token);
             var errors = ReadAsync(command.Error, () => process.StandardError, streams.Token);
-            var hasExited = await WaitOrKillAsync(process, command.WaitsAfterKill, limit.Token).ConfigureAwait(false);
+            var hasExited = await WaitOrKillAsync(process, command.WaitsAfterKill, limit.Token);
 
             streams.CancelAfter(command.OutputWait);
-            var texts = await Task.WhenAll(output, errors).ConfigureAwait(false);
-            await streams.CancelAsync().ConfigureAwait(false);
-            await input.ConfigureAwait(false);
+            var texts = await Task.WhenAll(output, errors);
+            await streams.CancelAsync();
+            await input;
             stop.ThrowIfCancellationRequested();
             return new()
             {
@@ -178,7 +178,7 @@ public static class ProcessRunner
         {
             using (pipe)
             {
-                await pipe.WriteAsync(Encoding.UTF8.GetBytes(text), stop).ConfigureAwait(false);
+                await pipe.WriteAsync(Encoding.UTF8.GetBytes(text), stop);
             }
         }
         catch (Exception error) when (error is IOException or OperationCanceledException)

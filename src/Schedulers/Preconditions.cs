@@ -35,7 +35,7 @@ internal static class Preconditions
             Output = null,
             Error = null,
         };
-        var result = await ProcessRunner.RunAsync(command, settings.CheckTimeout, stop).ConfigureAwait(false);
+        var result = await ProcessRunner.RunAsync(command, settings.CheckTimeout, stop);
         var start = $"{step.Name} stays out of service: the check";
         return result switch
         {
@@ -57,7 +57,7 @@ internal static class Preconditions
         string? doubt;
         try
         {
-            doubt = await DoubtOfReportAsync(step, cluster, settings.MaxAge, stop).ConfigureAwait(false);
+            doubt = await DoubtOfReportAsync(step, cluster, settings.MaxAge, stop);
         }
         catch (SchedulerException error)
         {
@@ -75,7 +75,7 @@ internal static class Preconditions
         string ofBmc;
         try
         {
-            var power = await cluster.ReadPowerAsync(step.Node, limit.Token).ConfigureAwait(false);
+            var power = await cluster.ReadPowerAsync(step.Node, limit.Token);
             if (power.ConfirmedOff)
             {
                 return null;
@@ -102,7 +102,7 @@ internal static class Preconditions
         CancellationToken stop
     )
     {
-        var incident = await cluster.ReadIncidentAsync(step.Incident, stop).ConfigureAwait(false);
+        var incident = await cluster.ReadIncidentAsync(step.Incident, stop);
         if (!incident.Reports.Any(IsSignedPanic))
         {
             return "it has sent no signed panic report";
@@ -113,7 +113,7 @@ internal static class Preconditions
         var watch = System.Diagnostics.Stopwatch.StartNew();
         while (true)
         {
-            var reply = await cluster.ConfirmDeathAsync(step.Node, maxAge + watch.Elapsed, stop).ConfigureAwait(false);
+            var reply = await cluster.ConfirmDeathAsync(step.Node, maxAge + watch.Elapsed, stop);
             if (reply.Dead)
             {
                 return reply.Incident == step.Incident ? null : $"it has failed again, in incident {reply.Incident}";
@@ -124,7 +124,7 @@ internal static class Preconditions
                 return reply.Reason;
             }
 
-            await Task.Delay(ProofInterval, stop).ConfigureAwait(false);
+            await Task.Delay(ProofInterval, stop);
         }
     }
 

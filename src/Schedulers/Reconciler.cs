@@ -56,9 +56,9 @@ public sealed class Reconciler(
     public async Task<Plan?> PlanAsync(SchedulerSettings settings, CancellationToken stop)
     {
         hasMore = false;
-        await runner.NameRunningAsync(stop).ConfigureAwait(false);
-        var listed = await scheduler.ListAsync(stop).ConfigureAwait(false);
-        if (await cluster.ObserveAsync(null, listed, stop).ConfigureAwait(false) is not { } snapshot)
+        await runner.NameRunningAsync(stop);
+        var listed = await scheduler.ListAsync(stop);
+        if (await cluster.ObserveAsync(null, listed, stop) is not { } snapshot)
         {
             return null;
         }
@@ -146,7 +146,7 @@ public sealed class Reconciler(
             StepResult result;
             try
             {
-                result = await runner.RunAsync(step, settings, stop).ConfigureAwait(false);
+                result = await runner.RunAsync(step, settings, stop);
             }
             catch (Exception error) when (!stop.IsCancellationRequested && error is not OutOfMemoryException)
             {

@@ -40,15 +40,15 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IW
         var survey = step.Kind == StepKind.Mark ? casualties.Begin(step, stop) : null;
         try
         {
-            if (Preconditions.IsSlow(step, settings) && await AskAsync().ConfigureAwait(false) is { } objection)
+            if (Preconditions.IsSlow(step, settings) && await AskAsync() is { } objection)
             {
                 return new(step, Outcome.Waiting, objection);
             }
 
-            var done = await ApplyInTurnAsync(step, survey, settings, stop).ConfigureAwait(false);
+            var done = await ApplyInTurnAsync(step, survey, settings, stop);
             if (done is not null && step.Kind == StepKind.Evict)
             {
-                done += await workloads.EvictAsync(step, stop).ConfigureAwait(false) is { } pods ? $"; {pods}" : "";
+                done += await workloads.EvictAsync(step, stop) is { } pods ? $"; {pods}" : "";
             }
 
             return done is null ? new(step, Outcome.Needless) : new(step, Outcome.Done, done);
@@ -57,7 +57,7 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IW
         {
             var subject = step.Kind == StepKind.Hold ? $"job {step.Job}" : step.Name;
             var message = $"cannot {step.Action.Replace('_', ' ')} {subject}: {error.Message}";
-            await NoteUnmarkedAsync(step, message, stop).ConfigureAwait(false);
+            await NoteUnmarkedAsync(step, message, stop);
             return new(step, Outcome.Failed, message);
         }
 
@@ -83,10 +83,10 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IW
 
     private static async Task<string?> WithinAsync(SemaphoreSlim slots, Func<Task<string?>> run, CancellationToken stop)
     {
-        await slots.WaitAsync(stop).ConfigureAwait(false);
+        await slots.WaitAsync(stop);
         try
         {
-            return await run().ConfigureAwait(false);
+            return await run();
         }
         finally
         {
@@ -120,11 +120,11 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IW
     {
         var slots = step.Kind is StepKind.Mark or StepKind.Evict ? markSlots : otherSlots;
         var hasSlot = true;
-        await slots.WaitAsync(stop).ConfigureAwait(false);
+        await slots.WaitAsync(stop);
         try
         {
             var nodeLock = nodeLocks.GetOrAdd(step.Name, static _ => new(1));
-            return await WithinAsync(nodeLock, ApplyAndRecordAsync, stop).ConfigureAwait(false);
+            return await WithinAsync(nodeLock, ApplyAndRecordAsync, stop);
         }
         finally
         {
@@ -136,14 +136,12 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IW
 
         async Task<string?> ApplyAndRecordAsync()
         {
-            var applied = await RepeatAsync(step, survey, settings, stop).ConfigureAwait(false);
+            var applied = await RepeatAsync(step, survey, settings, stop);
 
             // The record may wait for a second list of jobs, which must not delay the marks of other nodes.
             hasSlot = false;
             slots.Release();
-            return applied.Mark is { } mark
-                ? await RecordAsync(mark, applied, stop).ConfigureAwait(false)
-                : applied.Done;
+            return applied.Mark is { } mark ? await RecordAsync(mark, applied, stop) : applied.Done;
         }
     }
 
@@ -158,7 +156,7 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IW
         {
             try
             {
-                return await ApplyAsync(step, survey, settings, stop).ConfigureAwait(false);
+                return await ApplyAsync(step, survey, settings, stop);
             }
             catch (SchedulerException error) when (error.IsConflict && attempt < AttemptsMax)
             {
@@ -175,8 +173,8 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IW
     )
     {
         // The scheduler may be slow to answer, so the cluster is asked last.
-        var target = await scheduler.ReadAsync(planned.Name, stop).ConfigureAwait(false);
-        var now = await cluster.ObserveAsync(planned.Node, target is null ? [] : [target], stop).ConfigureAwait(false);
+        var target = await scheduler.ReadAsync(planned.Name, stop);
+        var now = await cluster.ObserveAsync(planned.Node, target is null ? [] : [target], stop);
         if (target is null || now is not { Nodes: [var node] })
         {
             return default;
@@ -187,8 +185,7 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IW
         {
             if (node.OpenIncident != planned.Incident)
             {
-                await NoteUnmarkedAsync(planned, "the incident was closed before the node could be marked", stop)
-                    .ConfigureAwait(false);
+                await NoteUnmarkedAsync(planned, "the incident was closed before the node could be marked", stop);
             }
 
             return default;
@@ -196,10 +193,10 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IW
 
         return step.Kind switch
         {
-            StepKind.Mark => await MarkAsync(step, target, survey!, settings, stop).ConfigureAwait(false),
-            StepKind.Hold => new(await HoldAsync(step, stop).ConfigureAwait(false)),
-            StepKind.Reboot when !await cluster.ClaimRebootAsync(step.Node, stop).ConfigureAwait(false) => default,
-            _ => new(await scheduler.ApplyAsync(step, target, settings, stop).ConfigureAwait(false)),
+            StepKind.Mark => await MarkAsync(step, target, survey!, settings, stop),
+            StepKind.Hold => new(await HoldAsync(step, stop)),
+            StepKind.Reboot when !await cluster.ClaimRebootAsync(step.Node, stop) => default,
+            _ => new(await scheduler.ApplyAsync(step, target, settings, stop)),
         };
     }
 
@@ -215,19 +212,19 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IW
     )
     {
         var isMarked = step.IsMarkedIn(target);
-        var note = await casualties.PrepareAsync(survey, step, settings.TellJobs, isMarked, stop).ConfigureAwait(false);
-        return new(await scheduler.ApplyAsync(step, target, settings, stop).ConfigureAwait(false), step, note);
+        var note = await casualties.PrepareAsync(survey, step, settings.TellJobs, isMarked, stop);
+        return new(await scheduler.ApplyAsync(step, target, settings, stop), step, note);
     }
 
     private async Task<string?> RecordAsync(Step mark, Applied applied, CancellationToken stop)
     {
-        var (lost, note) = await casualties.CountAsync(mark.Incident, stop).ConfigureAwait(false);
+        var (lost, note) = await casualties.CountAsync(mark.Incident, stop);
         var summary = (applied.Done ?? $"{mark.Name} is marked") + applied.Note + note;
-        return await WithinAsync(recordSlots, WriteAsync, stop).ConfigureAwait(false);
+        return await WithinAsync(recordSlots, WriteAsync, stop);
 
         async Task<string?> WriteAsync()
         {
-            await cluster.RecordMarkAsync(mark.Incident, summary, lost, stop).ConfigureAwait(false);
+            await cluster.RecordMarkAsync(mark.Incident, summary, lost, stop);
             casualties.Forget(mark.Incident);
             return applied.Done is null ? null : summary;
         }
@@ -235,11 +232,11 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IW
 
     private async Task<string?> HoldAsync(Step step, CancellationToken stop)
     {
-        await cluster.BeginHoldAsync(step, stop).ConfigureAwait(false);
-        var done = await workloads.HoldAsync(step.Suspect!, stop).ConfigureAwait(false)
+        await cluster.BeginHoldAsync(step, stop);
+        var done = await workloads.HoldAsync(step.Suspect!, stop)
             ? $"held job {step.Job}, a repeat suspect; to undo that: scontrol release {step.Job}"
             : $"job {step.Job}, a repeat suspect, has ended and needs no hold";
-        await cluster.EndHoldAsync(step, done, stop).ConfigureAwait(false);
+        await cluster.EndHoldAsync(step, done, stop);
         return done;
     }
 

@@ -21,7 +21,7 @@ internal sealed class Tool(string program)
             Input = input,
             Output = new(OutputBytesMax),
         };
-        var result = await ProcessRunner.RunAsync(command, Timeout, stop).ConfigureAwait(false);
+        var result = await ProcessRunner.RunAsync(command, Timeout, stop);
         return result switch
         {
             { ExitCode: 0, Output.Length: < OutputBytesMax } => result.Output,

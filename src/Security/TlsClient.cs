@@ -45,12 +45,12 @@ public static class TlsClient
         };
         try
         {
-            await stream.AuthenticateAsClientAsync(options, stop).ConfigureAwait(false);
+            await stream.AuthenticateAsClientAsync(options, stop);
             return server;
         }
         catch (Exception error)
         {
-            await stream.DisposeAsync().ConfigureAwait(false);
+            await stream.DisposeAsync();
             if (error is not (AuthenticationException or IOException))
             {
                 throw;

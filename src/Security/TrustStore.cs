@@ -128,7 +128,7 @@ public sealed class TrustStore
     /// <exception cref="CredentialException">It is not valid.</exception>
     public async Task<Credential> VerifyAsync(string token)
     {
-        var (credential, issuedUnixMs) = await ReadAsync(token, tokens.Value).ConfigureAwait(false);
+        var (credential, issuedUnixMs) = await ReadAsync(token, tokens.Value);
 
         // Until its date such a token would escape a revocation by name, and a restore. So it fails at its first use.
         if (
@@ -159,9 +159,7 @@ public sealed class TrustStore
         anyTime.ValidateLifetime = false;
         try
         {
-            return await ReadAsync(token, anyTime).ConfigureAwait(false) is ({ Role: AccessRole.Join } join, _)
-                ? join
-                : null;
+            return await ReadAsync(token, anyTime) is ({ Role: AccessRole.Join } join, _) ? join : null;
         }
         catch (CredentialException)
         {
@@ -175,7 +173,7 @@ public sealed class TrustStore
     )
     {
         var handler = new JsonWebTokenHandler { MaximumTokenSizeInBytes = JoinTokenCharsMax };
-        var result = await handler.ValidateTokenAsync(token, rules).ConfigureAwait(false);
+        var result = await handler.ValidateTokenAsync(token, rules);
         if (
             result is { IsValid: true, SecurityToken: JsonWebToken jwt }
             && jwt.TryGetPayloadValue("role", out string? name)

@@ -34,7 +34,7 @@ internal sealed class AcceptedConnection(
         var aborting = Ending.UnsafeRegister(static self => ((AcceptedConnection)self!).Cut(), this);
         try
         {
-            await ReadFramesAsync(link, reader, reading.Token).ConfigureAwait(false);
+            await ReadFramesAsync(link, reader, reading.Token);
         }
         catch (OperationCanceledException) when (Ending.IsCancellationRequested)
         {
@@ -43,9 +43,9 @@ internal sealed class AcceptedConnection(
         finally
         {
             Stop("the peer has ended it");
-            await reading.CancelAsync().ConfigureAwait(false);
-            await EndCallsAsync().ConfigureAwait(false);
-            await aborting.DisposeAsync().ConfigureAwait(false);
+            await reading.CancelAsync();
+            await EndCallsAsync();
+            await aborting.DisposeAsync();
             link.Remove(this);
             NoteEnded();
         }
@@ -90,7 +90,7 @@ internal sealed class AcceptedConnection(
 
         try
         {
-            await ReadBulkAsync(link, reader, reading.Token).ConfigureAwait(false);
+            await ReadBulkAsync(link, reader, reading.Token);
         }
         catch (OperationCanceledException) when (Ending.IsCancellationRequested)
         {
@@ -116,7 +116,7 @@ internal sealed class AcceptedConnection(
         isRetired = true;
         Stop(reason);
         await WhenWrittenAsync().WaitAsync(RetireWithin).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await reading.CancelAsync().ConfigureAwait(false);
+        await reading.CancelAsync();
         await Ended.WaitAsync(RetireWithin).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!Ended.IsCompleted)
         {
@@ -132,7 +132,7 @@ internal sealed class AcceptedConnection(
         if (!written.IsCompleted)
         {
             Cut();
-            await written.ConfigureAwait(false);
+            await written;
         }
 
         Task? other;
@@ -144,7 +144,7 @@ internal sealed class AcceptedConnection(
 
         if (other is not null)
         {
-            await other.ConfigureAwait(false);
+            await other;
         }
     }
 

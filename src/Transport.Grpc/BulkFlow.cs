@@ -35,7 +35,7 @@ internal sealed class BulkFlow
 
     /// <returns>False: the connection is over.</returns>
     public async ValueTask<bool> TakeReceiptAsync() =>
-        await receipts.Reader.WaitToReadAsync().ConfigureAwait(false) && receipts.Reader.TryRead(out _);
+        await receipts.Reader.WaitToReadAsync() && receipts.Reader.TryRead(out _);
 
     /// <summary>Done when no transfer is under way, or it has not moved for so long, or on <paramref name="stop"/>. Never fails.</summary>
     public async Task WhenAtRestAsync(TimeSpan stallsAfter, CancellationToken stop)
@@ -50,7 +50,7 @@ internal sealed class BulkFlow
             }
 
             seen = present;
-            await Task.WhenAny(ended, Task.Delay(stallsAfter, stop)).ConfigureAwait(false);
+            await Task.WhenAny(ended, Task.Delay(stallsAfter, stop));
         }
     }
 }

@@ -33,8 +33,7 @@ internal sealed class DialledConnection : LinkConnection
         var aborting = Ending.UnsafeRegister(static self => ((DialledConnection)self!).HangUp(), this);
         try
         {
-            await Task.WhenAll(ReadAllAsync(link), ReadBulkAsync(link, bulk.ResponseStream, CancellationToken.None))
-                .ConfigureAwait(false);
+            await Task.WhenAll(ReadAllAsync(link), ReadBulkAsync(link, bulk.ResponseStream, CancellationToken.None));
         }
         catch (OperationCanceledException) when (Ending.IsCancellationRequested)
         {
@@ -43,9 +42,9 @@ internal sealed class DialledConnection : LinkConnection
         finally
         {
             Abort("the peer has ended it");
-            await aborting.DisposeAsync().ConfigureAwait(false);
+            await aborting.DisposeAsync();
             HangUp();
-            await WhenWrittenAsync().ConfigureAwait(false);
+            await WhenWrittenAsync();
             link.Remove(this);
             NoteEnded();
         }
@@ -56,10 +55,10 @@ internal sealed class DialledConnection : LinkConnection
         Stop(reason);
         try
         {
-            await WhenWrittenAsync().WaitAsync(RetireWithin).ConfigureAwait(false);
-            await bulk.RequestStream.CompleteAsync().ConfigureAwait(false);
-            await frames.RequestStream.CompleteAsync().ConfigureAwait(false);
-            await Ended.WaitAsync(RetireWithin).ConfigureAwait(false);
+            await WhenWrittenAsync().WaitAsync(RetireWithin);
+            await bulk.RequestStream.CompleteAsync();
+            await frames.RequestStream.CompleteAsync();
+            await Ended.WaitAsync(RetireWithin);
         }
         catch (Exception e) when (e is TimeoutException || LinkFailure.IsLoss(e))
         {
@@ -71,7 +70,7 @@ internal sealed class DialledConnection : LinkConnection
     {
         try
         {
-            await ReadFramesAsync(link, frames.ResponseStream, CancellationToken.None).ConfigureAwait(false);
+            await ReadFramesAsync(link, frames.ResponseStream, CancellationToken.None);
         }
         finally
         {

@@ -161,7 +161,7 @@ internal sealed class GrpcLink(GrpcTransport transport, LinkId id, GrpcLinkAddre
         try
         {
             // Before it is taken: from then on frames may leave on it.
-            await answer().ConfigureAwait(false);
+            await answer();
             isIn = TryAdd(connection);
         }
         finally
@@ -261,7 +261,7 @@ internal sealed class GrpcLink(GrpcTransport transport, LinkId id, GrpcLinkAddre
     // Two connections of one link may both have frames, and the sink takes one at a time.
     private async ValueTask ArrivedAsync(SemaphoreSlim turn, Frame frame, CancellationToken stop)
     {
-        await turn.WaitAsync(stop).ConfigureAwait(false);
+        await turn.WaitAsync(stop);
         try
         {
             if (isEnding)
@@ -269,7 +269,7 @@ internal sealed class GrpcLink(GrpcTransport transport, LinkId id, GrpcLinkAddre
                 return;
             }
 
-            await transport.Sink.ArrivedAsync(Id, frame, stop).ConfigureAwait(false);
+            await transport.Sink.ArrivedAsync(Id, frame, stop);
         }
         finally
         {

@@ -197,9 +197,9 @@ public sealed class GrpcTransport : ITransport
     /// <inheritdoc />
     public async ValueTask DisposeAsync()
     {
-        await stopping.DisposeAsync().ConfigureAwait(false);
+        await stopping.DisposeAsync();
         Stop();
-        await Running.WhenEndedAsync().ConfigureAwait(false);
+        await Running.WhenEndedAsync();
         Beats.ForgetAll();
         if (Options.Sockets is null)
         {

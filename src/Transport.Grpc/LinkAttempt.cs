@@ -41,7 +41,7 @@ internal sealed class LinkAttempt(GrpcLink link, GrpcTransport transport)
             // The calls outlive the attempt.
             frames = client.Open(cancellationToken: CancellationToken.None);
             var opening = new LinkFrame { Opening = Opening(number) };
-            var answer = (await AskAsync(frames, opening, within.Token).ConfigureAwait(false)).Opening;
+            var answer = (await AskAsync(frames, opening, within.Token)).Opening;
             if (!IsAnswer(answer, number))
             {
                 return null;
@@ -49,7 +49,7 @@ internal sealed class LinkAttempt(GrpcLink link, GrpcTransport transport)
 
             bulk = client.Bulk(cancellationToken: CancellationToken.None);
             var chunk = new BulkChunk { Opening = Opening(number) };
-            if (!IsAnswer((await AskAsync(bulk, chunk, within.Token).ConfigureAwait(false)).Opening, number))
+            if (!IsAnswer((await AskAsync(bulk, chunk, within.Token)).Opening, number))
             {
                 return null;
             }
@@ -87,8 +87,8 @@ internal sealed class LinkAttempt(GrpcLink link, GrpcTransport transport)
     private static async Task<T> AskAsync<T>(AsyncDuplexStreamingCall<T, T> call, T opening, CancellationToken within)
         where T : class
     {
-        await call.RequestStream.WriteAsync(opening, within).ConfigureAwait(false);
-        return await call.ResponseStream.MoveNext(within).ConfigureAwait(false)
+        await call.RequestStream.WriteAsync(opening, within);
+        return await call.ResponseStream.MoveNext(within)
             ? call.ResponseStream.Current
             : throw new IOException("the peer has ended the stream");
     }

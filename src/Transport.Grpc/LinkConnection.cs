@@ -90,7 +90,7 @@ internal abstract class LinkConnection(bool isDialled, LinkOpening peers, IAsync
             frameWrite = write = frames.WriteAsync(frame);
         }
 
-        if (!await SucceedsAsync(write).ConfigureAwait(false))
+        if (!await SucceedsAsync(write))
         {
             return false;
         }
@@ -104,12 +104,12 @@ internal abstract class LinkConnection(bool isDialled, LinkOpening peers, IAsync
     /// <returns>As <see cref="WriteAsync"/>.</returns>
     public async ValueTask<bool> WriteBulkAsync(BulkChunk chunk)
     {
-        if (await bulk.Task.ConfigureAwait(false) is not { } writer)
+        if (await bulk.Task is not { } writer)
         {
             return false;
         }
 
-        await bulkTurn.WaitAsync().ConfigureAwait(false);
+        await bulkTurn.WaitAsync();
         try
         {
             Task write;
@@ -123,7 +123,7 @@ internal abstract class LinkConnection(bool isDialled, LinkOpening peers, IAsync
                 bulkWrite = write = writer.WriteAsync(chunk);
             }
 
-            return await SucceedsAsync(write).ConfigureAwait(false);
+            return await SucceedsAsync(write);
         }
         finally
         {
@@ -170,7 +170,7 @@ internal abstract class LinkConnection(bool isDialled, LinkOpening peers, IAsync
     /// <summary>Hands up what comes until the stream ends, well or not.</summary>
     protected async Task ReadFramesAsync(GrpcLink link, IAsyncStreamReader<LinkFrame> reader, CancellationToken stop)
     {
-        while (await NextAsync(reader, isFrames: true, stop).ConfigureAwait(false))
+        while (await NextAsync(reader, isFrames: true, stop))
         {
             var now = link.Now;
             var message = reader.Current;
@@ -182,7 +182,7 @@ internal abstract class LinkConnection(bool isDialled, LinkOpening peers, IAsync
             {
                 hasReceived = true;
                 NoteProof();
-                await link.ArrivedAsync(frame, Ending).ConfigureAwait(false);
+                await link.ArrivedAsync(frame, Ending);
             }
             else
             {
@@ -195,7 +195,7 @@ internal abstract class LinkConnection(bool isDialled, LinkOpening peers, IAsync
     protected async Task ReadBulkAsync(GrpcLink link, IAsyncStreamReader<BulkChunk> reader, CancellationToken stop)
     {
         var assembly = new BulkAssembly();
-        while (await NextAsync(reader, isFrames: false, stop).ConfigureAwait(false))
+        while (await NextAsync(reader, isFrames: false, stop))
         {
             if (reader.Current.ContentCase == BulkChunk.ContentOneofCase.Receipt)
             {
@@ -211,13 +211,13 @@ internal abstract class LinkConnection(bool isDialled, LinkOpening peers, IAsync
 
             assembly.Add(reader.Current.Piece, out var whole, out var refusal);
             Bulk.NotePiece(isMore: whole is null && refusal is null);
-            await WriteBulkAsync(new BulkChunk { Receipt = new BulkReceipt() }).ConfigureAwait(false);
+            await WriteBulkAsync(new BulkChunk { Receipt = new BulkReceipt() });
 
             if (whole is { } bytes)
             {
                 if (FrameCodec.TryDecodeBulk(bytes.Span, link.Now, out var frame, out refusal))
                 {
-                    await link.BulkArrivedAsync(frame, Ending).ConfigureAwait(false);
+                    await link.BulkArrivedAsync(frame, Ending);
                 }
             }
 
@@ -234,7 +234,7 @@ internal abstract class LinkConnection(bool isDialled, LinkOpening peers, IAsync
     {
         try
         {
-            var isNext = await reader.MoveNext(stop).ConfigureAwait(false);
+            var isNext = await reader.MoveNext(stop);
             NoteEnd(isFrames && !isNext);
             return isNext;
         }
@@ -264,7 +264,7 @@ internal abstract class LinkConnection(bool isDialled, LinkOpening peers, IAsync
     {
         try
         {
-            await write.ConfigureAwait(false);
+            await write;
             return true;
         }
         catch (Exception e) when (LinkFailure.IsLoss(e))

@@ -30,12 +30,10 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
         {
             while (true)
             {
-                await link.WhenDownAsync(stop).ConfigureAwait(false);
-                if (link.IsFirstDialler || await StandsInAsync(stop).ConfigureAwait(false))
+                await link.WhenDownAsync(stop);
+                if (link.IsFirstDialler || await StandsInAsync(stop))
                 {
-                    await redial
-                        .ExecuteAsync(static (self, stop) => self.AttemptAsync(stop), this, stop)
-                        .ConfigureAwait(false);
+                    await redial.ExecuteAsync(static (self, stop) => self.AttemptAsync(stop), this, stop);
                 }
             }
         }
@@ -92,7 +90,7 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
     private async Task<bool> StandsInAsync(CancellationToken stop)
     {
         var up = link.WhenUpAsync(stop);
-        var first = await Task.WhenAny(up, Task.Delay(transport.Options.StandInAfter, stop)).ConfigureAwait(false);
+        var first = await Task.WhenAny(up, Task.Delay(transport.Options.StandInAfter, stop));
         stop.ThrowIfCancellationRequested();
         return first != up && !link.IsOpen;
     }
@@ -104,13 +102,13 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
             return Attempt.Done;
         }
 
-        if (await DialAsync(stop).ConfigureAwait(false) is not { } connection)
+        if (await DialAsync(stop) is not { } connection)
         {
             return link.IsOpen ? Attempt.Done : Attempt.Failed;
         }
 
         // A peer that lets us in and throws us out again is not dialled at full speed.
-        await Task.WhenAny(connection.Ended, Task.Delay(transport.Options.LivesFor, stop)).ConfigureAwait(false);
+        await Task.WhenAny(connection.Ended, Task.Delay(transport.Options.LivesFor, stop));
         return connection.Ended.IsCompleted ? Attempt.ShortLived : Attempt.Done;
     }
 
@@ -127,9 +125,7 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
     {
         try
         {
-            await redial
-                .ExecuteAsync(static (self, stop) => self.AttemptBesideAsync(stop), this, link.Ending)
-                .ConfigureAwait(false);
+            await redial.ExecuteAsync(static (self, stop) => self.AttemptBesideAsync(stop), this, link.Ending);
         }
         catch (OperationCanceledException) when (link.Ending.IsCancellationRequested)
         {
@@ -160,16 +156,16 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
             }
         }
 
-        return await DialAsync(stop).ConfigureAwait(false) is null ? Attempt.Failed : Attempt.Done;
+        return await DialAsync(stop) is null ? Attempt.Failed : Attempt.Done;
     }
 
     private async Task<DialledConnection?> DialAsync(CancellationToken stop)
     {
-        await dialling.WaitAsync(stop).ConfigureAwait(false);
+        await dialling.WaitAsync(stop);
         try
         {
             var attempt = new LinkAttempt(link, transport);
-            var connection = await attempt.RunAsync(stop).ConfigureAwait(false);
+            var connection = await attempt.RunAsync(stop);
             transport.Options.Rejections?.Invoke(link.Id, attempt.Loss == LinkLoss.Rejected ? attempt.Reason : null);
             if (connection is not null)
             {

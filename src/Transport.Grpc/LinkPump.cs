@@ -14,14 +14,11 @@ internal sealed class LinkPump(GrpcLink link, LinkSession session)
     /// <summary>Beats and events; done when the queue is complete and empty.</summary>
     public async Task RunAsync()
     {
-        while (await session.Queue.TakeAsync(CancellationToken.None).ConfigureAwait(false) is { } frame)
+        while (await session.Queue.TakeAsync(CancellationToken.None) is { } frame)
         {
             while (session.Current is { } connection)
             {
-                if (
-                    ToWire(frame) is not { } wire
-                    || await connection.WriteAsync(new V1.LinkFrame { Frame = wire }).ConfigureAwait(false)
-                )
+                if (ToWire(frame) is not { } wire || await connection.WriteAsync(new V1.LinkFrame { Frame = wire }))
                 {
                     break;
                 }
@@ -32,7 +29,7 @@ internal sealed class LinkPump(GrpcLink link, LinkSession session)
     /// <summary>Bulk; done when the queue is complete and empty.</summary>
     public async Task RunBulkAsync()
     {
-        while (await session.Queue.TakeBulkAsync(CancellationToken.None).ConfigureAwait(false) is { } frame)
+        while (await session.Queue.TakeBulkAsync(CancellationToken.None) is { } frame)
         {
             var bytes = FrameCodec.Encode(frame, link.Now);
             if (bytes.Length > CodecLimits.BulkBytesMax)
@@ -44,7 +41,7 @@ internal sealed class LinkPump(GrpcLink link, LinkSession session)
             while (session.Current is { } connection)
             {
                 connection.Bulk.IsSending = true;
-                var isThrough = await WriteAsync(connection, bytes).ConfigureAwait(false);
+                var isThrough = await WriteAsync(connection, bytes);
                 connection.Bulk.IsSending = false;
                 if (isThrough)
                 {
@@ -91,8 +88,8 @@ internal sealed class LinkPump(GrpcLink link, LinkSession session)
             };
             var left = link.Now;
             if (
-                !await connection.WriteBulkAsync(new V1.BulkChunk { Piece = piece }).ConfigureAwait(false)
-                || !await connection.Bulk.TakeReceiptAsync().ConfigureAwait(false)
+                !await connection.WriteBulkAsync(new V1.BulkChunk { Piece = piece })
+                || !await connection.Bulk.TakeReceiptAsync()
             )
             {
                 return false;

@@ -21,16 +21,16 @@ public sealed class LinkService : Link.LinkBase
         ServerCallContext context
     )
     {
-        var opening = (await FirstAsync(requestStream, context).ConfigureAwait(false))?.Opening;
+        var opening = (await FirstAsync(requestStream, context))?.Opening;
         var link = LinkOf(opening, context, out var named);
         var connection = new AcceptedConnection(named, responseStream, context);
         link.BeginBeats(named.BeatKey);
-        if (!await link.TryAdmitAsync(connection, AnswerAsync).ConfigureAwait(false))
+        if (!await link.TryAdmitAsync(connection, AnswerAsync))
         {
             throw Refused(context, StatusCode.Unavailable, "the link is being closed");
         }
 
-        await connection.RunAsync(link, requestStream).ConfigureAwait(false);
+        await connection.RunAsync(link, requestStream);
 
         Task AnswerAsync() =>
             responseStream.WriteAsync(new LinkFrame { Opening = AnswerTo(named, transport.Beats.KeyFor(link)) });
@@ -43,18 +43,15 @@ public sealed class LinkService : Link.LinkBase
         ServerCallContext context
     )
     {
-        var opening = (await FirstAsync(requestStream, context).ConfigureAwait(false))?.Opening;
+        var opening = (await FirstAsync(requestStream, context))?.Opening;
         var link = LinkOf(opening, context, out var named);
-        if (
-            link.FindAccepted(named.Connection) is not { } connection
-            || !await connection.Admitted.ConfigureAwait(false)
-        )
+        if (link.FindAccepted(named.Connection) is not { } connection || !await connection.Admitted)
         {
             throw Refused(context, StatusCode.FailedPrecondition, $"no connection {named.Connection} is open");
         }
 
-        await responseStream.WriteAsync(new BulkChunk { Opening = AnswerTo(named, beatKey: 0) }).ConfigureAwait(false);
-        if (!await connection.RunBulkAsync(link, requestStream, responseStream, context).ConfigureAwait(false))
+        await responseStream.WriteAsync(new BulkChunk { Opening = AnswerTo(named, beatKey: 0) });
+        if (!await connection.RunBulkAsync(link, requestStream, responseStream, context))
         {
             throw Refused(context, StatusCode.FailedPrecondition, $"connection {named.Connection} has its bulk stream");
         }
@@ -67,7 +64,7 @@ public sealed class LinkService : Link.LinkBase
         within.CancelAfter(transport.Options.OpenWithin);
         try
         {
-            return await reader.MoveNext(within.Token).ConfigureAwait(false) ? reader.Current : null;
+            return await reader.MoveNext(within.Token) ? reader.Current : null;
         }
         catch (OperationCanceledException) when (!context.CancellationToken.IsCancellationRequested)
         {

@@ -94,7 +94,7 @@ internal sealed class LinkSession(GrpcLink link, int queueFramesMax)
             return;
         }
 
-        await Task.WhenAll(Connections.Select(connection => connection.RetireAsync(reason))).ConfigureAwait(false);
+        await Task.WhenAll(Connections.Select(connection => connection.RetireAsync(reason)));
     }
 
     /// <summary>
@@ -106,7 +106,7 @@ internal sealed class LinkSession(GrpcLink link, int queueFramesMax)
     {
         var older = Connections.SkipWhile(one => one != newer).Skip(1).ToArray();
         var writes = Array.ConvertAll(older, one => one.FrameWrite);
-        await Task.WhenAny(newer.Ended, Task.Delay(StuckAfter, stop)).ConfigureAwait(false);
+        await Task.WhenAny(newer.Ended, Task.Delay(StuckAfter, stop));
         for (var at = 0; at < older.Length && !newer.IsOver; at++)
         {
             // The pump hangs in the older one, as in a silent cut under load, and would keep the queue from the newer.
@@ -116,13 +116,13 @@ internal sealed class LinkSession(GrpcLink link, int queueFramesMax)
             }
         }
 
-        await Task.WhenAny(newer.Proven, newer.Ended, Task.Delay(options.ReplaceAfter, stop)).ConfigureAwait(false);
-        await Task.WhenAll(older.Select(EndAsync)).ConfigureAwait(false);
+        await Task.WhenAny(newer.Proven, newer.Ended, Task.Delay(options.ReplaceAfter, stop));
+        await Task.WhenAll(older.Select(EndAsync));
 
         async Task EndAsync(LinkConnection one)
         {
             // A transfer would begin anew, and on a thin rail it may itself be why the newer one was dialled.
-            await one.Bulk.WhenAtRestAsync(options.BulkStallsAfter, stop).ConfigureAwait(false);
+            await one.Bulk.WhenAtRestAsync(options.BulkStallsAfter, stop);
             if (stop.IsCancellationRequested || newer.IsOver || one.IsOver)
             {
                 return;
@@ -130,7 +130,7 @@ internal sealed class LinkSession(GrpcLink link, int queueFramesMax)
 
             if (one.IsDialled == newer.IsDialled ? one.IsDialled : link.IsFirstDialler && !link.IsSelf)
             {
-                await one.RetireAsync("replaced by a newer connection").ConfigureAwait(false);
+                await one.RetireAsync("replaced by a newer connection");
             }
             else if (one.Bulk.IsSending && newer.Proven.IsCompleted)
             {

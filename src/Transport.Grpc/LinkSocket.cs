@@ -44,7 +44,7 @@ internal sealed class LinkSocket(GrpcLinkAddress address, GrpcTransport transpor
             return await (
                 transport.Options.Security?.ConnectAsync(address.Link.Peer, () => ConnectTcpAsync(stop), stop)
                 ?? ConnectTcpAsync(stop)
-            ).ConfigureAwait(false);
+            );
         }
         catch (IOException e) when (Loss is null && hasAnswered)
         {
@@ -61,7 +61,7 @@ internal sealed class LinkSocket(GrpcLinkAddress address, GrpcTransport transpor
         within.CancelAfter(connectWithin);
         try
         {
-            return new NotingStream(await OpenAnyAsync(within.Token).ConfigureAwait(false), this);
+            return new NotingStream(await OpenAnyAsync(within.Token), this);
         }
         catch (SocketException e)
         {
@@ -89,7 +89,7 @@ internal sealed class LinkSocket(GrpcLinkAddress address, GrpcTransport transpor
                 socket.Bind(new IPEndPoint(local, 0));
             }
 
-            await socket.ConnectAsync(new IPEndPoint(remote, address.Peer.Port), stop).ConfigureAwait(false);
+            await socket.ConnectAsync(new IPEndPoint(remote, address.Peer.Port), stop);
             return socket;
         }
         catch
@@ -102,11 +102,11 @@ internal sealed class LinkSocket(GrpcLinkAddress address, GrpcTransport transpor
     private async Task<Socket> OpenAnyAsync(CancellationToken stop)
     {
         SocketException? failure = null;
-        foreach (var remote in await transport.Resolver.ResolveAsync(address).WaitAsync(stop).ConfigureAwait(false))
+        foreach (var remote in await transport.Resolver.ResolveAsync(address).WaitAsync(stop))
         {
             try
             {
-                return await OpenAsync(remote, stop).ConfigureAwait(false);
+                return await OpenAsync(remote, stop);
             }
             catch (SocketException e)
             {
@@ -133,7 +133,7 @@ internal sealed class LinkSocket(GrpcLinkAddress address, GrpcTransport transpor
 
         private async ValueTask<int> ReadFirstAsync(Memory<byte> buffer, CancellationToken stop)
         {
-            var count = await base.ReadAsync(buffer, stop).ConfigureAwait(false);
+            var count = await base.ReadAsync(buffer, stop);
             owner.hasAnswered = count > 0;
             return count;
         }

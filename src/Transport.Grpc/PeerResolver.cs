@@ -26,7 +26,7 @@ public sealed class PeerResolver(ILogger log)
         var lookup = Refresh(host, entry);
         if (entry.Addresses.Length == 0)
         {
-            await lookup.ConfigureAwait(false);
+            await lookup;
         }
 
         return

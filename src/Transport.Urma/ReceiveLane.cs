@@ -135,7 +135,7 @@ internal sealed class ReceiveLane(UrmaSession session, bool isBulk, int window) 
                 session.Port.Repost(slot);
                 if (frame is not null)
                 {
-                    await Link.ArrivedAsync(frame, session.Stop).ConfigureAwait(false);
+                    await Link.ArrivedAsync(frame, session.Stop);
                 }
 
                 NoteTaken(isWhole);

@@ -31,17 +31,17 @@ internal sealed partial class UrmaLink
         var pause = transport.Options.RedialFirst;
         try
         {
-            await before.WaitAsync(stop).ConfigureAwait(false);
+            await before.WaitAsync(stop);
             while (!stop.IsCancellationRequested)
             {
-                if (await IsTargetSoundAsync(port, stop).ConfigureAwait(false))
+                if (await IsTargetSoundAsync(port, stop))
                 {
                     var began = Now;
-                    await SeekAsync(port, stop).ConfigureAwait(false);
+                    await SeekAsync(port, stop);
                     pause = Now - began >= transport.Options.LivesFor ? transport.Options.RedialFirst : pause;
                 }
 
-                await Task.Delay(Jittered(pause), stop).ConfigureAwait(false);
+                await Task.Delay(Jittered(pause), stop);
                 pause = TimeSpan.FromTicks(Math.Min(pause.Ticks * 2, transport.Options.RedialMax.Ticks));
             }
         }
@@ -51,7 +51,7 @@ internal sealed partial class UrmaLink
         }
         finally
         {
-            await LeaveAsync().ConfigureAwait(false);
+            await LeaveAsync();
         }
     }
 
@@ -111,7 +111,7 @@ internal sealed partial class UrmaLink
         {
             if (!made.IsOpen && !made.IsEnding)
             {
-                if (isTargetStale && !await IsTargetSoundAsync(port, stop).ConfigureAwait(false))
+                if (isTargetStale && !await IsTargetSoundAsync(port, stop))
                 {
                     // Nothing can be sent; the pause is as long as after a hello without an answer.
                 }
@@ -124,15 +124,15 @@ internal sealed partial class UrmaLink
 
             if (made.IsOpen || made.IsEnding)
             {
-                await changed.Reader.ReadAsync(stop).ConfigureAwait(false);
+                await changed.Reader.ReadAsync(stop);
                 continue;
             }
 
-            await WaitAsync(transport.Options.OpenWithin, stop).ConfigureAwait(false);
+            await WaitAsync(transport.Options.OpenWithin, stop);
             if (!made.IsOpen && session == made)
             {
                 NoteFailed(LinkLoss.Unreachable, WhyNot ?? "no answer");
-                await Task.Delay(Jittered(pause), stop).ConfigureAwait(false);
+                await Task.Delay(Jittered(pause), stop);
                 pause = TimeSpan.FromTicks(Math.Min(pause.Ticks * 2, transport.Options.RedialMax.Ticks));
             }
         }
@@ -144,7 +144,7 @@ internal sealed partial class UrmaLink
         within.CancelAfter(time);
         try
         {
-            await changed.Reader.ReadAsync(within.Token).ConfigureAwait(false);
+            await changed.Reader.ReadAsync(within.Token);
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
@@ -159,7 +159,7 @@ internal sealed partial class UrmaLink
             return true;
         }
 
-        var (made, errno) = await ImportAsync(port, stop).ConfigureAwait(false);
+        var (made, errno) = await ImportAsync(port, stop);
         if (made is null)
         {
             stop.ThrowIfCancellationRequested();
@@ -180,9 +180,11 @@ internal sealed partial class UrmaLink
     private async Task<(UrmaTargetHandle? Made, int Errno)> ImportAsync(UrmaPort port, CancellationToken stop)
     {
         var errno = 0;
-        var made = await DriverCall
-            .RunAsync(() => port.TryImport(Address.Peer, transport.Options.Jetty, out errno), overdue: null, stop)
-            .ConfigureAwait(false);
+        var made = await DriverCall.RunAsync(
+            () => port.TryImport(Address.Peer, transport.Options.Jetty, out errno),
+            overdue: null,
+            stop
+        );
         return (made, errno);
     }
 
@@ -268,7 +270,7 @@ internal sealed partial class UrmaLink
             );
             if (session == present)
             {
-                await changed.Reader.ReadAsync(CancellationToken.None).ConfigureAwait(false);
+                await changed.Reader.ReadAsync(CancellationToken.None);
             }
         }
 

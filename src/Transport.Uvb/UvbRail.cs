@@ -46,13 +46,12 @@ internal sealed class UvbRail(UvbTransport transport, Cna local)
         try
         {
             // Peers that say goodbye, too, are answered until the last link has ended.
-            await RunLinksAsync((link, end) => OnOwnThreadAsync(() => link.Run(port, end)), int.MaxValue, stop)
-                .ConfigureAwait(false);
+            await RunLinksAsync((link, end) => OnOwnThreadAsync(() => link.Run(port, end)), int.MaxValue, stop);
         }
         finally
         {
             port.Stop();
-            await listening.ConfigureAwait(false);
+            await listening;
         }
     }
 

@@ -116,7 +116,7 @@ internal sealed class UvbReceiveLane(UvbSession session, bool isBulk, int window
                 {
                     if (frame is not null)
                     {
-                        await session.Link.ArrivedAsync(frame, session.Stop).ConfigureAwait(false);
+                        await session.Link.ArrivedAsync(frame, session.Stop);
                     }
                 }
 

@@ -52,7 +52,7 @@ public sealed class RunningTasks
                 return;
             }
 
-            await Task.WhenAll(left).ConfigureAwait(false);
+            await Task.WhenAll(left);
         }
     }
 

@@ -26,11 +26,11 @@ public sealed class SelfRoad(Func<Instant> clock)
     {
         try
         {
-            await foreach (var (link, bytes) in underway.Reader.ReadAllAsync(stop).ConfigureAwait(false))
+            await foreach (var (link, bytes) in underway.Reader.ReadAllAsync(stop))
             {
                 if (FrameCodec.TryDecode(bytes, clock(), out var frame, out var _))
                 {
-                    await sink.ArrivedAsync(link, frame, stop).ConfigureAwait(false);
+                    await sink.ArrivedAsync(link, frame, stop);
                 }
             }
         }

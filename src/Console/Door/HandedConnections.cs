@@ -24,7 +24,7 @@ public sealed class HandedConnections(Func<Task> begin) : IConnectionListenerFac
     {
         try
         {
-            await begun.Value.ConfigureAwait(false);
+            await begun.Value;
         }
         catch (ObjectDisposedException)
         {
@@ -41,7 +41,7 @@ public sealed class HandedConnections(Func<Task> begin) : IConnectionListenerFac
             return;
         }
 
-        await handed.Ended.ConfigureAwait(false);
+        await handed.Ended;
     }
 
     /// <inheritdoc />
@@ -54,7 +54,7 @@ public sealed class HandedConnections(Func<Task> begin) : IConnectionListenerFac
     /// <inheritdoc />
     public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default)
     {
-        while (await waiting.Reader.WaitToReadAsync(cancellationToken).ConfigureAwait(false))
+        while (await waiting.Reader.WaitToReadAsync(cancellationToken))
         {
             if (waiting.Reader.TryRead(out var connection))
             {

@@ -26,7 +26,7 @@ public static class PrefaceSplit
         {
             using var soon = CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed);
             soon.CancelAfter(FirstBytesWithin);
-            isHttp2 = await LookAsync(connection, soon.Token).ConfigureAwait(false);
+            isHttp2 = await LookAsync(connection, soon.Token);
         }
         catch (Exception error) when (error is OperationCanceledException or IOException or ConnectionResetException)
         {
@@ -39,7 +39,7 @@ public static class PrefaceSplit
             return;
         }
 
-        await (isHttp2.Value ? next(connection) : console.ServeAsync(connection)).ConfigureAwait(false);
+        await (isHttp2.Value ? next(connection) : console.ServeAsync(connection));
     }
 
     /// <returns>Null: it has ended and said nothing.</returns>
@@ -47,7 +47,7 @@ public static class PrefaceSplit
     {
         while (true)
         {
-            var read = await connection.Transport.Input.ReadAsync(cancel).ConfigureAwait(false);
+            var read = await connection.Transport.Input.ReadAsync(cancel);
             var buffer = read.Buffer;
             if (buffer.Length >= Preface.Length)
             {

@@ -71,7 +71,7 @@ public sealed class ConsoleFeed(ConsoleSource source, Moments moments, TimeProvi
         var lease = new Lease(this);
         try
         {
-            await ready.WaitAsync(stopAsking).ConfigureAwait(false);
+            await ready.WaitAsync(stopAsking);
             return lease;
         }
         catch
@@ -82,23 +82,22 @@ public sealed class ConsoleFeed(ConsoleSource source, Moments moments, TimeProvi
     }
 
     /// <summary>The first page, as it is now.</summary>
-    public async Task<OverviewView> OverviewAsync() => Overview(await source.Read().ConfigureAwait(false));
+    public async Task<OverviewView> OverviewAsync() => Overview(await source.Read());
 
     /// <summary>The links of this node, as they are now.</summary>
-    public async Task<LinksView> LinksAsync() =>
-        LinkPicture.Of(await source.Read().ConfigureAwait(false), source.TellWire);
+    public async Task<LinksView> LinksAsync() => LinkPicture.Of(await source.Read(), source.TellWire);
 
     /// <inheritdoc />
     public async ValueTask DisposeAsync()
     {
-        await ending.CancelAsync().ConfigureAwait(false);
+        await ending.CancelAsync();
         Task last;
         lock (gate)
         {
             last = running;
         }
 
-        await last.ConfigureAwait(false);
+        await last;
         ending.Dispose();
     }
 
@@ -109,17 +108,17 @@ public sealed class ConsoleFeed(ConsoleSource source, Moments moments, TimeProvi
     private async Task RunAsync(Task before, TaskCompletionSource<AgeView> ready, CancellationToken cancel)
     {
         // One at a time: what is remembered of the last look belongs to the loop that made it.
-        await before.ConfigureAwait(false);
+        await before;
         try
         {
             while (true)
             {
                 var next = source.Changed();
-                var status = await source.Read().WaitAsync(cancel).ConfigureAwait(false);
+                var status = await source.Read().WaitAsync(cancel);
                 Take(status);
                 ready.TrySetResult(age!);
-                await Task.WhenAny(next, Task.Delay(LookEvery, clock, cancel)).ConfigureAwait(false);
-                await Task.Delay(Pace, clock, cancel).ConfigureAwait(false);
+                await Task.WhenAny(next, Task.Delay(LookEvery, clock, cancel));
+                await Task.Delay(Pace, clock, cancel);
             }
         }
         catch (OperationCanceledException)

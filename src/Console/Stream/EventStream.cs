@@ -38,7 +38,7 @@ public sealed class EventStream(ConsoleFeed feed, TimeProvider clock)
         [EnumeratorCancellation] CancellationToken gone
     )
     {
-        using var lease = await feed.WatchAsync(gone).ConfigureAwait(false);
+        using var lease = await feed.WatchAsync(gone);
         var seen = Seen(lastEventId);
         if (seen == 0 && !feed.IsStuck)
         {
@@ -68,8 +68,8 @@ public sealed class EventStream(ConsoleFeed feed, TimeProvider clock)
                 yield break;
             }
 
-            await Task.WhenAny(next, Task.Delay(AgeEvery, clock, gone)).ConfigureAwait(false);
-            await Task.Delay(Pace, clock, gone).ConfigureAwait(false);
+            await Task.WhenAny(next, Task.Delay(AgeEvery, clock, gone));
+            await Task.Delay(Pace, clock, gone);
         }
     }
 

@@ -22,7 +22,7 @@ internal sealed record Attempt(Door Door, ReachedNode? Reached, string Found)
         {
             var options = new CallOptions(cancellationToken: stop);
             var client = new Cluster.ClusterClient(channel);
-            var status = await client.GetStatusAsync(new GetStatusRequest(), options).ConfigureAwait(false);
+            var status = await client.GetStatusAsync(new GetStatusRequest(), options);
             if (status is { Health: null } or { FeatureLevel.Supported: < Protocol.FeatureLevels.LastRelease })
             {
                 // It would ignore filters and reasons that it does not know.

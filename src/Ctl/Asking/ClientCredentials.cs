@@ -78,8 +78,8 @@ internal sealed class ClientCredentials
         var connect = handler.ConnectCallback!;
         handler.ConnectCallback = async (context, stop) =>
         {
-            var tls = new SslStream(await connect(context, stop).ConfigureAwait(false));
-            return await TlsClient.HandshakeAsync(tls, trust, certificate, node, stop).ConfigureAwait(false) is null
+            var tls = new SslStream(await connect(context, stop));
+            return await TlsClient.HandshakeAsync(tls, trust, certificate, node, stop) is null
                 ? throw new CredentialException(
                     "the TLS handshake failed; if that node has no TLS yet, use --credentials none"
                 )

@@ -22,7 +22,7 @@ internal sealed class EachServer(AskPlan plan, CancellationToken stop)
             Doors = [.. plan.Doors.Where(door => door.NodeName == name)],
             IsOneNode = true,
         };
-        var reached = await Reach.TryAsync(own, failed, stop).ConfigureAwait(false);
+        var reached = await Reach.TryAsync(own, failed, stop);
         if (reached is not null && reached.Status.NodeName != name)
         {
             var found = $"{reached.Door} calls itself {reached.Name}: the topology file and the address do not agree";
@@ -36,7 +36,7 @@ internal sealed class EachServer(AskPlan plan, CancellationToken stop)
     /// <exception cref="RefusedException">It does not answer.</exception>
     public async Task<ReachedNode> ConnectAsync(string name, string advice)
     {
-        var (reached, found) = await TryAsync(name).ConfigureAwait(false);
+        var (reached, found) = await TryAsync(name);
         stop.ThrowIfCancellationRequested();
         return reached ?? throw RefusedException.No($"{found}\n  {advice}");
     }

@@ -17,11 +17,10 @@ internal static class LocalNode
             .Select(unicast => unicast.Address)
             .ToHashSet();
         var name = hostName.Split('.')[0].ToLowerInvariant();
-        var local = await FilterAsync([.. plan.Doors.Where(endpoint => endpoint.NodeName == name)])
-            .ConfigureAwait(false);
+        var local = await FilterAsync([.. plan.Doors.Where(endpoint => endpoint.NodeName == name)]);
         if (local.Length == 0)
         {
-            local = await FilterAsync([.. plan.Doors]).ConfigureAwait(false);
+            local = await FilterAsync([.. plan.Doors]);
         }
 
         return local.Select(endpoint => endpoint.NodeName).Distinct().ToArray() switch
@@ -42,9 +41,8 @@ internal static class LocalNode
         async Task<Door[]> FilterAsync(Door[] endpoints)
         {
             var resolved = await Task.WhenAll(
-                    endpoints.Select(endpoint => ResolveAsync(endpoint.Address.Host, plan.Within, stop))
-                )
-                .ConfigureAwait(false);
+                endpoints.Select(endpoint => ResolveAsync(endpoint.Address.Host, plan.Within, stop))
+            );
             return
             [
                 .. endpoints.Where(
@@ -62,7 +60,7 @@ internal static class LocalNode
         {
             return IPAddress.TryParse(host, out var address)
                 ? [address]
-                : await Dns.GetHostAddressesAsync(host, stop).WaitAsync(timeout, stop).ConfigureAwait(false);
+                : await Dns.GetHostAddressesAsync(host, stop).WaitAsync(timeout, stop);
         }
         catch (Exception error) when (error is SocketException or TimeoutException)
         {

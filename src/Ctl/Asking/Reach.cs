@@ -28,7 +28,7 @@ internal static class Reach
         }
 
         var failed = new List<Attempt>();
-        if (await TryAsync(plan, failed, stop).ConfigureAwait(false) is not { } reached)
+        if (await TryAsync(plan, failed, stop) is not { } reached)
         {
             stop.ThrowIfCancellationRequested();
             throw Nobody(plan, failed);
@@ -109,15 +109,15 @@ internal static class Reach
                 waits.Add(Task.Delay(nextAfter, over.Token));
             }
 
-            if (await Task.WhenAny(waits).ConfigureAwait(false) is Task<Attempt> ended)
+            if (await Task.WhenAny(waits) is Task<Attempt> ended)
             {
                 running.Remove(ended);
-                reached = Taken(await ended.ConfigureAwait(false), failed);
+                reached = Taken(await ended, failed);
             }
         }
 
-        await over.CancelAsync().ConfigureAwait(false);
-        foreach (var slower in await Task.WhenAll(running).ConfigureAwait(false))
+        await over.CancelAsync();
+        foreach (var slower in await Task.WhenAll(running))
         {
             slower.Reached?.Dispose();
             failed.Add(slower.Reached is null ? slower : slower with { Found = "answered later" });

@@ -166,7 +166,7 @@ internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status,
     {
         try
         {
-            return await call(new(deadline: DateTime.UtcNow + timeout, cancellationToken: stop)).ConfigureAwait(false);
+            return await call(new(deadline: DateTime.UtcNow + timeout, cancellationToken: stop));
         }
         catch (RpcException failure) when (!stop.IsCancellationRequested)
         {

@@ -59,7 +59,7 @@ internal sealed record SurvivingNodes(ImmutableArray<string> Survivors, Immutabl
     /// <exception cref="RefusedException">Somebody does not answer; all who do not are told.</exception>
     public async Task<AskedSurvivors> AskAsync(CancellationToken stop)
     {
-        var attempts = await Task.WhenAll(Survivors.Select(new EachServer(Plan, stop).TryAsync)).ConfigureAwait(false);
+        var attempts = await Task.WhenAll(Survivors.Select(new EachServer(Plan, stop).TryAsync));
         stop.ThrowIfCancellationRequested();
         var silent = attempts
             .Where(attempt => attempt.Reached is null)

@@ -99,7 +99,7 @@ internal static class ClassifyCommand
                     true => json,
                     false => new TextOutput(reader, surroundings.Out),
                 };
-                await RunAsync(log, output, surroundings, stop).ConfigureAwait(false);
+                await RunAsync(log, output, surroundings, stop);
                 if (reader.QuotedLines > 0 && output != json)
                 {
                     surroundings.Note(
@@ -151,12 +151,12 @@ internal static class ClassifyCommand
             }
         }
 
-        await reading.ConfigureAwait(false);
+        await reading;
         lines.Flush();
         output.Finish();
         if (lines.LongLines + lines.NoisyLines > 0)
         {
-            await surroundings.Out.FlushAsync(stop).ConfigureAwait(false);
+            await surroundings.Out.FlushAsync(stop);
             surroundings.Note(
                 $"lines cut at {LineSplitter.MaxLineBytes} bytes: {lines.LongLines}; lines with binary noise removed: {lines.NoisyLines}"
             );

@@ -31,9 +31,7 @@ internal static class AuditCommand
                 surroundings.Warn(reply.Warnings);
                 if (asking.IsJson(parsed))
                 {
-                    await surroundings
-                        .Out.WriteLineAsync(AuditJson.Of(asked.Name, reply), CancellationToken.None)
-                        .ConfigureAwait(false);
+                    await surroundings.Out.WriteLineAsync(AuditJson.Of(asked.Name, reply), CancellationToken.None);
                 }
                 else
                 {

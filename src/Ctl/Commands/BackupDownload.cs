@@ -36,7 +36,7 @@ internal sealed class BackupDownload(ReachedNode node, TimeSpan timeout, Cancell
     {
         try
         {
-            await ReadExtrasAsync(null, "check rasctl health, or use --ledger-only").ConfigureAwait(false);
+            await ReadExtrasAsync(null, "check rasctl health, or use --ledger-only");
             return true;
         }
         catch (RefusedException error)
@@ -103,7 +103,7 @@ internal sealed class BackupDownload(ReachedNode node, TimeSpan timeout, Cancell
         {
             using var call = start(new(cancellationToken: stalled.Token));
             stalled.CancelAfter(timeout);
-            while (await call.ResponseStream.MoveNext(stalled.Token).ConfigureAwait(false))
+            while (await call.ResponseStream.MoveNext(stalled.Token))
             {
                 BeforeWrite?.Invoke();
                 take(call.ResponseStream.Current);

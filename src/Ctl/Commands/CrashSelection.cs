@@ -22,9 +22,7 @@ internal sealed record CrashSelection(string Signature, List<Incident> Chosen, s
         CancellationToken stop
     )
     {
-        var reply = await EventsListCommand
-            .ListAsync(node, new() { Signature = start }, CountMax, stop)
-            .ConfigureAwait(false);
+        var reply = await EventsListCommand.ListAsync(node, new() { Signature = start }, CountMax, stop);
         surroundings.Warn(reply.Warnings);
         var signatures = reply.Incidents.Select(one => one.Signature.ToLowerInvariant()).Distinct().ToList();
         if (signatures is not [var signature])

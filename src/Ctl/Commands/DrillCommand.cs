@@ -50,7 +50,7 @@ internal static class DrillCommand
                 using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
                 if (victims.Count > 1)
                 {
-                    await RequireAllAsync(asked, victims, stop).ConfigureAwait(false);
+                    await RequireAllAsync(asked, victims, stop);
                 }
 
                 foreach (var node in victims)
@@ -75,9 +75,7 @@ internal static class DrillCommand
         var unknown = victims.Except(asked.Status.Members.Select(static member => member.NodeName)).ToList();
         if (unknown.Count > 0 && asked.Status.Agents is not null)
         {
-            var found = await asked
-                .ListNodesAsync(new() { Hosts = HostList.Compress(unknown) }, VictimsMax, stop)
-                .ConfigureAwait(false);
+            var found = await asked.ListNodesAsync(new() { Hosts = HostList.Compress(unknown) }, VictimsMax, stop);
             unknown = [.. unknown.Except(found.Nodes.Select(static node => node.Name))];
         }
 

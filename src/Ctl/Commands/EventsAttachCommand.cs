@@ -43,7 +43,7 @@ internal static class EventsAttachCommand
                     surroundings.Note("only the last 256 KiB were attached.");
                 }
 
-                var incident = await node.IncidentAsync(request.Incident, stop).ConfigureAwait(false);
+                var incident = await node.IncidentAsync(request.Incident, stop);
                 EventsShowCommand.Write(asking.IsJson(parsed), surroundings, node, incident);
                 return ExitCode.Done;
             }

@@ -33,7 +33,7 @@ internal static class EventsCatCommand
                 }
 
                 using var node = await asking.ConnectToReadAsync(parsed, surroundings, stop);
-                var incident = await node.IncidentAsync((ulong)parsed.GetValue(id), stop).ConfigureAwait(false);
+                var incident = await node.IncidentAsync((ulong)parsed.GetValue(id), stop);
                 var all = incident.Attachments.Where(one => one.Sha256.Length > 0).ToList();
                 var chosen = all.FindAll(one =>
                     one.Type == parsed.GetValue(type)
@@ -51,7 +51,7 @@ internal static class EventsCatCommand
 
                 foreach (var attachment in chosen)
                 {
-                    var text = await node.TextAsync(attachment, stop).ConfigureAwait(false);
+                    var text = await node.TextAsync(attachment, stop);
                     Write(surroundings.Out, asking.IsJson(parsed), chosen.Count > 1, attachment, text.ToStringUtf8());
                 }
 

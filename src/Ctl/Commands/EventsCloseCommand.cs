@@ -30,7 +30,7 @@ internal static class EventsCloseCommand
                 EventsShowCommand.Write(asking.IsJson(parsed), surroundings, asked, incident);
                 if (WhyUnchanged(incident, reply.Unchanged) is { } why)
                 {
-                    await surroundings.Out.FlushAsync(stop).ConfigureAwait(false);
+                    await surroundings.Out.FlushAsync(stop);
                     surroundings.Note($"nothing changed: incident {incident.Id} {Text.Printable.Of(why)}");
                 }
 

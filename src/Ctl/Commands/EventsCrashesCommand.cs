@@ -48,9 +48,7 @@ internal static class EventsCrashesCommand
                 var groups = crashes.OrderByDescending(crash => (crash.Group.Count, crash.Group.Incidents[0])).ToList();
                 if (asking.IsJson(parsed))
                 {
-                    await surroundings
-                        .Out.WriteLineAsync(Json(groups, reply.Warnings), CancellationToken.None)
-                        .ConfigureAwait(false);
+                    await surroundings.Out.WriteLineAsync(Json(groups, reply.Warnings), CancellationToken.None);
                 }
                 else
                 {

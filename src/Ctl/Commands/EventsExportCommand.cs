@@ -75,14 +75,11 @@ internal static class EventsExportCommand
                 if (pipe is null)
                 {
                     OutputFile.Write(path, archive.Finish(), parsed.GetValue(force), isPrivate: true);
-                    await OutputStream
-                        .ResultWriter(path, surroundings)
-                        .WriteLineAsync(answer, CancellationToken.None)
-                        .ConfigureAwait(false);
+                    await OutputStream.ResultWriter(path, surroundings).WriteLineAsync(answer, CancellationToken.None);
                 }
                 else
                 {
-                    await pipe.WriteAsync(archive.Finish(), stop).ConfigureAwait(false);
+                    await pipe.WriteAsync(archive.Finish(), stop);
                     surroundings.Note(answer);
                 }
 
@@ -143,10 +140,14 @@ internal static class EventsExportCommand
         foreach (var number in crash?.Chosen.Select(one => one.Id) ?? [id])
         {
             var (directory, label) = crash is null ? ("", "") : ($"incident-{number}/", $"incident {number}: ");
-            var incident = await node.IncidentAsync(number, stop).ConfigureAwait(false);
-            var bundle = await IncidentBundle
-                .CollectAsync(node, incident, crash is null ? readme : null, surroundings, stop)
-                .ConfigureAwait(false);
+            var incident = await node.IncidentAsync(number, stop);
+            var bundle = await IncidentBundle.CollectAsync(
+                node,
+                incident,
+                crash is null ? readme : null,
+                surroundings,
+                stop
+            );
             foreach (var (name, content) in bundle.Files)
             {
                 archive.Add(directory + name, content);

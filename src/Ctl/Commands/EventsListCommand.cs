@@ -76,7 +76,7 @@ internal static class EventsListCommand
 
                 using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
                 var wanted = parsed.GetValue(count) ?? CountDefault;
-                var reply = await ListAsync(asked, request, wanted, stop).ConfigureAwait(false);
+                var reply = await ListAsync(asked, request, wanted, stop);
                 if (reply.UndatedCount is > 0 and var undated)
                 {
                     surroundings.Note(

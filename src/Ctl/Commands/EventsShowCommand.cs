@@ -19,15 +19,14 @@ internal static class EventsShowCommand
             async (parsed, stop) =>
             {
                 using var asked = await asking.ConnectToReadAsync(parsed, surroundings, stop);
-                var incident = await asked.IncidentAsync((ulong)parsed.GetValue(id), stop).ConfigureAwait(false);
+                var incident = await asked.IncidentAsync((ulong)parsed.GetValue(id), stop);
                 if (asking.IsJson(parsed))
                 {
                     Write(isJson: true, surroundings, asked, incident);
                 }
                 else
                 {
-                    await WriteWithTextsAsync(surroundings, asked, incident, parsed.GetValue(details), stop)
-                        .ConfigureAwait(false);
+                    await WriteWithTextsAsync(surroundings, asked, incident, parsed.GetValue(details), stop);
                 }
 
                 return ExitCode.Done;
@@ -73,7 +72,7 @@ internal static class EventsShowCommand
         {
             try
             {
-                var text = await asked.TextAsync(trace, stop).ConfigureAwait(false);
+                var text = await asked.TextAsync(trace, stop);
                 texts.Add((trace, text.ToStringUtf8()));
             }
             catch (RefusedException refusal)

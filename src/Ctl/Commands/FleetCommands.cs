@@ -111,7 +111,7 @@ internal sealed class FleetCommands(AskingOptions asking, Surroundings surroundi
             async (parsed, directory, clusters, stop) =>
             {
                 var name = Find(clusters, parsed.GetRequiredValue(cluster)).Name;
-                if (!await directory.ForgetAsync(name, stop).ConfigureAwait(false))
+                if (!await directory.ForgetAsync(name, stop))
                 {
                     throw RefusedException.No(
                         $"{name} is still publishing.\n  stop its nodes and wait until it is stale"
@@ -119,11 +119,10 @@ internal sealed class FleetCommands(AskingOptions asking, Surroundings surroundi
                 }
 
                 await PrintAsync(
-                        parsed,
-                        () => JsonLine.Of(json => json.WriteString("forgotten", name)),
-                        page => page.Line($"removed {name} from the fleet")
-                    )
-                    .ConfigureAwait(false);
+                    parsed,
+                    () => JsonLine.Of(json => json.WriteString("forgotten", name)),
+                    page => page.Line($"removed {name} from the fleet")
+                );
             }
         );
     }
@@ -168,7 +167,7 @@ internal sealed class FleetCommands(AskingOptions asking, Surroundings surroundi
                 try
                 {
                     var directory = new FleetDirectory(etcd);
-                    var clusters = await directory.ReadAsync(stop).ConfigureAwait(false);
+                    var clusters = await directory.ReadAsync(stop);
                     if (clusters.Count == 0)
                     {
                         surroundings.Note(
@@ -176,7 +175,7 @@ internal sealed class FleetCommands(AskingOptions asking, Surroundings surroundi
                         );
                     }
 
-                    await run(parsed, directory, clusters, stop).ConfigureAwait(false);
+                    await run(parsed, directory, clusters, stop);
                     return ExitCode.Done;
                 }
                 catch (EtcdException error)

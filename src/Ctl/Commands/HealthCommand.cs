@@ -21,7 +21,7 @@ internal static class HealthCommand
                 {
                     if (asking.LocalAgent(parsed, surroundings) is { } agent)
                     {
-                        var reply = await agent.StatusAsync(asking.Within(parsed), stop).ConfigureAwait(false);
+                        var reply = await agent.StatusAsync(asking.Within(parsed), stop);
                         return WriteAgent(asking.IsJson(parsed), surroundings, reply.Name, reply.Status);
                     }
 
@@ -48,9 +48,7 @@ internal static class HealthCommand
                 var level = problems.Count == 0 ? HealthLevel.Ok : problems[0].Level;
                 if (asking.IsJson(parsed))
                 {
-                    await surroundings
-                        .Out.WriteLineAsync(HealthJson.Of(status, problems), CancellationToken.None)
-                        .ConfigureAwait(false);
+                    await surroundings.Out.WriteLineAsync(HealthJson.Of(status, problems), CancellationToken.None);
                 }
                 else
                 {

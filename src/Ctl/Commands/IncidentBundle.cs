@@ -31,8 +31,8 @@ internal sealed class IncidentBundle
         var bundle = new IncidentBundle();
         bundle.AddText("incident.txt", Render(isJson: false));
         bundle.AddText("incident.json", Render(isJson: true));
-        await bundle.AddAttachmentsAsync(node, incident, stop).ConfigureAwait(false);
-        await bundle.AddCollectorFilesAsync(node, incident, stop).ConfigureAwait(false);
+        await bundle.AddAttachmentsAsync(node, incident, stop);
+        await bundle.AddCollectorFilesAsync(node, incident, stop);
         bundle.AddText("README.txt", readme ?? "");
         bundle.AddText("unavailable.txt", string.Concat(bundle.Unavailable.Select(line => $"{line}\n")));
         bundle.AddText(
@@ -67,7 +67,7 @@ internal sealed class IncidentBundle
         {
             try
             {
-                var text = await node.TextAsync(attachment, stop).ConfigureAwait(false);
+                var text = await node.TextAsync(attachment, stop);
                 var name = string.Concat(
                     $"{attachment.Type}-{attachment.Source}"
                         .Take(64)
@@ -99,7 +99,7 @@ internal sealed class IncidentBundle
         {
             foreach (var part in incident.Attachments.Where(one => one.Type == AttachmentTypes.CollectorFiles))
             {
-                parts[part.Name] = (await node.TextAsync(part, stop).ConfigureAwait(false)).ToStringUtf8();
+                parts[part.Name] = (await node.TextAsync(part, stop)).ToStringUtf8();
             }
         }
         catch (RefusedException refusal)

@@ -61,9 +61,7 @@ internal static class IssuesCommands
                 surroundings.Warn(reply.Warnings);
                 if (asking.IsJson(parsed))
                 {
-                    await surroundings
-                        .Out.WriteLineAsync(TriageJson.Of(reply), CancellationToken.None)
-                        .ConfigureAwait(false);
+                    await surroundings.Out.WriteLineAsync(TriageJson.Of(reply), CancellationToken.None);
                 }
                 else
                 {
@@ -121,9 +119,7 @@ internal static class IssuesCommands
                 var reply = await asked.ChangeAsync(rpc(asked.Triage), request, "check rasctl issues", stop);
                 if (asking.IsJson(parsed))
                 {
-                    await surroundings
-                        .Out.WriteLineAsync(TriageJson.Of(reply), CancellationToken.None)
-                        .ConfigureAwait(false);
+                    await surroundings.Out.WriteLineAsync(TriageJson.Of(reply), CancellationToken.None);
                 }
                 else
                 {

@@ -70,7 +70,7 @@ internal static class LedgerBackupCommand
                         count is { } kept ? AddToSeriesAsync(node, download, path, kept)
                         : OutputStream.IsAt(path) ? StreamAsync(download, path, overwrite, isLedgerOnly)
                         : SaveAsync(download, path, overwrite, isLedgerOnly)
-                    ).ConfigureAwait(false);
+                    );
                     return Report(saved, node.Name, asking.IsJson(parsed), surroundings);
                 }
                 catch (LedgerException error)
@@ -104,15 +104,13 @@ internal static class LedgerBackupCommand
 
     private static async Task<Saved> SaveAsync(BackupDownload download, string path, bool overwrite, bool isLedgerOnly)
     {
-        var ledger = await LedgerBackup
-            .SaveAsync(
-                path,
-                overwrite,
-                download.LedgerAsync,
-                isLedgerOnly ? null : download.ExtrasAsync,
-                (draft, next) => BackupReplacement.Check(path, draft, next, download.Missing)
-            )
-            .ConfigureAwait(false);
+        var ledger = await LedgerBackup.SaveAsync(
+            path,
+            overwrite,
+            download.LedgerAsync,
+            isLedgerOnly ? null : download.ExtrasAsync,
+            (draft, next) => BackupReplacement.Check(path, draft, next, download.Missing)
+        );
         return new(path, ledger, download.Missing, IncompleteAdvice);
     }
 
@@ -129,7 +127,7 @@ internal static class LedgerBackupCommand
         {
             scratch = Directory.CreateTempSubdirectory("clusterras-backup-");
             var draft = Path.Combine(scratch.FullName, "backup.db");
-            var saved = await SaveAsync(download, draft, overwrite: false, isLedgerOnly).ConfigureAwait(false);
+            var saved = await SaveAsync(download, draft, overwrite: false, isLedgerOnly);
             using var content = File.OpenRead(draft);
             OutputStream.Write(path, content, overwrite);
             return saved with { Path = path };
@@ -155,15 +153,13 @@ internal static class LedgerBackupCommand
         {
             using var series = new BackupSeries(parent, node.Name, node.Status.Cluster);
             download.BeforeWrite = series.CheckSpace;
-            var ledger = await LedgerBackup
-                .SaveAsync(
-                    series.IncompletePath,
-                    overwrite: true,
-                    download.LedgerAsync,
-                    download.ExtrasAsync,
-                    static (_, _) => { }
-                )
-                .ConfigureAwait(false);
+            var ledger = await LedgerBackup.SaveAsync(
+                series.IncompletePath,
+                overwrite: true,
+                download.LedgerAsync,
+                download.ExtrasAsync,
+                static (_, _) => { }
+            );
             if (series.Accepts(download.Missing))
             {
                 var path = series.Rotate(keep, DateTimeOffset.UtcNow);

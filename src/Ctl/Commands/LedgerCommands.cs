@@ -72,7 +72,7 @@ internal static class LedgerCommands
                 }
 
                 using var node = path is null ? await asking.ConnectAsync(parsed, surroundings, stop) : null;
-                var result = node is null ? VerifyPath(path) : await VerifyNodeAsync(node, stop).ConfigureAwait(false);
+                var result = node is null ? VerifyPath(path) : await VerifyNodeAsync(node, stop);
                 var advice = File.Exists(path) ? "use another backup" : RebuildAdvice;
                 if (result.Damage is null && Directory.Exists(path) && ArchiveDamage(path, surroundings) is { } reason)
                 {
@@ -84,7 +84,7 @@ internal static class LedgerCommands
                 if (result.Damage is null && node is not null)
                 {
                     var download = new BackupDownload(node, asking.Within(parsed) + ExtraTime, stop);
-                    if (!isLedgerOnly && !await download.TryInspectAsync().ConfigureAwait(false))
+                    if (!isLedgerOnly && !await download.TryInspectAsync())
                     {
                         surroundings.Note(
                             "only the ledger was checked; the archive and the texts need the role admin."

@@ -39,7 +39,7 @@ internal static class LedgerMigrateCommand
                     cluster,
                     new(EntryCodec.Encode, EntryCodec.Decode, SnapshotCodec.Encode, SnapshotCodec.Decode)
                 );
-                await ImportAsync(log, source, stop).ConfigureAwait(false);
+                await ImportAsync(log, source, stop);
                 var incidents = source.Log.Entries.Count(entry => entry.Payload is EntryPayload.Opened);
                 surroundings.Out.WriteLine(
                     asking.IsJson(parsed)
@@ -63,7 +63,7 @@ internal static class LedgerMigrateCommand
     {
         try
         {
-            if (!await log.ImportAsync(source.State.Cluster, source.State.Term, source.Log, stop).ConfigureAwait(false))
+            if (!await log.ImportAsync(source.State.Cluster, source.State.Term, source.Log, stop))
             {
                 throw RefusedException.No(
                     $"etcd already has a log under {log.Directory}; it was not changed.\n"

@@ -54,7 +54,7 @@ internal sealed class MaintenanceCommand(AskingOptions asking, Surroundings surr
         using var asked = await asking.ConnectToReadAsync(parsed, surroundings, stop);
         if (parsed.GetValue(end))
         {
-            return await EndAsync(asked, hosts, parsed, stop).ConfigureAwait(false);
+            return await EndAsync(asked, hosts, parsed, stop);
         }
 
         var mute = new Mute
@@ -64,11 +64,16 @@ internal sealed class MaintenanceCommand(AskingOptions asking, Surroundings surr
             By = signing.By(parsed),
             Why = signing.Why(parsed),
         };
-        var listed = await asked.ListMutesAsync(stop).ConfigureAwait(false);
-        var overlapping = await FindAsync(asked, listed, hosts, stop).ConfigureAwait(false);
-        var exitCode = await MuteCommands
-            .StartAsync(asked, mute, parsed.GetValue(span), asking.IsJson(parsed), surroundings, stop)
-            .ConfigureAwait(false);
+        var listed = await asked.ListMutesAsync(stop);
+        var overlapping = await FindAsync(asked, listed, hosts, stop);
+        var exitCode = await MuteCommands.StartAsync(
+            asked,
+            mute,
+            parsed.GetValue(span),
+            asking.IsJson(parsed),
+            surroundings,
+            stop
+        );
         var caller = CallerOf(listed, parsed);
         foreach (var (other, _, _) in overlapping.Take(OverlapsShownMax))
         {
@@ -90,13 +95,13 @@ internal sealed class MaintenanceCommand(AskingOptions asking, Surroundings surr
 
     private async Task<int> EndAsync(ReachedNode asked, string? hosts, ParseResult parsed, CancellationToken stop)
     {
-        var listed = await asked.ListMutesAsync(stop).ConfigureAwait(false);
+        var listed = await asked.ListMutesAsync(stop);
         if (listed.Unconfirmed)
         {
             throw RefusedException.Unconfirmed(asked.Title, "it knows every maintenance window");
         }
 
-        var windows = await FindAsync(asked, listed, hosts, stop).ConfigureAwait(false);
+        var windows = await FindAsync(asked, listed, hosts, stop);
         var ending = Choose(windows, CallerOf(listed, parsed), hosts);
         var (page, isJson, kept) = (Page.On(surroundings), asking.IsJson(parsed), new List<Mute>());
         foreach (var (window, named, others) in ending)
@@ -108,7 +113,7 @@ internal sealed class MaintenanceCommand(AskingOptions asking, Surroundings surr
                 By = signing.By(parsed),
                 Why = signing.Why(parsed),
             };
-            var reply = await asked.UnmuteAsync(request, stop).ConfigureAwait(false);
+            var reply = await asked.UnmuteAsync(request, stop);
             if (reply.Rest is not null)
             {
                 kept.Add(reply.Rest);

@@ -60,14 +60,13 @@ internal static class MuteCommands
 
                 (mute.By, mute.Why) = (signing.By(parsed), signing.Why(parsed));
                 return await StartAsync(
-                        asked,
-                        mute,
-                        parsed.GetRequiredValue(span),
-                        asking.IsJson(parsed),
-                        surroundings,
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                    asked,
+                    mute,
+                    parsed.GetRequiredValue(span),
+                    asking.IsJson(parsed),
+                    surroundings,
+                    stop
+                );
             }
         );
         return command;
@@ -80,12 +79,10 @@ internal static class MuteCommands
             async (parsed, stop) =>
             {
                 using var asked = await asking.ConnectToReadAsync(parsed, surroundings, stop);
-                var reply = await asked.ListMutesAsync(stop).ConfigureAwait(false);
+                var reply = await asked.ListMutesAsync(stop);
                 if (asking.IsJson(parsed))
                 {
-                    await surroundings
-                        .Out.WriteLineAsync(MuteJson.Of(asked.Name, reply), CancellationToken.None)
-                        .ConfigureAwait(false);
+                    await surroundings.Out.WriteLineAsync(MuteJson.Of(asked.Name, reply), CancellationToken.None);
                 }
                 else
                 {
@@ -115,12 +112,13 @@ internal static class MuteCommands
                     Why = signing.Why(parsed),
                 };
                 using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
-                var reply = await asked.UnmuteAsync(request, stop).ConfigureAwait(false);
+                var reply = await asked.UnmuteAsync(request, stop);
                 if (asking.IsJson(parsed))
                 {
-                    await surroundings
-                        .Out.WriteLineAsync(ActionJson.MuteEnded(request.Id, reply), CancellationToken.None)
-                        .ConfigureAwait(false);
+                    await surroundings.Out.WriteLineAsync(
+                        ActionJson.MuteEnded(request.Id, reply),
+                        CancellationToken.None
+                    );
                 }
                 else
                 {
@@ -151,10 +149,10 @@ internal static class MuteCommands
     )
     {
         mute.UntilUnixMs = (ulong)(surroundings.Clock.GetUtcNow() + span).ToUnixTimeMilliseconds();
-        var started = await asked.MuteAsync(mute, stop).ConfigureAwait(false);
+        var started = await asked.MuteAsync(mute, stop);
         if (isJson)
         {
-            await surroundings.Out.WriteLineAsync(MuteJson.Of(started), CancellationToken.None).ConfigureAwait(false);
+            await surroundings.Out.WriteLineAsync(MuteJson.Of(started), CancellationToken.None);
         }
         else
         {

@@ -144,7 +144,7 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
     {
         try
         {
-            return await asked.ListNodesAsync(request, wanted, stop).ConfigureAwait(false);
+            return await asked.ListNodesAsync(request, wanted, stop);
         }
         catch (RefusedException refusal)
             when (Spelling.Closest(request.Hosts, command.Subcommands.Select(static child => child.Name)) is { } near)
@@ -172,7 +172,7 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
         };
         var wanted = parsed.GetValue(limit) ?? (parsed.GetValue(hostList) ? LimitMax : LimitDefault);
         using var asked = await asking.ConnectToReadAsync(parsed, surroundings, stop);
-        var reply = await ListAsync(asked, request, wanted, parsed.CommandResult.Command, stop).ConfigureAwait(false);
+        var reply = await ListAsync(asked, request, wanted, parsed.CommandResult.Command, stop);
 
         if (parsed.GetValue(hostList))
         {

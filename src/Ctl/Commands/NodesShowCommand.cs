@@ -31,7 +31,7 @@ internal static class NodesShowCommand
                     Strict = true,
                 };
                 using var asked = await asking.ConnectToReadAsync(parsed, surroundings, stop);
-                var reply = await asked.ListNodesAsync(request, 1, stop).ConfigureAwait(false);
+                var reply = await asked.ListNodesAsync(request, 1, stop);
                 if (reply is not { More: false, Nodes: [var node] })
                 {
                     var problem = reply.More
@@ -40,7 +40,7 @@ internal static class NodesShowCommand
                     throw RefusedException.No($"{problem}.\n  rasctl nodes lists every node");
                 }
 
-                var configuration = await ConfigurationAsync(asked, node.Name, stop).ConfigureAwait(false);
+                var configuration = await ConfigurationAsync(asked, node.Name, stop);
                 if (asking.IsJson(parsed))
                 {
                     surroundings.Out.WriteLine(
@@ -49,9 +49,12 @@ internal static class NodesShowCommand
                     return ExitCode.Done;
                 }
 
-                var incidents = await EventsListCommand
-                    .ListAsync(asked, new() { VictimNodeName = node.Name }, IncidentsShown, stop)
-                    .ConfigureAwait(false);
+                var incidents = await EventsListCommand.ListAsync(
+                    asked,
+                    new() { VictimNodeName = node.Name },
+                    IncidentsShown,
+                    stop
+                );
                 surroundings.Warn(incidents.Warnings);
                 Write(Page.On(surroundings), new NodeNames(asked.Status), node, configuration, incidents);
                 return ExitCode.Done;

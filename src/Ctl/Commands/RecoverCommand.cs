@@ -62,8 +62,8 @@ internal static class RecoverCommand
                     );
                 }
 
-                using var asked = await nodes.AskAsync(stop).ConfigureAwait(false);
-                var plan = await asked.PlanAsync(stop).ConfigureAwait(false);
+                using var asked = await nodes.AskAsync(stop);
+                var plan = await asked.PlanAsync(stop);
                 if (word is null)
                 {
                     RecoveryText.Write(surroundings, asking.IsJson(parsed), nodes, asked, plan);

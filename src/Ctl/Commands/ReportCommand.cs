@@ -58,9 +58,7 @@ internal static class ReportCommand
                 };
                 if (asking.LocalAgent(parsed, surroundings) is { } agent)
                 {
-                    var answer = await agent
-                        .AskAsync(new() { Report = request }, wait + asking.Within(parsed), stop)
-                        .ConfigureAwait(false);
+                    var answer = await agent.AskAsync(new() { Report = request }, wait + asking.Within(parsed), stop);
                     return Write(
                         asking.IsJson(parsed),
                         surroundings,
@@ -71,9 +69,7 @@ internal static class ReportCommand
                     );
                 }
 
-                var plan = await LocalNode
-                    .SelectAsync(asking.Plan(parsed, surroundings), surroundings.HostName, stop)
-                    .ConfigureAwait(false);
+                var plan = await LocalNode.SelectAsync(asking.Plan(parsed, surroundings), surroundings.HostName, stop);
                 plan = plan with { Advice = "nothing was reported; is rasd running on this machine?" };
                 using var node = await Reach.AnyAsync(plan, surroundings, stop);
                 var advice = "rasctl events list shows whether the event was recorded";

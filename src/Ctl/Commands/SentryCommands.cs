@@ -54,8 +54,7 @@ internal static class SentryCommands
                     Arguments = { arguments },
                     Reset = parsed.GetValue(reset),
                 };
-                using var node = await ReachAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-                    .ConfigureAwait(false);
+                using var node = await ReachAsync(asking.Plan(parsed, surroundings), surroundings, stop);
                 var advice = "rasctl get shows the current settings";
                 var reply = await node.ChangeAsync(node.Sentry.SetSettingsAsync, request, advice, stop, Longer);
                 if (asking.IsJson(parsed))
@@ -99,12 +98,10 @@ internal static class SentryCommands
                     throw RefusedException.Usage("give either MODULE or --monitor.");
                 }
 
-                using var node = await ReachAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-                    .ConfigureAwait(false);
+                using var node = await ReachAsync(asking.Plan(parsed, surroundings), surroundings, stop);
                 if (parsed.GetValue(monitor))
                 {
-                    return await CheckMonitorAsync(node, asking.IsJson(parsed), surroundings, stop)
-                        .ConfigureAwait(false);
+                    return await CheckMonitorAsync(node, asking.IsJson(parsed), surroundings, stop);
                 }
 
                 var request = new GetSentrySettingsRequest();
@@ -145,7 +142,7 @@ internal static class SentryCommands
             json.WriteBoolean("running", reply.Running);
             json.Word("problem", reply.Problem);
         });
-        await surroundings.Out.WriteLineAsync(isJson ? line : text, CancellationToken.None).ConfigureAwait(false);
+        await surroundings.Out.WriteLineAsync(isJson ? line : text, CancellationToken.None);
         return reply.Running ? ExitCode.Done : throw RefusedException.No(Printable.Of(reply.Problem));
     }
 
@@ -154,9 +151,7 @@ internal static class SentryCommands
     {
         try
         {
-            plan = plan.IsOneNode
-                ? plan
-                : await LocalNode.SelectAsync(plan, surroundings.HostName, stop).ConfigureAwait(false);
+            plan = plan.IsOneNode ? plan : await LocalNode.SelectAsync(plan, surroundings.HostName, stop);
         }
         catch (RefusedException)
         {
@@ -165,7 +160,7 @@ internal static class SentryCommands
             );
         }
 
-        return await Reach.AnyAsync(plan, surroundings, stop).ConfigureAwait(false);
+        return await Reach.AnyAsync(plan, surroundings, stop);
     }
 
     private static void WriteText(Page page, string node, SentrySettings reply, IEnumerable<SentrySetting> settings)

@@ -17,7 +17,7 @@ internal static class StatusCommand
             {
                 if (asking.LocalAgent(parsed, surroundings) is { } agent)
                 {
-                    var reply = await agent.StatusAsync(asking.Within(parsed), stop).ConfigureAwait(false);
+                    var reply = await agent.StatusAsync(asking.Within(parsed), stop);
                     if (asking.IsJson(parsed))
                     {
                         surroundings.Out.WriteLine(AgentStatusOutput.Json(reply.Name, reply.Status));
@@ -36,7 +36,7 @@ internal static class StatusCommand
                 {
                     var names = new NodeNames(asked.Status);
                     var line = JsonLine.Of(json => StatusJson.Write(json, asked.Status, names, true, withLinks));
-                    await surroundings.Out.WriteLineAsync(line, CancellationToken.None).ConfigureAwait(false);
+                    await surroundings.Out.WriteLineAsync(line, CancellationToken.None);
                 }
                 else
                 {

@@ -36,8 +36,8 @@ internal static class TopologyApplyCommand
                 var next = MapFiles.Load(path, surroundings);
                 var wanted = OntoOf(parsed.GetValue(onto));
                 var plan = asking.Plan(parsed, surroundings);
-                using var asked = await ReachMemberAsync(plan, surroundings, stop).ConfigureAwait(false);
-                var live = await LiveMap.OfAsync(asked, stop).ConfigureAwait(false);
+                using var asked = await ReachMemberAsync(plan, surroundings, stop);
+                var live = await LiveMap.OfAsync(asked, stop);
                 var (now, version, _) = live;
                 var isOntoOther =
                     wanted is not null && !now.Digest.ToString().StartsWith(wanted, StringComparison.Ordinal);
@@ -71,7 +71,7 @@ internal static class TopologyApplyCommand
 
                 if (wanted is null && StaleTopology.Check(path, next, live) is { } stale)
                 {
-                    var changes = await stale.DescribeChangesAsync(live, asked, stop).ConfigureAwait(false);
+                    var changes = await stale.DescribeChangesAsync(live, asked, stop);
                     if (!parsed.GetValue(dryRun))
                     {
                         throw RefusedException.No(
@@ -118,14 +118,14 @@ internal static class TopologyApplyCommand
         CancellationToken stop
     )
     {
-        var asked = await Reach.AnyAsync(plan, surroundings, stop).ConfigureAwait(false);
+        var asked = await Reach.AnyAsync(plan, surroundings, stop);
         if (asked.Status.Cluster.Length > 0 || plan.IsOneNode || plan.Map is null)
         {
             return asked;
         }
 
         var servers = new EachServer(plan, stop);
-        var answers = await Task.WhenAll(servers.Names.Select(servers.TryAsync)).ConfigureAwait(false);
+        var answers = await Task.WhenAll(servers.Names.Select(servers.TryAsync));
         List<ReachedNode> all = [asked, .. answers.Select(static answer => answer.Reached).OfType<ReachedNode>()];
         var chosen = all.Find(static node => node.Status.Cluster.Length > 0) ?? asked;
         all.FindAll(node => node != chosen).ForEach(static node => node.Dispose());

@@ -18,7 +18,7 @@ internal static class TopologyGetCommand
             async (parsed, stop) =>
             {
                 using var asked = await asking.ConnectToReadAsync(parsed, surroundings, stop);
-                var live = await LiveMap.OfAsync(asked, stop).ConfigureAwait(false);
+                var live = await LiveMap.OfAsync(asked, stop);
                 var (map, version, _) = live;
                 var text = TopologyFile.WriteShort(map);
                 if (parsed.GetValue(output) is { } path and not "-")
@@ -29,7 +29,7 @@ internal static class TopologyGetCommand
                 }
                 else
                 {
-                    await surroundings.Out.WriteAsync(text, CancellationToken.None).ConfigureAwait(false);
+                    await surroundings.Out.WriteAsync(text, CancellationToken.None);
                 }
 
                 return ExitCode.Done;

@@ -23,20 +23,19 @@ internal static class TopologyProbeCommand
             {
                 var path = parsed.GetValue(file) ?? asking.MapPath(parsed, surroundings);
                 var map = MapFiles.Load(path, surroundings);
-                var probe = await Probe
-                    .RunAsync(
-                        map,
-                        path,
-                        asking.Within(parsed),
-                        asking.Credentials(parsed, surroundings, map.Cluster),
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                var probe = await Probe.RunAsync(
+                    map,
+                    path,
+                    asking.Within(parsed),
+                    asking.Credentials(parsed, surroundings, map.Cluster),
+                    stop
+                );
                 if (asking.IsJson(parsed))
                 {
-                    await surroundings
-                        .Out.WriteLineAsync(JsonLine.Of(json => ProbeJson.Write(json, probe)), CancellationToken.None)
-                        .ConfigureAwait(false);
+                    await surroundings.Out.WriteLineAsync(
+                        JsonLine.Of(json => ProbeJson.Write(json, probe)),
+                        CancellationToken.None
+                    );
                 }
                 else
                 {

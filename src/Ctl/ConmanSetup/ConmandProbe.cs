@@ -21,9 +21,11 @@ internal sealed class ConmandProbe(HostPort server, TimeSpan timeout) : IDisposa
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
             limit.CancelAfter(timeout);
-            var served = await ConmanClient
-                .ListAsync(server, conf.Consoles.Select(console => console.Name), limit.Token)
-                .ConfigureAwait(false);
+            var served = await ConmanClient.ListAsync(
+                server,
+                conf.Consoles.Select(console => console.Name),
+                limit.Token
+            );
             findings.AddRange(
                 conf.Consoles.ExceptBy(served, console => console.Name)
                     .Select(console => new ConsoleFinding(
@@ -46,8 +48,9 @@ internal sealed class ConmandProbe(HostPort server, TimeSpan timeout) : IDisposa
             foreach (var batch in conf.Consoles.IntersectBy(served, console => console.Name).Chunk(Sessions))
             {
                 limit.CancelAfter(timeout);
-                var states = await Task.WhenAll(batch.Select(console => IsDisconnectedAsync(console.Name, limit.Token)))
-                    .ConfigureAwait(false);
+                var states = await Task.WhenAll(
+                    batch.Select(console => IsDisconnectedAsync(console.Name, limit.Token))
+                );
                 findings.AddRange(
                     batch
                         .Where((_, at) => states[at])
@@ -81,39 +84,34 @@ internal sealed class ConmandProbe(HostPort server, TimeSpan timeout) : IDisposa
     // conmand says nothing about a connected console, so the answer to a log replay marks the end of its greeting.
     private async Task<bool> IsDisconnectedAsync(string name, CancellationToken stop)
     {
-        var client = await AttachAsync(name, stop).ConfigureAwait(false);
-        await using (client.ConfigureAwait(false))
+        await using var client = await AttachAsync(name, stop);
+        // It replies OK before it attaches the client, and ignores a replay until then.
+        await Task.Delay(AttachTime, stop);
+        await client.ReplayAsync(stop);
+        var (buffer, rest) = (new byte[4096], "");
+        while (await client.ReadAsync(buffer, stop) is > 0 and var count)
         {
-            // It replies OK before it attaches the client, and ignores a replay until then.
-            await Task.Delay(AttachTime, stop).ConfigureAwait(false);
-            await client.ReplayAsync(stop).ConfigureAwait(false);
-            var (buffer, rest) = (new byte[4096], "");
-            while (await client.ReadAsync(buffer, stop).ConfigureAwait(false) is > 0 and var count)
+            var lines = (rest + Encoding.Latin1.GetString(buffer, 0, count)).Split('\n');
+            rest = lines[^1].Length > buffer.Length ? "" : lines[^1];
+            foreach (var notice in lines[..^1].Where(line => line.StartsWith("<ConMan> ", StringComparison.Ordinal)))
             {
-                var lines = (rest + Encoding.Latin1.GetString(buffer, 0, count)).Split('\n');
-                rest = lines[^1].Length > buffer.Length ? "" : lines[^1];
-                foreach (
-                    var notice in lines[..^1].Where(line => line.StartsWith("<ConMan> ", StringComparison.Ordinal))
-                )
+                var isDisconnected = notice.Contains("] is currently disconnected", StringComparison.Ordinal);
+                if (isDisconnected || notice.Contains(" replay", StringComparison.Ordinal))
                 {
-                    var isDisconnected = notice.Contains("] is currently disconnected", StringComparison.Ordinal);
-                    if (isDisconnected || notice.Contains(" replay", StringComparison.Ordinal))
-                    {
-                        return isDisconnected;
-                    }
+                    return isDisconnected;
                 }
             }
-
-            throw new IOException($"conmand at {server} closed the connection");
         }
+
+        throw new IOException($"conmand at {server} closed the connection");
     }
 
     private async Task<ConmanClient> AttachAsync(string name, CancellationToken stop)
     {
-        await handshakes.WaitAsync(stop).ConfigureAwait(false);
+        await handshakes.WaitAsync(stop);
         try
         {
-            return await ConmanClient.MonitorAsync(server, name, notices: true, stop).ConfigureAwait(false);
+            return await ConmanClient.MonitorAsync(server, name, notices: true, stop);
         }
         finally
         {

@@ -72,8 +72,7 @@ internal sealed class ConsoleCheckCommand(AskingOptions asking, Surroundings sur
         });
         foreach (var batch in parsed.GetValue(offline) ? [] : files.Chunk(DaemonsAtOnce))
         {
-            var results = await Task.WhenAll(batch.Select(file => ProbeAsync(parsed, file.Path, file.Conf, stop)))
-                .ConfigureAwait(false);
+            var results = await Task.WhenAll(batch.Select(file => ProbeAsync(parsed, file.Path, file.Conf, stop)));
             findings.AddRange(results.SelectMany(result => result));
         }
 
@@ -141,7 +140,7 @@ internal sealed class ConsoleCheckCommand(AskingOptions asking, Surroundings sur
             : throw RefusedException.Usage(
                 "--server takes a host name or IPv4 address; the ports come from the files."
             );
-        return await probe.RunAsync(path, conf, stop).ConfigureAwait(false);
+        return await probe.RunAsync(path, conf, stop);
     }
 
     private static void Write(Utf8JsonWriter json, int consoles, List<ConsoleFinding> findings)

@@ -121,13 +121,14 @@ internal sealed class DoctorCommand(AskingOptions asking, Surroundings surroundi
 
         var reports =
             parsed.GetValue(_cluster) || Has(parsed, "--node") || Has(parsed, "--address")
-                ? await AskAsync(parsed, skip, stop).ConfigureAwait(false)
-                : [await CheckHereAsync(parsed, skip, stop).ConfigureAwait(false)];
+                ? await AskAsync(parsed, skip, stop)
+                : [await CheckHereAsync(parsed, skip, stop)];
         if (asking.IsJson(parsed))
         {
-            await surroundings
-                .Out.WriteLineAsync(JsonLine.Of(json => NodeReport.WriteMembers(json, reports)), CancellationToken.None)
-                .ConfigureAwait(false);
+            await surroundings.Out.WriteLineAsync(
+                JsonLine.Of(json => NodeReport.WriteMembers(json, reports)),
+                CancellationToken.None
+            );
         }
         else
         {
@@ -163,19 +164,14 @@ internal sealed class DoctorCommand(AskingOptions asking, Surroundings surroundi
         {
             var options = new DoctorOptions
             {
-                Root = root is null
-                    ? "/"
-                    : await Task.Run(() => RootOf(root), stop).WaitAsync(limit, stop).ConfigureAwait(false),
+                Root = root is null ? "/" : await Task.Run(() => RootOf(root), stop).WaitAsync(limit, stop),
                 IsLive = root is null,
                 Probe = parsed.GetValue(_probe),
                 Profile = parsed.GetValue(_profile),
                 Skip = skip,
                 Timeout = limit,
             };
-            return new(
-                root ?? surroundings.HostName,
-                await new DoctorRunner().RunAsync(options, stop).ConfigureAwait(false)
-            );
+            return new(root ?? surroundings.HostName, await new DoctorRunner().RunAsync(options, stop));
         }
         catch (TimeoutException)
         {
@@ -205,7 +201,7 @@ internal sealed class DoctorCommand(AskingOptions asking, Surroundings surroundi
 
         try
         {
-            using var node = await Reach.AnyAsync(plan, surroundings, stop).ConfigureAwait(false);
+            using var node = await Reach.AnyAsync(plan, surroundings, stop);
             var request = new CheckClusterRequest { Node = isCluster ? "" : target ?? node.Status.NodeName };
             var answer = await node.ReadAsync(
                 node.Readiness.CheckClusterAsync,

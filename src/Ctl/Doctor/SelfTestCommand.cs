@@ -32,7 +32,7 @@ internal static class SelfTestCommand
             async (parsed, stop) =>
             {
                 DoctorCommand.RefuseOwnOptions(parsed, "rasctl doctor self-test, on the node itself");
-                var status = await RunAsync(stop).ConfigureAwait(false);
+                var status = await RunAsync(stop);
                 return Write(status, InterfaceName, surroundings, asking.IsJson(parsed));
             }
         );
@@ -118,9 +118,7 @@ internal static class SelfTestCommand
         try
         {
             // On another thread, because the device blocks while the kernel's network lock is held.
-            return await Task.Run(() => new SelfTestRun(Read, TryStart).RunAsync(stop), stop)
-                .WaitAsync(Limit, stop)
-                .ConfigureAwait(false);
+            return await Task.Run(() => new SelfTestRun(Read, TryStart).RunAsync(stop), stop).WaitAsync(Limit, stop);
         }
         catch (TimeoutException)
         {

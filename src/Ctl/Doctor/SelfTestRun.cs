@@ -41,7 +41,7 @@ internal sealed class SelfTestRun(Func<ModuleStatus> read, Func<uint, bool> tryS
                 testedCookie = tryStart(targets) ? status.Cookie : null;
             }
 
-            await Task.Delay(CheckEvery, stop).ConfigureAwait(false);
+            await Task.Delay(CheckEvery, stop);
         }
     }
 }

@@ -38,8 +38,7 @@ internal static class EventsAnalyzeCommand
                 var longer = TimeSpan.FromSeconds(60);
                 var started = await node.ReadAsync(node.DumpAnalysis.AnalyzeDumpAsync, request, advice, stop, longer);
                 surroundings.Note(Printable.Of($"analyzing on {started.NodeName}; it continues after Ctrl-C."));
-                var (incident, analysis) = await WaitAsync(node, request.Incident, started.Name, stop)
-                    .ConfigureAwait(false);
+                var (incident, analysis) = await WaitAsync(node, request.Incident, started.Name, stop);
                 if (analysis.State != AttachmentStates.Complete)
                 {
                     throw RefusedException.No(Printable.Of($"{started.NodeName}: {analysis.Summary}."));
@@ -51,7 +50,7 @@ internal static class EventsAnalyzeCommand
                 }
                 else
                 {
-                    var text = await node.TextAsync(analysis, stop).ConfigureAwait(false);
+                    var text = await node.TextAsync(analysis, stop);
                     EvidenceText
                         .Lines($"{analysis.Summary}\n\n{text.ToStringUtf8()}")
                         .ForEach(surroundings.Out.WriteLine);
@@ -73,7 +72,7 @@ internal static class EventsAnalyzeCommand
     {
         while (true)
         {
-            var incident = await node.IncidentAsync(id, stop).ConfigureAwait(false);
+            var incident = await node.IncidentAsync(id, stop);
             if (
                 incident.Attachments.FirstOrDefault(one => one.Type == AttachmentTypes.Analysis && one.Name == name) is
                 { State: not AttachmentStates.Running } analysis
@@ -82,7 +81,7 @@ internal static class EventsAnalyzeCommand
                 return (incident, analysis);
             }
 
-            await Task.Delay(PollEvery, stop).ConfigureAwait(false);
+            await Task.Delay(PollEvery, stop);
         }
     }
 }

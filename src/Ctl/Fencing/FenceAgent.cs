@@ -64,7 +64,7 @@ internal sealed class FenceAgent
     {
         if (args is ["-V" or "--version"])
         {
-            return await Rasctl.RunAsync(["--version"], surroundings, stop).ConfigureAwait(false);
+            return await Rasctl.RunAsync(["--version"], surroundings, stop);
         }
 
         try
@@ -73,22 +73,19 @@ internal sealed class FenceAgent
             var answer = args is ["-h" or "--help"]
                 ? FenceParameters.Help
                 : await AnswerAsync(
-                        args.Length == 0 ? FenceParameters.FromLines(input) : FenceParameters.FromArguments(args),
-                        surroundings,
-                        stop
-                    )
-                    .ConfigureAwait(false);
-            await surroundings.Out.WriteLineAsync(answer, CancellationToken.None).ConfigureAwait(false);
+                    args.Length == 0 ? FenceParameters.FromLines(input) : FenceParameters.FromArguments(args),
+                    surroundings,
+                    stop
+                );
+            await surroundings.Out.WriteLineAsync(answer, CancellationToken.None);
             return ExitCode.Done;
         }
         catch (Exception error) when (error is RefusedException || stop.IsCancellationRequested)
         {
-            await surroundings
-                .Error.WriteLineAsync(
-                    $"{Name}: {(stop.IsCancellationRequested ? "interrupted" : error.Message)}",
-                    CancellationToken.None
-                )
-                .ConfigureAwait(false);
+            await surroundings.Error.WriteLineAsync(
+                $"{Name}: {(stop.IsCancellationRequested ? "interrupted" : error.Message)}",
+                CancellationToken.None
+            );
             return ExitCode.Refused;
         }
     }
@@ -126,7 +123,7 @@ internal sealed class FenceAgent
 
         try
         {
-            using var asked = await ConnectAsync(stop).ConfigureAwait(false);
+            using var asked = await ConnectAsync(stop);
             return asked.Status.Agents is not null;
         }
         catch (RefusedException)
@@ -138,12 +135,10 @@ internal sealed class FenceAgent
     private async Task<string> ListAsync(CancellationToken stop)
     {
         var names = topology.Nodes.Select(node => node.Name);
-        if (await HasAgentsAsync(stop).ConfigureAwait(false))
+        if (await HasAgentsAsync(stop))
         {
-            using var asked = await ConnectAsync(stop).ConfigureAwait(false);
-            var agents = await asked
-                .ListNodesAsync(new() { Role = NodeRole.Agent }, int.MaxValue, stop)
-                .ConfigureAwait(false);
+            using var asked = await ConnectAsync(stop);
+            var agents = await asked.ListNodesAsync(new() { Role = NodeRole.Agent }, int.MaxValue, stop);
             names = names.Concat(agents.Nodes.Select(node => node.Name));
         }
 
@@ -153,13 +148,13 @@ internal sealed class FenceAgent
     // It needs no master: an election must not make Pacemaker stop the device just before it is used.
     private async Task<string> MonitorAsync(CancellationToken stop)
     {
-        using var asked = await ConnectAsync(stop).ConfigureAwait(false);
+        using var asked = await ConnectAsync(stop);
         return $"{asked.Title} answers";
     }
 
     private async Task<string> OffAsync(string target, CancellationToken stop)
     {
-        var node = await NodeOfAsync(target, stop).ConfigureAwait(false)
+        var node = await NodeOfAsync(target, stop)
             ?? throw RefusedException.Usage(
                 $"plug must be one node of the topology, not \"{Printable.Of(target)}\"; see the list action, and map other names with pcmk_host_map"
             );
@@ -170,7 +165,7 @@ internal sealed class FenceAgent
         {
             while (true)
             {
-                var (isFenced, reason) = await JudgeAsync(node, limit.Token).ConfigureAwait(false);
+                var (isFenced, reason) = await JudgeAsync(node, limit.Token);
                 if (isFenced)
                 {
                     return $"{node} is down: {Printable.Of(reason)}";
@@ -178,16 +173,14 @@ internal sealed class FenceAgent
 
                 if (isVerbose && reason != last)
                 {
-                    await surroundings
-                        .Error.WriteLineAsync(
-                            $"{Name}: waiting for {node}: {Printable.Of(reason)}",
-                            CancellationToken.None
-                        )
-                        .ConfigureAwait(false);
+                    await surroundings.Error.WriteLineAsync(
+                        $"{Name}: waiting for {node}: {Printable.Of(reason)}",
+                        CancellationToken.None
+                    );
                 }
 
                 last = reason;
-                await Task.Delay(Interval, limit.Token).ConfigureAwait(false);
+                await Task.Delay(Interval, limit.Token);
             }
         }
         catch (Exception) when (limit.IsCancellationRequested)
@@ -211,7 +204,7 @@ internal sealed class FenceAgent
             )
                 ? node.Name
             // Only the servers know the agents.
-            : Fabric.DnsLabel.IsValid(name) && await HasAgentsAsync(stop).ConfigureAwait(false) ? name
+            : Fabric.DnsLabel.IsValid(name) && await HasAgentsAsync(stop) ? name
             : null;
     }
 
@@ -219,7 +212,7 @@ internal sealed class FenceAgent
     {
         try
         {
-            using var asked = await ConnectAsync(stop).ConfigureAwait(false);
+            using var asked = await ConnectAsync(stop);
             var request = new ConfirmDeathRequest
             {
                 NodeName = node,

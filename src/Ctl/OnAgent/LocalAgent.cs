@@ -38,9 +38,9 @@ internal sealed class LocalAgent(string configPath)
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
-            await socket.ConnectAsync(AgentSocket.Of(DataFolder()), limit.Token).ConfigureAwait(false);
+            await socket.ConnectAsync(AgentSocket.Of(DataFolder()), limit.Token);
             var reply = AgentSocket.IsTrusted(socket)
-                ? await ExchangeAsync(socket, request, limit.Token).ConfigureAwait(false)
+                ? await ExchangeAsync(socket, request, limit.Token)
                 : throw RefusedException.No("the agent's socket belongs to another user; run rasctl as that user");
             return reply switch
             {
@@ -73,7 +73,7 @@ internal sealed class LocalAgent(string configPath)
         using var stream = new NetworkStream(socket);
         try
         {
-            await socket.SendAsync(request.ToByteArray(), stop).ConfigureAwait(false);
+            await socket.SendAsync(request.ToByteArray(), stop);
             socket.Shutdown(SocketShutdown.Send);
         }
         catch (SocketException)
@@ -83,7 +83,7 @@ internal sealed class LocalAgent(string configPath)
 
         try
         {
-            while (await stream.ReadAsync(bytes.AsMemory(length), stop).ConfigureAwait(false) is > 0 and var count)
+            while (await stream.ReadAsync(bytes.AsMemory(length), stop) is > 0 and var count)
             {
                 length += count;
             }

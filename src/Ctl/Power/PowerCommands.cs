@@ -43,7 +43,7 @@ internal static class PowerCommands
             {
                 var name = parsed.GetRequiredValue(node);
                 using var asked = await asking.ConnectAsync(parsed, surroundings, stop, tryLast: name);
-                name = (await SerialCalls.FindAsync(asked, name, stop).ConfigureAwait(false)).NodeName;
+                name = (await SerialCalls.FindAsync(asked, name, stop)).NodeName;
                 var request = new ReadPowerRequest { NodeName = name };
                 var reading = await asked.ReadAsync(
                     asked.SerialConsoles.ReadPowerAsync,
@@ -58,7 +58,7 @@ internal static class PowerCommands
                         ? JsonOf(name, reading)
                         : Printable.Of($"{name}: power {StateOf(reading)}{mark}")
                 );
-                await surroundings.Out.FlushAsync(stop).ConfigureAwait(false);
+                await surroundings.Out.FlushAsync(stop);
                 if (!succeeds(reading) || reading is { On: false, ConfirmedOff: false })
                 {
                     surroundings.Note(

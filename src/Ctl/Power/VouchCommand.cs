@@ -35,7 +35,7 @@ internal static class VouchCommand
                 using var asked = await asking.ConnectAsync(parsed, surroundings, stop, tryLast: name);
                 var request = new VouchRequest
                 {
-                    NodeName = (await SerialCalls.FindAsync(asked, name, stop).ConfigureAwait(false)).NodeName,
+                    NodeName = (await SerialCalls.FindAsync(asked, name, stop)).NodeName,
                     Console = kind == "console",
                     Withdraw = parsed.GetValue(withdraw),
                     Force = parsed.GetValue(force),

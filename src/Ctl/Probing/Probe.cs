@@ -29,7 +29,7 @@ internal sealed record Probe(Topology Map, ImmutableArray<ProbedNode> Nodes, Imm
     )
     {
         var asked = map.Nodes.Select(node => AskAsync(node, map, path, within, credentials, stop)).ToList();
-        var nodes = await Task.WhenAll(asked).ConfigureAwait(false);
+        var nodes = await Task.WhenAll(asked);
         stop.ThrowIfCancellationRequested();
         var byId = nodes.ToDictionary(node => node.Node.Id);
         return new Probe(
@@ -56,15 +56,14 @@ internal sealed record Probe(Topology Map, ImmutableArray<ProbedNode> Nodes, Imm
             Credentials = credentials,
             IsStatusEnough = true,
         };
-        var attempts = await Task.WhenAll(doors.Select(door => Attempt.MakeAsync(door, plan, over.Token)))
-            .ConfigureAwait(false);
+        var attempts = await Task.WhenAll(doors.Select(door => Attempt.MakeAsync(door, plan, over.Token)));
         try
         {
             var reached = attempts.FirstOrDefault(attempt => FoundAt(attempt, node).Length == 0)?.Reached;
             var live =
                 reached is null || reached.Status.TopologyDigest == map.Digest.ToString()
                     ? null
-                    : await LiveMapAsync(reached, over.Token).ConfigureAwait(false);
+                    : await LiveMapAsync(reached, over.Token);
             return new ProbedNode(node, [.. attempts.Select(a => FoundAt(a, node))], reached?.Status, live);
         }
         finally

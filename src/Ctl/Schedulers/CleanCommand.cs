@@ -26,7 +26,7 @@ internal static class CleanCommand
             {
                 try
                 {
-                    await RunAsync(surroundings.Out, parsed.GetValue(dryRun), stop).ConfigureAwait(false);
+                    await RunAsync(surroundings.Out, parsed.GetValue(dryRun), stop);
                     return ExitCode.Done;
                 }
                 catch (SchedulerException error)
@@ -43,9 +43,9 @@ internal static class CleanCommand
         var cleanup = new KubernetesCleanup();
         if (!isDryRun)
         {
-            await cleanup.RunAsync((node, traces) => Write(node, $"removed {traces}"), stop).ConfigureAwait(false);
+            await cleanup.RunAsync((node, traces) => Write(node, $"removed {traces}"), stop);
         }
-        else if (await cleanup.FindAsync(stop).ConfigureAwait(false) is [_, ..] found)
+        else if (await cleanup.FindAsync(stop) is [_, ..] found)
         {
             foreach (var (node, traces) in found)
             {
@@ -55,9 +55,7 @@ internal static class CleanCommand
             return;
         }
 
-        await output
-            .WriteLineAsync("No Node has a taint, label or condition of ClusterRas.", CancellationToken.None)
-            .ConfigureAwait(false);
+        await output.WriteLineAsync("No Node has a taint, label or condition of ClusterRas.", CancellationToken.None);
 
         void Write(string node, string change) => output.WriteLine($"{Printable.Of(node)}: {change}");
     }

@@ -114,7 +114,7 @@ internal sealed class SchedulerCommands(AskingOptions asking, Surroundings surro
                 );
                 if (asking.IsJson(parsed))
                 {
-                    await surroundings.Out.WriteLineAsync(Json(status), CancellationToken.None).ConfigureAwait(false);
+                    await surroundings.Out.WriteLineAsync(Json(status), CancellationToken.None);
                 }
                 else
                 {

@@ -49,15 +49,15 @@ internal sealed class ConsoleAttachCommand(AskingOptions asking, Surroundings su
                     stop
                 )
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await call.ResponseStream.MoveNext(stop).ConfigureAwait(false);
+            await call.ResponseStream.MoveNext(stop);
             surroundings.Note($"attached to {name}; Ctrl-] detaches");
             using var terminal = new RawTerminal();
             var (typing, printing) = (
                 TypeAsync(call.RequestStream, stop),
                 PrintAsync(call.ResponseStream, parsed.GetValue(raw), stop)
             );
-            await Task.WhenAny(typing, printing).ConfigureAwait(false);
-            var isDetached = typing.IsCompletedSuccessfully && await typing.ConfigureAwait(false);
+            await Task.WhenAny(typing, printing);
+            var isDetached = typing.IsCompletedSuccessfully && await typing;
             if (isDetached)
             {
                 call.Dispose();
@@ -82,31 +82,32 @@ internal sealed class ConsoleAttachCommand(AskingOptions asking, Surroundings su
         // Console's own stream edits and echoes lines.
         using var input = new FileStream(new SafeFileHandle(0, ownsHandle: false), FileAccess.Read, bufferSize: 0);
         var buffer = new byte[1024];
-        while (await input.ReadAsync(buffer, stop).ConfigureAwait(false) is > 0 and var count)
+        while (await input.ReadAsync(buffer, stop) is > 0 and var count)
         {
             var detachAt = Array.IndexOf(buffer, DetachKey, 0, count);
-            await console
-                .WriteAsync(new() { Data = ByteString.CopyFrom(buffer, 0, detachAt < 0 ? count : detachAt) }, stop)
-                .ConfigureAwait(false);
+            await console.WriteAsync(
+                new() { Data = ByteString.CopyFrom(buffer, 0, detachAt < 0 ? count : detachAt) },
+                stop
+            );
             if (detachAt >= 0)
             {
                 return true;
             }
         }
 
-        await console.CompleteAsync().ConfigureAwait(false);
+        await console.CompleteAsync();
         return false;
     }
 
     private async Task PrintAsync(IAsyncStreamReader<ConsoleBytes> console, bool isRaw, CancellationToken stop)
     {
         var (decoder, filter) = (Encoding.UTF8.GetDecoder(), new TerminalFilter());
-        while (await console.MoveNext(stop).ConfigureAwait(false))
+        while (await console.MoveNext(stop))
         {
             var chars = new char[Encoding.UTF8.GetMaxCharCount(console.Current.Data.Length + 3)];
             var text = new string(chars, 0, decoder.GetChars(console.Current.Data.Span, chars, flush: false));
             surroundings.Out.Write(isRaw ? text : filter.Filter(text));
-            await surroundings.Out.FlushAsync(stop).ConfigureAwait(false);
+            await surroundings.Out.FlushAsync(stop);
         }
     }
 }

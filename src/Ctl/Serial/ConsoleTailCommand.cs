@@ -33,13 +33,13 @@ internal sealed class ConsoleTailCommand(AskingOptions asking, Surroundings surr
             try
             {
                 using var asked = await Reach.AnyAsync(plan, surroundings, stop);
-                await ReadAsync(asked, request, parsed, stop).ConfigureAwait(false);
+                await ReadAsync(asked, request, parsed, stop);
                 return ExitCode.Done;
             }
             catch (RefusedException failure) when (request.Cursor != 0)
             {
                 Report(failure.Message);
-                await Task.Delay(RetryInterval, stop).ConfigureAwait(false);
+                await Task.Delay(RetryInterval, stop);
             }
         }
     }
@@ -85,8 +85,8 @@ internal sealed class ConsoleTailCommand(AskingOptions asking, Surroundings surr
             }
 
             request.Cursor = reply.Cursor;
-            await surroundings.Out.FlushAsync(stop).ConfigureAwait(false);
-            await Task.Delay(problem.Length > 0 ? RetryInterval : Interval, stop).ConfigureAwait(false);
+            await surroundings.Out.FlushAsync(stop);
+            await Task.Delay(problem.Length > 0 ? RetryInterval : Interval, stop);
         }
     }
 

@@ -90,21 +90,18 @@ internal sealed class KdumpTestCommand(AskingOptions asking, Surroundings surrou
         }
 
         using var asked = await asking.ConnectAsync(parsed, surroundings, stop, tryLast: name);
-        var target = await SerialCalls.FindAsync(asked, name, stop).ConfigureAwait(false);
-        if (
-            (Objection(asked.Status, target) ?? await AskDoctorAsync(asked, name, stop).ConfigureAwait(false)) is
-            { } objection
-        )
+        var target = await SerialCalls.FindAsync(asked, name, stop);
+        if ((Objection(asked.Status, target) ?? await AskDoctorAsync(asked, name, stop)) is { } objection)
         {
             throw RefusedException.No($"{name} was not crashed: {objection}");
         }
 
         isJson = asking.IsJson(parsed);
-        await CrashAsync(parsed, asked, target, stop).ConfigureAwait(false);
+        await CrashAsync(parsed, asked, target, stop);
         var limit = parsed.GetValue(wait) is { Ticks: > 0 } given ? given : TimeSpan.FromMinutes(30);
         while (true)
         {
-            if (await FindIncidentAsync(asked, target, stop).ConfigureAwait(false) is { } incident)
+            if (await FindIncidentAsync(asked, target, stop) is { } incident)
             {
                 Observe(incident);
             }
@@ -121,7 +118,7 @@ internal sealed class KdumpTestCommand(AskingOptions asking, Surroundings surrou
                 : Failed("rejoin", $"the node has not come back; see rasctl console tail {name}");
             }
 
-            await Task.Delay(TimeSpan.FromSeconds(1), stop).ConfigureAwait(false);
+            await Task.Delay(TimeSpan.FromSeconds(1), stop);
         }
     }
 
@@ -135,11 +132,11 @@ internal sealed class KdumpTestCommand(AskingOptions asking, Surroundings surrou
             return;
         }
 
-        await options.ConfirmAsync(parsed, name, key, stop).ConfigureAwait(false);
+        await options.ConfirmAsync(parsed, name, key, stop);
         clock.Start();
         if (parsed.GetValue(ssh) is { } login)
         {
-            if (await ShellCrash.OverSshAsync(login, target.Life.Boot, stop).ConfigureAwait(false) is { } problem)
+            if (await ShellCrash.OverSshAsync(login, target.Life.Boot, stop) is { } problem)
             {
                 throw Failed("sysrq", problem);
             }
@@ -151,7 +148,7 @@ internal sealed class KdumpTestCommand(AskingOptions asking, Surroundings surrou
         SysRqReply reply;
         try
         {
-            reply = await options.SendAsync(parsed, asked, name, key, stop).ConfigureAwait(false);
+            reply = await options.SendAsync(parsed, asked, name, key, stop);
         }
         catch (RefusedException refusal)
         {
@@ -184,7 +181,7 @@ internal sealed class KdumpTestCommand(AskingOptions asking, Surroundings surrou
                 one.Id > asked.Status.CommitIndex && !one.Drill && one.Life?.Boot == target.Life.Boot
             )
                 is { } found
-            ? await asked.IncidentAsync(found.Id, stop).ConfigureAwait(false)
+            ? await asked.IncidentAsync(found.Id, stop)
             : null;
     }
 

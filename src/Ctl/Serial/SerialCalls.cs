@@ -29,9 +29,7 @@ internal static class SerialCalls
             );
         }
 
-        var found = Fabric.DnsLabel.IsValid(name)
-            ? await asked.ListNodesAsync(new() { Hosts = name }, 1, stop).ConfigureAwait(false)
-            : null;
+        var found = Fabric.DnsLabel.IsValid(name) ? await asked.ListNodesAsync(new() { Hosts = name }, 1, stop) : null;
         return found?.Nodes.FirstOrDefault() is { } agent
             ? new()
             {

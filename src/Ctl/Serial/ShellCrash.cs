@@ -37,7 +37,7 @@ internal static class ShellCrash
             process.BeginOutputReadLine();
             using var onTimeout = limit.Token.Register(() => ProcessRunner.Kill(process));
             var last = "";
-            while (await process.StandardError.ReadLineAsync(limit.Token).ConfigureAwait(false) is { } line)
+            while (await process.StandardError.ReadLineAsync(limit.Token) is { } line)
             {
                 if (line == Marker)
                 {

@@ -30,9 +30,9 @@ internal static class SysRqCommand
                 var (name, text) = (parsed.GetRequiredValue(node), parsed.GetRequiredValue(letter));
                 var key = SysRqKey.Parse(text) ?? throw UnknownKey(text);
                 using var asked = await asking.ConnectAsync(parsed, surroundings, stop, tryLast: name);
-                var target = await SerialCalls.FindAsync(asked, name, stop).ConfigureAwait(false);
-                await options.ConfirmAsync(parsed, target.NodeName, key, stop).ConfigureAwait(false);
-                var reply = await options.SendAsync(parsed, asked, name, key, stop).ConfigureAwait(false);
+                var target = await SerialCalls.FindAsync(asked, name, stop);
+                await options.ConfirmAsync(parsed, target.NodeName, key, stop);
+                var reply = await options.SendAsync(parsed, asked, name, key, stop);
                 foreach (
                     var line in asking.IsJson(parsed)
                         ? [JsonOf(reply)]
@@ -42,7 +42,7 @@ internal static class SysRqCommand
                     surroundings.Out.WriteLine(line);
                 }
 
-                await surroundings.Out.FlushAsync(stop).ConfigureAwait(false);
+                await surroundings.Out.FlushAsync(stop);
                 surroundings.Note(
                     Printable.Of(
                         $"{name} via {reply.Via}: {reply.Summary}{(reply.HasIncident ? $"; attached to incident {reply.Incident}" : "")}"

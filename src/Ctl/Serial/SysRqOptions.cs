@@ -37,7 +37,7 @@ internal sealed class SysRqOptions(Surroundings surroundings)
         }
 
         surroundings.Error.Write($"{warning}. Type the node's name to continue: ");
-        if ((await Task.Run(System.Console.ReadLine, stop).WaitAsync(stop).ConfigureAwait(false))?.Trim() != node)
+        if ((await Task.Run(System.Console.ReadLine, stop).WaitAsync(stop))?.Trim() != node)
         {
             throw RefusedException.No("not confirmed; nothing was sent");
         }

@@ -72,14 +72,12 @@ internal sealed class StatsCommand(AskingOptions asking, Surroundings surroundin
 
         if (parsed.GetValue(csv) is { } table)
         {
-            await surroundings
-                .Out.WriteAsync(StatsTables.Csv(report, table), CancellationToken.None)
-                .ConfigureAwait(false);
+            await surroundings.Out.WriteAsync(StatsTables.Csv(report, table), CancellationToken.None);
         }
         else if (asking.IsJson(parsed))
         {
             var line = JsonLine.Of(json => StatsTables.WriteMembers(json, report));
-            await surroundings.Out.WriteLineAsync(line, CancellationToken.None).ConfigureAwait(false);
+            await surroundings.Out.WriteLineAsync(line, CancellationToken.None);
         }
         else
         {

@@ -10,7 +10,7 @@ internal sealed class IncidentScene(ulong id) : ITopScene
 
     public async Task WriteAsync(ReachedNode asked, Page page, CancellationToken stop)
     {
-        var incident = await asked.IncidentAsync(id, stop).ConfigureAwait(false);
+        var incident = await asked.IncidentAsync(id, stop);
         new IncidentText(page, new NodeNames(asked.Status)).WriteOne(incident);
     }
 }

@@ -27,27 +27,27 @@ internal sealed class TopScreen(AskPlan plan, Surroundings surroundings, ITopSce
     /// <exception cref="RefusedException">The first node that answers has no such thing, or breaks off.</exception>
     public async Task<int> RunAsync(CancellationToken stop)
     {
-        await LookAsync(stop).ConfigureAwait(false);
-        await surroundings.Out.WriteAsync(Enter, CancellationToken.None).ConfigureAwait(false);
+        await LookAsync(stop);
+        await surroundings.Out.WriteAsync(Enter, CancellationToken.None);
         try
         {
             while (true)
             {
-                await DrawAsync(stop).ConfigureAwait(false);
-                await Task.Delay(DrawEvery, stop).ConfigureAwait(false);
-                await LookAsync(stop).ConfigureAwait(false);
+                await DrawAsync(stop);
+                await Task.Delay(DrawEvery, stop);
+                await LookAsync(stop);
             }
         }
         finally
         {
-            await surroundings.Out.WriteAsync(Leave, CancellationToken.None).ConfigureAwait(false);
-            await surroundings.Out.FlushAsync(CancellationToken.None).ConfigureAwait(false);
+            await surroundings.Out.WriteAsync(Leave, CancellationToken.None);
+            await surroundings.Out.FlushAsync(CancellationToken.None);
         }
     }
 
     private async Task LookAsync(CancellationToken stop)
     {
-        using var asked = await Reach.TryAsync(plan, [], stop).ConfigureAwait(false);
+        using var asked = await Reach.TryAsync(plan, [], stop);
         if (asked is null)
         {
             return;
@@ -55,7 +55,7 @@ internal sealed class TopScreen(AskPlan plan, Surroundings surroundings, ITopSce
 
         try
         {
-            picture = await PictureAsync(asked, stop).ConfigureAwait(false);
+            picture = await PictureAsync(asked, stop);
             from = asked.Name;
             at = surroundings.Clock.GetUtcNow();
         }
@@ -69,7 +69,7 @@ internal sealed class TopScreen(AskPlan plan, Surroundings surroundings, ITopSce
     private async Task<string[]> PictureAsync(ReachedNode asked, CancellationToken stop)
     {
         var text = new StringWriter(CultureInfo.InvariantCulture);
-        await scene.WriteAsync(asked, Page.On(surroundings with { Out = text }), stop).ConfigureAwait(false);
+        await scene.WriteAsync(asked, Page.On(surroundings with { Out = text }), stop);
         return text.ToString().TrimEnd('\n').Split('\n');
     }
 
@@ -95,12 +95,10 @@ internal sealed class TopScreen(AskPlan plan, Surroundings surroundings, ITopSce
             );
         }
 
-        await surroundings
-            .Out.WriteAsync(
-                $"{Home}{string.Join($"{RestOfLine}\n", lines)}{RestOfLine}{RestOfScreen}",
-                CancellationToken.None
-            )
-            .ConfigureAwait(false);
-        await surroundings.Out.FlushAsync(stop).ConfigureAwait(false);
+        await surroundings.Out.WriteAsync(
+            $"{Home}{string.Join($"{RestOfLine}\n", lines)}{RestOfLine}{RestOfScreen}",
+            CancellationToken.None
+        );
+        await surroundings.Out.FlushAsync(stop);
     }
 }

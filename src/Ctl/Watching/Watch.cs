@@ -37,12 +37,12 @@ internal sealed class Watch
     /// <exception cref="RefusedException">The one node to ask is gone, or nobody answers any more.</exception>
     public async Task<int> RunAsync(CancellationToken stop)
     {
-        var asked = await Reach.AnyAsync(plan, surroundings, stop).ConfigureAwait(false);
+        var asked = await Reach.AnyAsync(plan, surroundings, stop);
         while (true)
         {
             using (asked)
             {
-                var ending = await FollowAsync(asked, stop).ConfigureAwait(false);
+                var ending = await FollowAsync(asked, stop);
                 if (plan.IsOneNode)
                 {
                     throw RefusedException.No(
@@ -54,7 +54,7 @@ internal sealed class Watch
                 plan = plan.Last(asked.Door);
             }
 
-            asked = await AgainAsync(stop).ConfigureAwait(false);
+            asked = await AgainAsync(stop);
             surroundings.Note($"asked {asked.Title}");
         }
     }
@@ -67,7 +67,7 @@ internal sealed class Watch
         using var call = asked.Cluster.Watch(request, new CallOptions(cancellationToken: stop));
         try
         {
-            while (await call.ResponseStream.MoveNext(stop).ConfigureAwait(false))
+            while (await call.ResponseStream.MoveNext(stop))
             {
                 var update = call.ResponseStream.Current;
                 if (update.UpdateCase == WatchUpdate.UpdateOneofCase.State)
@@ -76,7 +76,7 @@ internal sealed class Watch
                 }
 
                 Write(update, asked, names);
-                await surroundings.Out.FlushAsync(stop).ConfigureAwait(false);
+                await surroundings.Out.FlushAsync(stop);
             }
 
             return "it is stopping";
@@ -123,13 +123,13 @@ internal sealed class Watch
         while (true)
         {
             // A node that answers and then breaks off at once must not make this a busy loop.
-            await Task.Delay(TryAgainAfter, stop).ConfigureAwait(false);
+            await Task.Delay(TryAgainAfter, stop);
             if (Stopwatch.GetElapsedTime(startedAt) >= plan.Within)
             {
-                return await Reach.AnyAsync(plan, surroundings, stop).ConfigureAwait(false);
+                return await Reach.AnyAsync(plan, surroundings, stop);
             }
 
-            if (await Reach.TryAsync(plan, [], stop).ConfigureAwait(false) is { } reached)
+            if (await Reach.TryAsync(plan, [], stop) is { } reached)
             {
                 return reached;
             }

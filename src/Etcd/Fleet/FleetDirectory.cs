@@ -31,7 +31,7 @@ public sealed class FleetDirectory(EtcdConnection etcd)
         request.Limit = PageKeys;
         while (true)
         {
-            var page = await etcd.RangeAsync(request, stop).ConfigureAwait(false);
+            var page = await etcd.RangeAsync(request, stop);
             foreach (var pair in page.Kvs)
             {
                 if (
@@ -74,7 +74,7 @@ public sealed class FleetDirectory(EtcdConnection etcd)
                 },
             },
         };
-        return (await etcd.TxnAsync(request, stop).ConfigureAwait(false)).Succeeded;
+        return (await etcd.TxnAsync(request, stop)).Succeeded;
     }
 
     private static PublishedCluster With(PublishedCluster cluster, string key, ReadOnlySpan<byte> value)

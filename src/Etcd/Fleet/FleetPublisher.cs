@@ -34,10 +34,9 @@ public sealed class FleetPublisher(EtcdConnection etcd, string cluster, TimeProv
         var started = time.GetTimestamp();
         var grant = new LeaseGrantRequest { TTL = (long)StaleAfter.TotalSeconds };
         var lease = await etcd.InvokeAsync(
-                (invoker, options) => new Lease.LeaseClient(invoker).LeaseGrantAsync(grant, options),
-                stop
-            )
-            .ConfigureAwait(false);
+            (invoker, options) => new Lease.LeaseClient(invoker).LeaseGrantAsync(grant, options),
+            stop
+        );
         var now = time.GetUtcNow().ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture);
         var request = new TxnRequest
         {
@@ -71,7 +70,7 @@ public sealed class FleetPublisher(EtcdConnection etcd, string cluster, TimeProv
             );
         }
 
-        var reply = await etcd.TxnAsync(request, stop).ConfigureAwait(false);
+        var reply = await etcd.TxnAsync(request, stop);
         if (!reply.Succeeded)
         {
             stored = [];

@@ -35,7 +35,7 @@ public sealed class EtcdBackend : IAsyncDisposable
     /// <summary>Call after the last <see cref="Send"/>.</summary>
     public async ValueTask DisposeAsync()
     {
-        await stopping.CancelAsync().ConfigureAwait(false);
+        await stopping.CancelAsync();
         await Task.WhenAll([.. running, watching]).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         connection.Dispose();
         stopping.Dispose();
@@ -46,7 +46,7 @@ public sealed class EtcdBackend : IAsyncDisposable
         string? problem = null;
         try
         {
-            Post(await log.ExecuteAsync(request, stopping.Token).ConfigureAwait(false));
+            Post(await log.ExecuteAsync(request, stopping.Token));
         }
         catch (Exception error)
         {
@@ -64,7 +64,7 @@ public sealed class EtcdBackend : IAsyncDisposable
         {
             // The core's periodic read reports why etcd fails.
             await log.WatchAsync(Receive, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await Task.Delay(retryMs, stop).ConfigureAwait(false);
+            await Task.Delay(retryMs, stop);
             retryMs = Math.Min(retryMs * 2, WatchRetryMsMax);
         }
 

@@ -34,12 +34,10 @@ public sealed class EtcdLog(EtcdConnection etcd, string cluster, EtcdLogCodec co
         {
             return request switch
             {
-                StoreRequest.Read read => await ReadAsync(read, stop).ConfigureAwait(false),
-                StoreRequest.Swap swap => await SwapAsync(swap, stop).ConfigureAwait(false),
-                StoreRequest.Signal signal => await SignalAsync(signal.Value, stop).ConfigureAwait(false),
-                StoreRequest.Upload upload => new StoreEvent.Uploaded(
-                    await UploadAsync(upload.Snapshot, stop).ConfigureAwait(false)
-                ),
+                StoreRequest.Read read => await ReadAsync(read, stop),
+                StoreRequest.Swap swap => await SwapAsync(swap, stop),
+                StoreRequest.Signal signal => await SignalAsync(signal.Value, stop),
+                StoreRequest.Upload upload => new StoreEvent.Uploaded(await UploadAsync(upload.Snapshot, stop)),
                 _ => throw new ArgumentOutOfRangeException(nameof(request)),
             };
         }
@@ -71,33 +69,29 @@ public sealed class EtcdLog(EtcdConnection etcd, string cluster, EtcdLogCodec co
         var request = new RangeRequest { Key = HeadKey };
         for (var attempt = 0; attempt < ImportAttemptsMax; attempt++)
         {
-            if (!IsReplaceable(await ReadHeadAsync().ConfigureAwait(false)))
+            if (!IsReplaceable(await ReadHeadAsync()))
             {
                 break;
             }
 
-            await UploadAsync(whole, stop).ConfigureAwait(false);
+            await UploadAsync(whole, stop);
 
             // Read again, because a running master keeps changing the head.
-            var present = await ReadHeadAsync().ConfigureAwait(false);
-            if (
-                IsReplaceable(present)
-                && await SwapAsync(new(present, head, []), stop).ConfigureAwait(false) is StoreEvent.Changed
-            )
+            var present = await ReadHeadAsync();
+            if (IsReplaceable(present) && await SwapAsync(new(present, head, []), stop) is StoreEvent.Changed)
             {
                 return true;
             }
         }
 
         // An earlier attempt may have succeeded without an answer.
-        return (await etcd.RangeAsync(request, stop).ConfigureAwait(false)).Kvs is [var found]
-            && found.Value == StoreValues.Write(head);
+        return (await etcd.RangeAsync(request, stop)).Kvs is [var found] && found.Value == StoreValues.Write(head);
 
         bool IsReplaceable(StoreHead? present) => present is null || present.Cluster == replaced;
 
         async Task<StoreHead?> ReadHeadAsync()
         {
-            var reply = await etcd.RangeAsync(request, stop).ConfigureAwait(false);
+            var reply = await etcd.RangeAsync(request, stop);
             try
             {
                 return reply.Kvs is [var pair] ? StoreValues.ReadHead(pair) : null;
@@ -207,11 +201,11 @@ public sealed class EtcdLog(EtcdConnection etcd, string cluster, EtcdLogCodec co
         EquatableArray<StoreSignal> signals = [];
         if (read.WithSignals)
         {
-            var all = await etcd.RangeAsync(EtcdKeys.Under(Directory + "alive/"), stop).ConfigureAwait(false);
+            var all = await etcd.RangeAsync(EtcdKeys.Under(Directory + "alive/"), stop);
             signals = [.. all.Kvs.Select(StoreValues.ReadSignal).OfType<StoreSignal>()];
         }
 
-        var found = await etcd.RangeAsync(new() { Key = HeadKey }, stop).ConfigureAwait(false);
+        var found = await etcd.RangeAsync(new() { Key = HeadKey }, stop);
         var head = found.Kvs is [var pair] ? StoreValues.ReadHead(pair) : null;
         if (head is null || head == read.Known)
         {
@@ -223,7 +217,7 @@ public sealed class EtcdLog(EtcdConnection etcd, string cluster, EtcdLogCodec co
         if (head.Snapshot.LastIndex.Value > read.From.Value)
         {
             var folder = Folder(head.Snapshot);
-            var chunks = await PagesAsync(Key(folder + "/"), Key(folder + "0"), revision, stop).ConfigureAwait(false);
+            var chunks = await PagesAsync(Key(folder + "/"), Key(folder + "0"), revision, stop);
             using var whole = new MemoryStream();
             chunks.ForEach(chunk => chunk.Value.WriteTo(whole));
             var bytes = whole.GetBuffer().AsMemory(0, (int)whole.Length);
@@ -237,7 +231,7 @@ public sealed class EtcdLog(EtcdConnection etcd, string cluster, EtcdLogCodec co
         var pairs =
             first.Value > head.LastIndex.Value
                 ? []
-                : await PagesAsync(Key(first), Key(head.LastIndex.Next), revision, stop).ConfigureAwait(false);
+                : await PagesAsync(Key(first), Key(head.LastIndex.Next), revision, stop);
         return new StoreEvent.Loaded(head, snapshot, Entries(pairs, first, head), signals);
     }
 
@@ -258,8 +252,7 @@ public sealed class EtcdLog(EtcdConnection etcd, string cluster, EtcdLogCodec co
                 Revision = revision,
                 Limit = PageKeys,
             };
-            var page = await etcd.CallAsync((kv, options) => kv.RangeAsync(request, options), BulkTimeout, stop)
-                .ConfigureAwait(false);
+            var page = await etcd.CallAsync((kv, options) => kv.RangeAsync(request, options), BulkTimeout, stop);
             pairs.AddRange(page.Kvs);
             if (!page.More)
             {
@@ -277,7 +270,7 @@ public sealed class EtcdLog(EtcdConnection etcd, string cluster, EtcdLogCodec co
             var (request, result) = Transaction(swap);
             try
             {
-                var response = await etcd.TxnAsync(request, stop).ConfigureAwait(false);
+                var response = await etcd.TxnAsync(request, stop);
                 return response.Succeeded ? result : new StoreEvent.Missed();
             }
             catch (EtcdException error) when (error.IsTooLarge && result.Entries.Count > 1)
@@ -339,7 +332,7 @@ public sealed class EtcdLog(EtcdConnection etcd, string cluster, EtcdLogCodec co
             Key = Key(Invariant($"alive/{signal.Node.Value}")),
             Value = StoreValues.Write(signal),
         };
-        var response = await etcd.PutAsync(request, stop).ConfigureAwait(false);
+        var response = await etcd.PutAsync(request, stop);
         return new StoreEvent.Signalled(signal with { Revision = response.Header.Revision });
     }
 
@@ -354,8 +347,7 @@ public sealed class EtcdLog(EtcdConnection etcd, string cluster, EtcdLogCodec co
                 Key = Key(Invariant($"{Folder(name)}/{number:D6}")),
                 Value = UnsafeByteOperations.UnsafeWrap(chunk),
             };
-            await etcd.CallAsync((kv, options) => kv.PutAsync(request, options), BulkTimeout, stop)
-                .ConfigureAwait(false);
+            await etcd.CallAsync((kv, options) => kv.PutAsync(request, options), BulkTimeout, stop);
         }
 
         return name;

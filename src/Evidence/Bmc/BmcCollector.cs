@@ -33,7 +33,7 @@ public sealed class BmcCollector(IEvidenceSink sink, BmcMonitor monitor, PowerAg
         pending.Clear();
         while (true)
         {
-            var view = await sink.ViewAsync(stop).ConfigureAwait(false);
+            var view = await sink.ViewAsync(stop);
             foreach (var incident in view.Book.ChangedSince(book))
             {
                 if (
@@ -53,7 +53,7 @@ public sealed class BmcCollector(IEvidenceSink sink, BmcMonitor monitor, PowerAg
                 Consider(jobs, view, id, stop);
             }
 
-            await jobs.NextRoundAsync(stop).ConfigureAwait(false);
+            await jobs.NextRoundAsync(stop);
         }
     }
 
@@ -108,11 +108,11 @@ public sealed class BmcCollector(IEvidenceSink sink, BmcMonitor monitor, PowerAg
         var wasDark = Has(incident, Off) || Has(incident, Unknown);
         try
         {
-            var (bmc, doubt) = await monitor.FindAsync(node, stop).ConfigureAwait(false);
+            var (bmc, doubt) = await monitor.FindAsync(node, stop);
             var isVerified = doubt is null;
             if (needsPower)
             {
-                wasDark |= !await ReadPowerAsync(bmc, isVerified, incident.Id, stop).ConfigureAwait(false);
+                wasDark |= !await ReadPowerAsync(bmc, isVerified, incident.Id, stop);
                 needsPower = false;
             }
 
@@ -120,7 +120,7 @@ public sealed class BmcCollector(IEvidenceSink sink, BmcMonitor monitor, PowerAg
             var reader = Find(incident, New)?.Collector ?? view.Node;
             if (monitor.ReadsLogs && (reader == view.Node || !view.IsHeard(reader)))
             {
-                await ReadLogAsync(bmc, isVerified, incident, wasDark, stop).ConfigureAwait(false);
+                await ReadLogAsync(bmc, isVerified, incident, wasDark, stop);
             }
         }
         catch (IOException error)
@@ -128,14 +128,14 @@ public sealed class BmcCollector(IEvidenceSink sink, BmcMonitor monitor, PowerAg
             var failure = needsPower
                 ? Create(AttachmentTypes.Power, Unknown, $"The power state is unknown: {error.Message}", null)
                 : Create(AttachmentTypes.BmcLog, Error, $"The event log could not be read: {error.Message}", null);
-            await sink.ClaimAsync(incident.Id, failure, stop).ConfigureAwait(false);
+            await sink.ClaimAsync(incident.Id, failure, stop);
         }
     }
 
     private async Task<bool> ReadPowerAsync(BmcTarget bmc, bool isVerified, IncidentId id, CancellationToken stop)
     {
-        var isOn = await agent.IsOnAsync(bmc, stop).ConfigureAwait(false);
-        var view = await sink.ViewAsync(stop).ConfigureAwait(false);
+        var isOn = await agent.IsOnAsync(bmc, stop);
+        var view = await sink.ViewAsync(stop);
         if (
             view.Book.Incidents.GetValueOrDefault(id) is { IsOpen: true } incident
             && HangRules.Step(incident, RecoveryRules.Cycle) is null
@@ -148,7 +148,7 @@ public sealed class BmcCollector(IEvidenceSink sink, BmcMonitor monitor, PowerAg
                 && incident.Kind == EventKind.Silent
                 && power.UnixMs - incident.OpenedUnixMs < OffIsCauseWithin.TotalMilliseconds;
             power = Marked(power with { Cause = isCause ? Shutdowns.PoweredOffCause : "" }, isVerified);
-            await sink.ClaimAsync(id, power, stop).ConfigureAwait(false);
+            await sink.ClaimAsync(id, power, stop);
         }
 
         return isOn;
@@ -163,17 +163,14 @@ public sealed class BmcCollector(IEvidenceSink sink, BmcMonitor monitor, PowerAg
     )
     {
         var before = monitor.Before(incident, bmc);
-        var (position, records) = await agent.ReadLogAsync(bmc, before?.Position, stop).ConfigureAwait(false);
-        var now = (await sink.ViewAsync(stop).ConfigureAwait(false)).At;
+        var (position, records) = await agent.ReadLogAsync(bmc, before?.Position, stop);
+        var now = (await sink.ViewAsync(stop)).At;
         var added = records is []
             ? []
             : before?.Position?.NewOf(records, position.Clock, now - before.At, now - incident.ClaimedAt);
 
         // Another node may have attached meanwhile. A log that has been cleared since must not erase what was found.
-        incident = (await sink.ViewAsync(stop).ConfigureAwait(false)).Book.Incidents.GetValueOrDefault(
-            incident.Id,
-            incident
-        );
+        incident = (await sink.ViewAsync(stop)).Book.Incidents.GetValueOrDefault(incident.Id, incident);
         var earlier = Find(incident, New);
         var cause = SelCauses.Of(added ?? [], wasDark, hadPower: earlier is { Cause: "" } && Has(incident, On));
         if (earlier is not null && (added is null or [] || (earlier.Cause != "" && cause == "")))
@@ -184,11 +181,11 @@ public sealed class BmcCollector(IEvidenceSink sink, BmcMonitor monitor, PowerAg
         var summary = SummaryOf(added, before is { LogWraps: true } ? position with { IsFull = false } : position);
         var log = Create(AttachmentTypes.BmcLog, added is null ? Undated : New, summary, bmc) with { Cause = cause };
         var text = SelRecord.Format(added ?? records.TakeLast(UndatedMax));
-        await sink.AttachAsync(incident.Id, Marked(log, isVerified), text, stop).ConfigureAwait(false);
+        await sink.AttachAsync(incident.Id, Marked(log, isVerified), text, stop);
         if (SelCauses.WatchdogOf(added ?? []) is { } reset)
         {
             var watchdog = Create(AttachmentTypes.Watchdog, "", reset, bmc) with { Cause = reset };
-            await sink.ClaimAsync(incident.Id, Marked(watchdog, isVerified), stop).ConfigureAwait(false);
+            await sink.ClaimAsync(incident.Id, Marked(watchdog, isVerified), stop);
         }
     }
 }

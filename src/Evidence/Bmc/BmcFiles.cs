@@ -23,7 +23,7 @@ public sealed class BmcFiles(IReadOnlyList<string> files, string passwordFile)
 
         try
         {
-            return await shared.WaitAsync(Timeout, stop).ConfigureAwait(false);
+            return await shared.WaitAsync(Timeout, stop);
         }
         catch (TimeoutException)
         {

@@ -47,10 +47,10 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
         var jobs = new NodeJobs(JobsMax);
         while (true)
         {
-            var view = await sink.ViewAsync(stop).ConfigureAwait(false);
+            var view = await sink.ViewAsync(stop);
             if (read.Inventory is null || view.At - read.At >= FilesInterval)
             {
-                var inventory = await files.ReadAsync(stop).ConfigureAwait(false);
+                var inventory = await files.ReadAsync(stop);
                 if (inventory != read.Inventory || view.Nodes != read.Nodes)
                 {
                     Match(view, inventory, isChanged: inventory != read.Inventory);
@@ -75,7 +75,7 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
                 following(reported = working);
             }
 
-            await jobs.NextRoundAsync(stop).ConfigureAwait(false);
+            await jobs.NextRoundAsync(stop);
         }
     }
 
@@ -114,17 +114,16 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
             SystemUuid = uuids.Match(node.Id, reading.Guid).Uuid,
             BmcGuid = reading.Guid,
         };
-        var view = await sink.ViewAsync(stop).ConfigureAwait(false);
-        return await RecordAsync(node, proof, ProofRules.Find(view.Book, node.Id, reading.Bmc), stop)
-            .ConfigureAwait(false);
+        var view = await sink.ViewAsync(stop);
+        return await RecordAsync(node, proof, ProofRules.Find(view.Book, node.Id, reading.Bmc), stop);
     }
 
     /// <summary>The node's BMC for reading, and why it is not verified, if it is not.</summary>
     /// <exception cref="IOException">The node has no usable entry, or its entry is known to name another machine.</exception>
     internal async Task<(BmcTarget Bmc, string? Doubt)> FindAsync(TopologyNode node, CancellationToken stop)
     {
-        var bmc = (await files.ReadAsync(stop).ConfigureAwait(false)).Get(node);
-        var book = (await sink.ViewAsync(stop).ConfigureAwait(false)).Book;
+        var bmc = (await files.ReadAsync(stop)).Get(node);
+        var book = (await sink.ViewAsync(stop)).Book;
         return ProofRules.Find(book, node.Id, bmc)?.Proof is { State: ProofState.Wrong } wrong
             ? throw new IOException($"{bmc}: {wrong.Reason}")
             : (bmc, ProofRules.Doubt(book, node.Id, bmc));
@@ -134,25 +133,22 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
     /// <exception cref="IOException">It does not answer.</exception>
     internal async Task<string?> ConfirmAsync(NodeId node, BmcTarget bmc, CancellationToken stop)
     {
-        var book = (await sink.ViewAsync(stop).ConfigureAwait(false)).Book;
+        var book = (await sink.ViewAsync(stop)).Book;
         if (ProofRules.Doubt(book, node, bmc) is { } doubt)
         {
             return $"{bmc} is not verified: {doubt}";
         }
 
-        var reader = agent.Open(bmc);
-        await using (reader.ConfigureAwait(false))
-        {
-            var guid = await reader.ReadGuidAsync(stop).ConfigureAwait(false);
-            var inventory = await files.ReadAsync(stop).ConfigureAwait(false);
-            var view = await sink.ViewAsync(stop).ConfigureAwait(false);
-            var objection =
-                guid == ProofRules.Find(book, node, bmc)?.Proof.BmcGuid
-                    ? BmcOwners.Objection(view, inventory, node, bmc, guid)
-                : guid == "" ? "it does not report its system GUID now"
-                : "its system GUID has changed since the last test";
-            return objection is null ? null : $"{bmc} is not verified: {objection}";
-        }
+        await using var reader = agent.Open(bmc);
+        var guid = await reader.ReadGuidAsync(stop);
+        var inventory = await files.ReadAsync(stop);
+        var view = await sink.ViewAsync(stop);
+        var objection =
+            guid == ProofRules.Find(book, node, bmc)?.Proof.BmcGuid
+                ? BmcOwners.Objection(view, inventory, node, bmc, guid)
+            : guid == "" ? "it does not report its system GUID now"
+            : "its system GUID has changed since the last test";
+        return objection is null ? null : $"{bmc} is not verified: {objection}";
     }
 
     private void Match(ClusterView view, BmcInventory inventory, bool isChanged)
@@ -242,10 +238,10 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
         {
             var bmc = inventory.Get(one.Node);
             var previous = one.Confirmed is { } last && last.Bmc.IsSame(bmc) ? last : null;
-            var reading = one.Pending = await ReadAsync(bmc, boot, previous, stop).ConfigureAwait(false);
+            var reading = one.Pending = await ReadAsync(bmc, boot, previous, stop);
             if (testsAgent)
             {
-                await agent.StatusAsync(bmc, stop).ConfigureAwait(false);
+                await agent.StatusAsync(bmc, stop);
             }
 
             if (reading.LogError is { } logError)
@@ -264,22 +260,19 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
 
     private async Task<BmcReading> ReadAsync(BmcTarget bmc, BootId boot, BmcReading? previous, CancellationToken stop)
     {
-        var reader = agent.Open(bmc);
-        await using (reader.ConfigureAwait(false))
+        await using var reader = agent.Open(bmc);
+        var isOn = await reader.IsOnAsync(stop);
+        var guid = await reader.ReadGuidAsync(stop);
+        var reading = new BmcReading(bmc, boot, await NowAsync(), isOn, guid, null);
+        if (!readsLogs || !isOn)
         {
-            var isOn = await reader.IsOnAsync(stop).ConfigureAwait(false);
-            var guid = await reader.ReadGuidAsync(stop).ConfigureAwait(false);
-            var reading = new BmcReading(bmc, boot, await NowAsync().ConfigureAwait(false), isOn, guid, null);
-            if (!readsLogs || !isOn)
-            {
-                return reading;
-            }
-
-            reading = await reading.WithLogAsync(reader, previous, NowAsync, stop).ConfigureAwait(false);
-            return testsAgent ? await reading.WithRestartLogsTestedAsync(reader, stop).ConfigureAwait(false) : reading;
+            return reading;
         }
 
-        async Task<Instant> NowAsync() => (await sink.ViewAsync(stop).ConfigureAwait(false)).At;
+        reading = await reading.WithLogAsync(reader, previous, NowAsync, stop);
+        return testsAgent ? await reading.WithRestartLogsTestedAsync(reader, stop) : reading;
+
+        async Task<Instant> NowAsync() => (await sink.ViewAsync(stop)).At;
     }
 
     private async Task JudgeAsync(
@@ -295,7 +288,7 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
         var used = uuids;
         var match = used.Match(node.Id, reading.Guid);
         var proof = ProofRules.Judge(current?.Proof, reading, match, uuid);
-        if (proof != current?.Proof && !await RecordAsync(node, proof, current, stop).ConfigureAwait(false))
+        if (proof != current?.Proof && !await RecordAsync(node, proof, current, stop))
         {
             return;
         }
@@ -310,7 +303,7 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
         var known = book.Conditions.HistoryOf(node.Id).Select(static record => record.Condition.Reason).ToHashSet();
         foreach (var fault in reading.Faults.Where(fault => !known.Contains(fault.Reason)))
         {
-            await Ledger.SetConditionAsync(node.Id, fault, stop).ConfigureAwait(false);
+            await Ledger.SetConditionAsync(node.Id, fault, stop);
         }
     }
 
@@ -321,7 +314,7 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
         CancellationToken stop
     )
     {
-        if (Ledger is null || await Ledger.RecordAsync(node.Id, proof, current, stop).ConfigureAwait(false) is not "")
+        if (Ledger is null || await Ledger.RecordAsync(node.Id, proof, current, stop) is not "")
         {
             return false;
         }

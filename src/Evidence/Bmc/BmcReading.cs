@@ -32,8 +32,8 @@ public sealed record BmcReading(BmcTarget Bmc, BootId Boot, Instant At, bool IsO
         var wraps = last is { LogWraps: true };
         try
         {
-            var position = await reader.ReadPositionAsync(stop).ConfigureAwait(false);
-            var now = await clock().ConfigureAwait(false);
+            var position = await reader.ReadPositionAsync(stop);
+            var now = await clock();
             List<SelRecord>? added = null;
             if (
                 last?.Position is { } before
@@ -41,7 +41,7 @@ public sealed record BmcReading(BmcTarget Bmc, BootId Boot, Instant At, bool IsO
                 && position.HasNewsSince(before)
             )
             {
-                var records = await reader.ListAsync(stop).ConfigureAwait(false);
+                var records = await reader.ListAsync(stop);
                 wraps |= before.HasGrownWhileFull(records);
                 added = previous is null ? null : before.NewOf(records, position.Clock, now - last.At, now - last.At);
             }
@@ -53,7 +53,7 @@ public sealed record BmcReading(BmcTarget Bmc, BootId Boot, Instant At, bool IsO
                 Position = position,
                 LogWraps = wraps,
                 Faults = SelCauses.ConditionsOf(added ?? [], Boot),
-                ReadUntil = await clock().ConfigureAwait(false),
+                ReadUntil = await clock(),
                 LogError = position.Gap == "" ? null : $"{Bmc}: the event log is incomplete: {position.Gap}",
             };
         }
@@ -74,7 +74,7 @@ public sealed record BmcReading(BmcTarget Bmc, BootId Boot, Instant At, bool IsO
     {
         try
         {
-            await reader.ReadRestartLogsAsync(TimeSpan.Zero, stop).ConfigureAwait(false);
+            await reader.ReadRestartLogsAsync(TimeSpan.Zero, stop);
             return this;
         }
         catch (IOException error)

@@ -29,7 +29,7 @@ internal sealed class Ipmitool(BmcTarget bmc) : IBmcReader
     public async Task<string> ReadGuidAsync(CancellationToken stop)
     {
         // Get System GUID, as bytes: "mc guid" guesses their order differently in each release.
-        var result = await RunAsync(bmc, "raw 0x06 0x37", "", Timeout, stop).ConfigureAwait(false);
+        var result = await RunAsync(bmc, "raw 0x06 0x37", "", Timeout, stop);
         var isUnsupported = Refusals.Any(code => result.Error.Contains(code, StringComparison.Ordinal));
         return result.ExitCode == 0 || isUnsupported
             ? Verification.SystemUuids.GuidOf(string.Concat(result.Output.Where(char.IsAsciiHexDigit)))
@@ -38,7 +38,7 @@ internal sealed class Ipmitool(BmcTarget bmc) : IBmcReader
 
     public async Task<bool> IsOnAsync(CancellationToken stop)
     {
-        var result = await RunAsync(bmc, "chassis power status", "", Timeout, stop).ConfigureAwait(false);
+        var result = await RunAsync(bmc, "chassis power status", "", Timeout, stop);
         return (result.ExitCode, result.Output.Trim()) switch
         {
             (0, "Chassis Power is on") => true,
@@ -50,14 +50,13 @@ internal sealed class Ipmitool(BmcTarget bmc) : IBmcReader
     public async Task<SelPosition> ReadPositionAsync(CancellationToken stop)
     {
         // The exit code says nothing: an empty log has no last record.
-        var result = await RunAsync(bmc, "exec /dev/stdin", SelPosition.Requests, Timeout, stop).ConfigureAwait(false);
+        var result = await RunAsync(bmc, "exec /dev/stdin", SelPosition.Requests, Timeout, stop);
         return SelPosition.Parse(result.Output) ?? throw bmc.Failure(Program, result);
     }
 
     public async Task<List<SelRecord>> ListAsync(CancellationToken stop)
     {
-        var result = await RunAsync(bmc, $"sel elist last {SelRecord.PerLogMax}", "", ListTimeout, stop)
-            .ConfigureAwait(false);
+        var result = await RunAsync(bmc, $"sel elist last {SelRecord.PerLogMax}", "", ListTimeout, stop);
         return result.ExitCode == 0 && SelRecord.ParseAll(result.Output) is [_, ..] records
             ? records
             : throw bmc.Failure(Program, result);

@@ -27,11 +27,11 @@ internal sealed class NodeJobs(int limit)
     /// <summary>Waits for the next round, and rethrows what a job threw.</summary>
     public async Task NextRoundAsync(CancellationToken stop)
     {
-        await Task.Delay(Interval, stop).ConfigureAwait(false);
+        await Task.Delay(Interval, stop);
         foreach (var (node, job) in running.Where(static pair => pair.Value.IsCompleted).ToList())
         {
             running.Remove(node);
-            await job.ConfigureAwait(false);
+            await job;
         }
     }
 }

@@ -29,10 +29,7 @@ internal static class RedfishLog
         var (path, total, gap) = (first, -1, "");
         while (pages.Add(path))
         {
-            var page =
-                pages.Count == 1
-                    ? await session.GetAsync(path, stop).ConfigureAwait(false)
-                    : await TryGetAsync(path).ConfigureAwait(false);
+            var page = pages.Count == 1 ? await session.GetAsync(path, stop) : await TryGetAsync(path);
             var known = members.Count;
             members.AddRange(Items(page, "Members").Where(member => seen.Add((Link(member), Text(member, "Id")))));
             total = Number(page, "Members@odata.count") ?? total;
@@ -83,7 +80,7 @@ internal static class RedfishLog
                 .TakeLast(LinkedEntriesMax)
         )
         {
-            if (await TryGetAsync(link).ConfigureAwait(false) is { ValueKind: JsonValueKind.Object } entry)
+            if (await TryGetAsync(link) is { ValueKind: JsonValueKind.Object } entry)
             {
                 entries.Add(entry);
             }
@@ -103,7 +100,7 @@ internal static class RedfishLog
 
             try
             {
-                return await session.GetAsync(link, stop).ConfigureAwait(false);
+                return await session.GetAsync(link, stop);
             }
             catch (IOException error)
             {

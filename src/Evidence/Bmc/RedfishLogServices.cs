@@ -56,11 +56,11 @@ internal sealed record RedfishLogServices(
     )
     {
         var manager = Items(Child(system, "Links"), "ManagedBy") is [var link, ..]
-            ? await session.GetAsync(Link(link), stop).ConfigureAwait(false)
-            : await FindManagerAsync().ConfigureAwait(false);
+            ? await session.GetAsync(Link(link), stop)
+            : await FindManagerAsync();
         return new(
-            await MembersAsync(system, "LogServices").ConfigureAwait(false),
-            await MembersAsync(manager, "LogServices").ConfigureAwait(false),
+            await MembersAsync(system, "LogServices"),
+            await MembersAsync(manager, "LogServices"),
             manager,
             ServersOf(manager).Exists(IsOurs) ? ServersOf(manager).FindAll(path => !IsOurs(path)) : []
         );
@@ -68,10 +68,10 @@ internal sealed record RedfishLogServices(
         // On Cray's node controllers, only the manager has the link.
         async Task<JsonElement> FindManagerAsync()
         {
-            var root = await session.GetAsync(Root, stop).ConfigureAwait(false);
-            foreach (var path in (await MembersAsync(root, "Managers").ConfigureAwait(false)).Take(ResourcesMax))
+            var root = await session.GetAsync(Root, stop);
+            foreach (var path in (await MembersAsync(root, "Managers")).Take(ResourcesMax))
             {
-                var candidate = await session.GetAsync(path, stop).ConfigureAwait(false);
+                var candidate = await session.GetAsync(path, stop);
                 if (ServersOf(candidate).Exists(IsOurs))
                 {
                     return candidate;
@@ -83,7 +83,7 @@ internal sealed record RedfishLogServices(
 
         async Task<List<string>> MembersAsync(JsonElement owner, string collection) =>
             Link(Child(owner, collection)) is { Length: > 0 } path
-                ? Items(await session.GetAsync(path, stop).ConfigureAwait(false), "Members").ConvertAll(Link)
+                ? Items(await session.GetAsync(path, stop), "Members").ConvertAll(Link)
                 : [];
 
         bool IsOurs(string path) => path.Equals(systemPath.TrimEnd('/'), StringComparison.OrdinalIgnoreCase);

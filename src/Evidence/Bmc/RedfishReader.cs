@@ -18,7 +18,7 @@ internal sealed class RedfishReader(RedfishSession session, string systemPath) :
 
     /// <remarks>A machine that is powering off or paused is not off.</remarks>
     public async Task<bool> IsOnAsync(CancellationToken stop) =>
-        Text(await ReadSystemAsync(stop).ConfigureAwait(false), "PowerState") switch
+        Text(await ReadSystemAsync(stop), "PowerState") switch
         {
             "Off" => false,
             "On" or "PoweringOn" or "PoweringOff" or "Paused" => true,
@@ -26,13 +26,13 @@ internal sealed class RedfishReader(RedfishSession session, string systemPath) :
         };
 
     public async Task<string> ReadGuidAsync(CancellationToken stop) =>
-        SystemUuids.GuidOf(Text(await ReadSystemAsync(stop).ConfigureAwait(false), "UUID"));
+        SystemUuids.GuidOf(Text(await ReadSystemAsync(stop), "UUID"));
 
     public async Task<SelPosition> ReadPositionAsync(CancellationToken stop)
     {
-        var log = await FindLogAsync(stop).ConfigureAwait(false);
+        var log = await FindLogAsync(stop);
         var clock = ClockOf(log);
-        (records, var count, var gap) = await ReadEntriesAsync(log, null, stop).ConfigureAwait(false);
+        (records, var count, var gap) = await ReadEntriesAsync(log, null, stop);
         var isFull =
             Text(log, "OverWritePolicy") == "NeverOverWrites"
             && Number(log, "MaxNumberOfRecords") is > 0 and var max
@@ -48,7 +48,7 @@ internal sealed class RedfishReader(RedfishSession session, string systemPath) :
     {
         if (records is null)
         {
-            await ReadPositionAsync(stop).ConfigureAwait(false);
+            await ReadPositionAsync(stop);
         }
 
         return records ?? [];
@@ -57,10 +57,10 @@ internal sealed class RedfishReader(RedfishSession session, string systemPath) :
     public async Task<List<RestartLog>> ReadRestartLogsAsync(TimeSpan age, CancellationToken stop)
     {
         List<RestartLog> logs = [];
-        var found = await FindServicesAsync(stop).ConfigureAwait(false);
+        var found = await FindServicesAsync(stop);
         foreach (var path in found.ForRestarts.Where(path => path != hardwareLog))
         {
-            var gap = await AddAsync(path).ConfigureAwait(false);
+            var gap = await AddAsync(path);
             if (gap != "" && found.IsEssential(path))
             {
                 throw session.Failure(
@@ -71,7 +71,7 @@ internal sealed class RedfishReader(RedfishSession session, string systemPath) :
         }
 
         // A BMC that has seen no reset gives the year 0 or 1970.
-        var computer = await ReadSystemAsync(stop).ConfigureAwait(false);
+        var computer = await ReadSystemAsync(stop);
         if (TimeOf(computer, "LastResetTime") is > 0 and var time)
         {
             var line = Spelling.Plain($"LastResetTime is {Text(computer, "LastResetTime")}", SelRecord.LineLengthMax);
@@ -84,15 +84,14 @@ internal sealed class RedfishReader(RedfishSession session, string systemPath) :
         {
             try
             {
-                var log = await session.GetAsync(path, stop).ConfigureAwait(false);
+                var log = await session.GetAsync(path, stop);
                 if (!IsEnabled(log))
                 {
                     return "";
                 }
 
                 var clock = ClockOf(log);
-                var (read, _, gap) = await ReadEntriesAsync(log, clock - (long)age.TotalSeconds, stop)
-                    .ConfigureAwait(false);
+                var (read, _, gap) = await ReadEntriesAsync(log, clock - (long)age.TotalSeconds, stop);
                 logs.Add(new(clock, read));
                 return gap;
             }
@@ -117,8 +116,8 @@ internal sealed class RedfishReader(RedfishSession session, string systemPath) :
     {
         if (system is null && systemPath.Length == 0)
         {
-            var root = await session.GetAsync(Root, stop).ConfigureAwait(false);
-            var systems = await session.GetAsync(Link(Child(root, "Systems")), stop).ConfigureAwait(false);
+            var root = await session.GetAsync(Root, stop);
+            var systems = await session.GetAsync(Link(Child(root, "Systems")), stop);
             var members = Items(systems, "Members");
             systemPath = members is [var only]
                 ? Link(only)
@@ -127,15 +126,13 @@ internal sealed class RedfishReader(RedfishSession session, string systemPath) :
                 );
         }
 
-        return system ??= await session.GetAsync(systemPath, stop).ConfigureAwait(false);
+        return system ??= await session.GetAsync(systemPath, stop);
     }
 
     private async Task<RedfishLogServices> FindServicesAsync(CancellationToken stop)
     {
-        var computer = await ReadSystemAsync(stop).ConfigureAwait(false);
-        return services ??= await RedfishLogServices
-            .FindAsync(session, systemPath, computer, stop)
-            .ConfigureAwait(false);
+        var computer = await ReadSystemAsync(stop);
+        return services ??= await RedfishLogServices.FindAsync(session, systemPath, computer, stop);
     }
 
     private async Task<(List<SelRecord> Records, int Count, string Gap)> ReadEntriesAsync(
@@ -144,17 +141,15 @@ internal sealed class RedfishReader(RedfishSession session, string systemPath) :
         CancellationToken stop
     )
     {
-        var found = await FindServicesAsync(stop).ConfigureAwait(false);
-        return await RedfishLog
-            .ReadAsync(session, Link(Child(log, "Entries")), since, found.IsForeign, stop)
-            .ConfigureAwait(false);
+        var found = await FindServicesAsync(stop);
+        return await RedfishLog.ReadAsync(session, Link(Child(log, "Entries")), since, found.IsForeign, stop);
     }
 
     private async Task<JsonElement> FindLogAsync(CancellationToken stop)
     {
-        foreach (var path in (await FindServicesAsync(stop).ConfigureAwait(false)).ForHardware)
+        foreach (var path in (await FindServicesAsync(stop)).ForHardware)
         {
-            var log = await session.GetAsync(path, stop).ConfigureAwait(false);
+            var log = await session.GetAsync(path, stop);
             if (IsEnabled(log))
             {
                 hardwareLog = path;

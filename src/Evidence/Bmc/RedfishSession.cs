@@ -81,13 +81,13 @@ internal sealed class RedfishSession(BmcTarget bmc, bool verifiesCertificate) : 
     {
         if (!isLoggedIn)
         {
-            await LoginAsync(stop).ConfigureAwait(false);
+            await LoginAsync(stop);
             isLoggedIn = true;
         }
 
-        using var reply = await SendAsync(HttpMethod.Get, Resolve(path), null, stop).ConfigureAwait(false);
+        using var reply = await SendAsync(HttpMethod.Get, Resolve(path), null, stop);
         return reply.IsSuccessStatusCode
-            ? await ParseAsync(reply, stop).ConfigureAwait(false) ?? throw Failure($"{path} is not JSON")
+            ? await ParseAsync(reply, stop) ?? throw Failure($"{path} is not JSON")
             : throw Refusal(reply, path);
     }
 
@@ -99,7 +99,7 @@ internal sealed class RedfishSession(BmcTarget bmc, bool verifiesCertificate) : 
             using var timeout = new CancellationTokenSource(LogoutTimeout);
             if (session is not null)
             {
-                (await SendAsync(HttpMethod.Delete, session, null, timeout.Token).ConfigureAwait(false)).Dispose();
+                (await SendAsync(HttpMethod.Delete, session, null, timeout.Token)).Dispose();
             }
         }
         catch (Exception error) when (error is IOException or OperationCanceledException)
@@ -113,10 +113,10 @@ internal sealed class RedfishSession(BmcTarget bmc, bool verifiesCertificate) : 
     private static async Task<JsonElement?> ParseAsync(HttpResponseMessage reply, CancellationToken stop)
     {
         // Through a string, so that a byte order mark or a byte that is not UTF-8 does no harm.
-        using var body = new StreamReader(await reply.Content.ReadAsStreamAsync(stop).ConfigureAwait(false));
+        using var body = new StreamReader(await reply.Content.ReadAsStreamAsync(stop));
         try
         {
-            return JsonElement.Parse(await body.ReadToEndAsync(stop).ConfigureAwait(false));
+            return JsonElement.Parse(await body.ReadToEndAsync(stop));
         }
         catch (JsonException)
         {
@@ -126,19 +126,18 @@ internal sealed class RedfishSession(BmcTarget bmc, bool verifiesCertificate) : 
 
     private async Task LoginAsync(CancellationToken stop)
     {
-        using var root = await SendAsync(HttpMethod.Get, Resolve(Root), null, stop).ConfigureAwait(false);
-        var links = Child(await ParseAsync(root, stop).ConfigureAwait(false) ?? default, "Links");
+        using var root = await SendAsync(HttpMethod.Get, Resolve(Root), null, stop);
+        var links = Child(await ParseAsync(root, stop) ?? default, "Links");
         if (Link(Child(links, "Sessions")) is { Length: > 0 } sessions)
         {
             // Not cancellable, because only the reply says which session to close.
             var login = new JsonObject { ["UserName"] = bmc.Login.User, ["Password"] = bmc.Login.Password };
             using var reply = await SendAsync(
-                    HttpMethod.Post,
-                    Resolve(sessions),
-                    login.ToJsonString(),
-                    CancellationToken.None
-                )
-                .ConfigureAwait(false);
+                HttpMethod.Post,
+                Resolve(sessions),
+                login.ToJsonString(),
+                CancellationToken.None
+            );
             if (reply.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden)
             {
                 throw Refusal(reply, sessions);
@@ -147,7 +146,7 @@ internal sealed class RedfishSession(BmcTarget bmc, bool verifiesCertificate) : 
             if (reply.IsSuccessStatusCode && reply.Headers.TryGetValues("X-Auth-Token", out var tokens))
             {
                 http.DefaultRequestHeaders.TryAddWithoutValidation("X-Auth-Token", tokens.First());
-                var created = await ParseAsync(reply, CancellationToken.None).ConfigureAwait(false) ?? default;
+                var created = await ParseAsync(reply, CancellationToken.None) ?? default;
                 var location = reply.Headers.Location?.OriginalString ?? Link(created);
                 session = location.Length > 0 ? Resolve(location) : null;
                 return;
@@ -185,7 +184,7 @@ internal sealed class RedfishSession(BmcTarget bmc, bool verifiesCertificate) : 
 
                 // The login needs a new connection: it is not repeated if the BMC has closed the old one.
                 request.Headers.ConnectionClose = !isLoggedIn;
-                var reply = await http.SendAsync(request, stop).ConfigureAwait(false);
+                var reply = await http.SendAsync(request, stop);
                 Date = reply.Headers.Date;
                 if (
                     (int)reply.StatusCode / 100 != 3
@@ -205,7 +204,7 @@ internal sealed class RedfishSession(BmcTarget bmc, bool verifiesCertificate) : 
         {
             http.Dispose();
             (http, hasTriedOlderSuites) = (RedfishClient.Create(verifiesCertificate, offersOlderSuites: true), true);
-            return await SendAsync(method, uri, json, stop).ConfigureAwait(false);
+            return await SendAsync(method, uri, json, stop);
         }
         catch (HttpRequestException error)
         {

@@ -111,8 +111,8 @@ public sealed partial class ConmanClient : IConsoleSession
         foreach (var globs in queries)
         {
             var request = "QUERY" + string.Concat(globs.Select(static glob => $" CONSOLE='{glob}'"));
-            var client = await OpenAsync(server, request, stop).ConfigureAwait(false);
-            await client.DisposeAsync().ConfigureAwait(false);
+            var client = await OpenAsync(server, request, stop);
+            await client.DisposeAsync();
             found.AddRange(ConsoleName().Matches(client.reply).Select(static match => Unquote(match.Groups[1].Value)));
         }
 
@@ -128,7 +128,7 @@ public sealed partial class ConmanClient : IConsoleSession
         {
             // conmand listens on IPv4 only.
             socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-            await socket.ConnectAsync(server.Host, server.Port, timeout.Token).ConfigureAwait(false);
+            await socket.ConnectAsync(server.Host, server.Port, timeout.Token);
             socket.NoDelay = true;
 
             // A console may be quiet for months, so only keepalives notice a server that lost power.
@@ -136,8 +136,8 @@ public sealed partial class ConmanClient : IConsoleSession
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 15);
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 5);
             var client = new ConmanClient(socket);
-            await client.RequestAsync("HELLO USER='clusterras'", timeout.Token).ConfigureAwait(false);
-            await client.RequestAsync(request, timeout.Token).ConfigureAwait(false);
+            await client.RequestAsync("HELLO USER='clusterras'", timeout.Token);
+            await client.RequestAsync(request, timeout.Token);
             return client;
         }
         catch (Exception error)
@@ -160,11 +160,11 @@ public sealed partial class ConmanClient : IConsoleSession
 
     private async Task RequestAsync(string request, CancellationToken stop)
     {
-        await stream.WriteAsync(Encoding.Latin1.GetBytes(request + "\n"), stop).ConfigureAwait(false);
+        await stream.WriteAsync(Encoding.Latin1.GetBytes(request + "\n"), stop);
         var (line, buffer) = (new StringBuilder(), new byte[1024]);
         for (var end = -1; end < 0; )
         {
-            var count = await stream.ReadAsync(buffer, stop).ConfigureAwait(false);
+            var count = await stream.ReadAsync(buffer, stop);
             if (count == 0 || line.Length > MaxReplyBytes)
             {
                 throw new IOException("no valid reply; check the port and conmand's log");

@@ -32,7 +32,7 @@ public sealed class ConmanFollower(
         {
             try
             {
-                await FollowAsync(members(), stop).ConfigureAwait(false);
+                await FollowAsync(members(), stop);
             }
             catch (IOException error)
             {
@@ -43,7 +43,7 @@ public sealed class ConmanFollower(
                 // The topology has changed.
             }
 
-            await Task.Delay(Retry, stop).ConfigureAwait(false);
+            await Task.Delay(Retry, stop);
         }
     }
 
@@ -57,7 +57,7 @@ public sealed class ConmanFollower(
         try
         {
             var nodes = Nodes();
-            await MonitorNewAsync(nodes, asked, monitors, round.Token).ConfigureAwait(false);
+            await MonitorNewAsync(nodes, asked, monitors, round.Token);
             if (monitors.Count == 0)
             {
                 Report($"conmand at {server}: no console is named after a node");
@@ -71,12 +71,12 @@ public sealed class ConmanFollower(
 
             while (members().Equals(current) && !monitors.Exists(static monitor => monitor.IsCompleted))
             {
-                await Task.Delay(Retry, stop).ConfigureAwait(false);
+                await Task.Delay(Retry, stop);
 
                 // An agent that joins interrupts no other node's console.
                 if (
                     !ReferenceEquals(nodes, nodes = Nodes())
-                    && await MonitorNewAsync(nodes, asked, monitors, round.Token).ConfigureAwait(false)
+                    && await MonitorNewAsync(nodes, asked, monitors, round.Token)
                 )
                 {
                     monitors.RemoveAll(monitor => monitor == requery);
@@ -87,11 +87,11 @@ public sealed class ConmanFollower(
         }
         finally
         {
-            await round.CancelAsync().ConfigureAwait(false);
+            await round.CancelAsync();
             await Task.WhenAll(monitors).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        await Task.WhenAll(monitors).ConfigureAwait(false);
+        await Task.WhenAll(monitors);
     }
 
     /// <returns>Whether it has added a monitor.</returns>
@@ -104,20 +104,13 @@ public sealed class ConmanFollower(
     {
         var (fresh, before) = (nodes.Nodes.Where(node => asked.Add(node.Id)).ToList(), monitors.Count);
         HashSet<string> consoles =
-            fresh.Count == 0
-                ? []
-                :
-                [
-                    .. await ConmanClient
-                        .FindAsync(server, fresh.SelectMany(ConsoleNames.Of), stop)
-                        .ConfigureAwait(false),
-                ];
+            fresh.Count == 0 ? [] : [.. await ConmanClient.FindAsync(server, fresh.SelectMany(ConsoleNames.Of), stop)];
         foreach (var node in fresh)
         {
             if (ConsoleNames.Find(node, consoles) is { } name)
             {
                 // One by one, because conmand's listen backlog is 10.
-                var client = await ConmanClient.MonitorAsync(server, name, notices: false, stop).ConfigureAwait(false);
+                var client = await ConmanClient.MonitorAsync(server, name, notices: false, stop);
                 monitors.Add(MonitorAsync(node.Id, client, stop));
             }
         }
@@ -143,11 +136,11 @@ public sealed class ConmanFollower(
         output.Open(node, location);
         try
         {
-            await client.ReplayAsync(stop).ConfigureAwait(false);
+            await client.ReplayAsync(stop);
             var reader = new ConsoleReader(client);
             for (var timeout = Timeout.InfiniteTimeSpan; ; )
             {
-                var bytes = await reader.ReadAsync(timeout, stop).ConfigureAwait(false);
+                var bytes = await reader.ReadAsync(timeout, stop);
                 lines.Write(bytes.Span);
                 timeout = bytes.IsEmpty ? Timeout.InfiniteTimeSpan : FlushAfter;
                 if (bytes.IsEmpty)
@@ -156,7 +149,7 @@ public sealed class ConmanFollower(
                     lines.Flush();
                 }
 
-                await Task.Delay(Pace, stop).ConfigureAwait(false);
+                await Task.Delay(Pace, stop);
             }
         }
         catch (IOException error)
@@ -167,7 +160,7 @@ public sealed class ConmanFollower(
         {
             lines.Flush();
             output.Fail(node, location, $"not connected to {location}");
-            await client.DisposeAsync().ConfigureAwait(false);
+            await client.DisposeAsync();
         }
     }
 

@@ -52,7 +52,7 @@ public sealed class ConsolePorts(IReadOnlyList<HostPort> servers, IReadOnlyList<
                 return false;
             }
 
-            await Task.Delay(TestPoll, stop).ConfigureAwait(false);
+            await Task.Delay(TestPoll, stop);
         }
 
         return true;
@@ -76,7 +76,7 @@ public sealed class ConsolePorts(IReadOnlyList<HostPort> servers, IReadOnlyList<
         {
             try
             {
-                if (await search.ConfigureAwait(false) is { } port)
+                if (await search is { } port)
                 {
                     return port;
                 }
@@ -91,10 +91,9 @@ public sealed class ConsolePorts(IReadOnlyList<HostPort> servers, IReadOnlyList<
     }
 
     private static async Task<ConsolePort?> FindAsync(TopologyNode node, HostPort server, CancellationToken stop) =>
-        ConsoleNames.Find(node, await ConmanClient.FindAsync(server, ConsoleNames.Of(node), stop).ConfigureAwait(false))
-            is { } name
+        ConsoleNames.Find(node, await ConmanClient.FindAsync(server, ConsoleNames.Of(node), stop)) is { } name
             ? new(AttachmentSources.Conman, $"conmand at {server}", async token =>
-                await ConmanClient.JoinAsync(server, name, token).ConfigureAwait(false)
+                await ConmanClient.JoinAsync(server, name, token)
             )
             {
                 IsLocal = server.IsLoopback,
@@ -102,7 +101,5 @@ public sealed class ConsolePorts(IReadOnlyList<HostPort> servers, IReadOnlyList<
             : null;
 
     private async Task<ConsolePort?> FindSolAsync(TopologyNode node, CancellationToken stop) =>
-        (await Bmcs.ReadAsync(stop).ConfigureAwait(false)).Find(node) is { IsRedfish: false } bmc
-            ? ConsolePort.Of(bmc)
-            : null;
+        (await Bmcs.ReadAsync(stop)).Find(node) is { IsRedfish: false } bmc ? ConsolePort.Of(bmc) : null;
 }

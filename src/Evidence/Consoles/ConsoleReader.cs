@@ -13,7 +13,7 @@ internal sealed class ConsoleReader(IConsoleSession session)
         timer.CancelAfter(timeout);
         try
         {
-            var count = await session.ReadAsync(buffer, timer.Token).ConfigureAwait(false);
+            var count = await session.ReadAsync(buffer, timer.Token);
             return count > 0 ? buffer.AsMemory(0, count) : throw new IOException("the console connection was closed");
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)

@@ -22,14 +22,14 @@ internal sealed class SolSession(Process process) : IConsoleSession
         try
         {
             session = new SolSession(ProcessRunner.Start(Command(bmc)));
-            await session.WaitActiveAsync(stop).ConfigureAwait(false);
+            await session.WaitActiveAsync(stop);
             return session;
         }
         catch (Exception error) when (error is IOException or OperationCanceledException)
         {
             if (session is not null)
             {
-                await session.DisposeAsync().ConfigureAwait(false);
+                await session.DisposeAsync();
             }
 
             stop.ThrowIfCancellationRequested();
@@ -63,8 +63,8 @@ internal sealed class SolSession(Process process) : IConsoleSession
         using var timeout = new CancellationTokenSource(CloseTimeout);
         try
         {
-            await process.StandardInput.BaseStream.DisposeAsync().ConfigureAwait(false);
-            await process.StandardOutput.BaseStream.CopyToAsync(Stream.Null, timeout.Token).ConfigureAwait(false);
+            await process.StandardInput.BaseStream.DisposeAsync();
+            await process.StandardOutput.BaseStream.CopyToAsync(Stream.Null, timeout.Token);
         }
         catch (Exception error) when (error is IOException or OperationCanceledException)
         {
@@ -83,7 +83,7 @@ internal sealed class SolSession(Process process) : IConsoleSession
         var (text, buffer) = ("", new byte[1024]);
         while (!Has("tcgetattr") && !Has("SOL Session operational"))
         {
-            var count = await ReadAsync(buffer, timeout.Token).ConfigureAwait(false);
+            var count = await ReadAsync(buffer, timeout.Token);
             if (count == 0 || text.Length > buffer.Length)
             {
                 var advice =

@@ -27,12 +27,12 @@ public sealed class DoctorRunner
         foreach (var check in CheckCatalog.All)
         {
             tasks.Add(Start(check, machine));
-            await WaitAsync(tasks[^1], HeadStart, deadline.Token).ConfigureAwait(false);
+            await WaitAsync(tasks[^1], HeadStart, deadline.Token);
         }
 
         var all = Task.WhenAll(tasks);
-        await WaitAsync(all, Timeout.InfiniteTimeSpan, deadline.Token).ConfigureAwait(false);
-        await WaitAsync(all, Grace, CancellationToken.None).ConfigureAwait(false);
+        await WaitAsync(all, Timeout.InfiniteTimeSpan, deadline.Token);
+        await WaitAsync(all, Grace, CancellationToken.None);
         stop.ThrowIfCancellationRequested();
         return
         [

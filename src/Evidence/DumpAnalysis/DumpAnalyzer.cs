@@ -31,17 +31,17 @@ public sealed class DumpAnalyzer(
     {
         do
         {
-            await DrainAsync(stop).ConfigureAwait(false);
-        } while (await due.Reader.ReadAsync(stop).ConfigureAwait(false));
+            await DrainAsync(stop);
+        } while (await due.Reader.ReadAsync(stop));
     }
 
     /// <summary>Marks analyses that ended with their rasd or node as stalled, until cancelled.</summary>
     public async Task WatchInterruptedAsync(CancellationToken stop)
     {
         using var timer = new PeriodicTimer(SweepEvery, clock);
-        while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
+        while (await timer.WaitForNextTickAsync(stop))
         {
-            await MarkInterruptedAsync(stop).ConfigureAwait(false);
+            await MarkInterruptedAsync(stop);
         }
     }
 
@@ -54,7 +54,7 @@ public sealed class DumpAnalyzer(
             return settings is null ? "dump_analysis is off" : "its dump_dirs hold no complete copy";
         }
 
-        await starting.WaitAsync(stop).ConfigureAwait(false);
+        await starting.WaitAsync(stop);
         try
         {
             var isQueued = queue.Contains(incident, name);
@@ -63,8 +63,8 @@ public sealed class DumpAnalyzer(
                 return isQueued ? null : $"{AnalysisQueue.JobsMax} analyses are queued; try again later";
             }
 
-            var status = await sink.ViewAsync(stop).ConfigureAwait(false);
-            var refusal = await sink.AttachAsync(incident, Running(job, status), null, stop).ConfigureAwait(false);
+            var status = await sink.ViewAsync(stop);
+            var refusal = await sink.AttachAsync(incident, Running(job, status), null, stop);
             if (refusal is null)
             {
                 queue.Add(job);
@@ -94,20 +94,18 @@ public sealed class DumpAnalyzer(
 
     internal async Task DrainAsync(CancellationToken stop)
     {
-        while ((queue.First ?? await ClaimAsync(stop).ConfigureAwait(false)) is { } job)
+        while ((queue.First ?? await ClaimAsync(stop)) is { } job)
         {
             try
             {
                 var started = clock.GetTimestamp();
                 var result = await BlockingCall
                     .StartAsync(() => Analyze(job.Dump.Core!, settings!, stop))
-                    .WaitAsync(stop)
-                    .ConfigureAwait(false);
+                    .WaitAsync(stop);
                 log(job.Incident, result.IsComplete, result.Summary, clock.GetElapsedTime(started));
-                if (await AttachAsync(job, result, stop).ConfigureAwait(false) is { } refusal)
+                if (await AttachAsync(job, result, stop) is { } refusal)
                 {
-                    await AttachAsync(job, new(false, $"Cannot attach the report: {refusal}"), stop)
-                        .ConfigureAwait(false);
+                    await AttachAsync(job, new(false, $"Cannot attach the report: {refusal}"), stop);
                 }
             }
             finally
@@ -120,10 +118,10 @@ public sealed class DumpAnalyzer(
 
     internal async Task MarkInterruptedAsync(CancellationToken stop)
     {
-        await starting.WaitAsync(stop).ConfigureAwait(false);
+        await starting.WaitAsync(stop);
         try
         {
-            var status = await sink.ViewAsync(stop).ConfigureAwait(false);
+            var status = await sink.ViewAsync(stop);
             var interrupted =
                 from incident in status.Book.Incidents.Values
                 from record in incident.Attachments
@@ -142,7 +140,7 @@ public sealed class DumpAnalyzer(
                     Summary =
                         $"rasd on {status.Nodes.NameOf(running.Collector)} stopped during the analysis; repeat it with rasctl events analyze {id}",
                 };
-                await sink.AttachAsync(id, stalled, null, stop).ConfigureAwait(false);
+                await sink.AttachAsync(id, stalled, null, stop);
             }
         }
         finally
@@ -158,10 +156,10 @@ public sealed class DumpAnalyzer(
 
     private async Task<AnalysisJob?> ClaimAsync(CancellationToken stop)
     {
-        await starting.WaitAsync(stop).ConfigureAwait(false);
+        await starting.WaitAsync(stop);
         try
         {
-            var status = await sink.ViewAsync(stop).ConfigureAwait(false);
+            var status = await sink.ViewAsync(stop);
             foreach (var job in queue.Visible)
             {
                 if (
@@ -169,7 +167,7 @@ public sealed class DumpAnalyzer(
                     && Recorded(status, job, AttachmentTypes.Dump)?.State == AttachmentStates.Complete
                     && Recorded(status, job, AttachmentTypes.Analysis) is null
                     && queue.TryOnce(job)
-                    && await sink.ClaimAsync(job.Incident, Running(job, status), stop).ConfigureAwait(false)
+                    && await sink.ClaimAsync(job.Incident, Running(job, status), stop)
                 )
                 {
                     queue.Add(job);
@@ -205,14 +203,13 @@ public sealed class DumpAnalyzer(
 
     private async Task<string?> AttachAsync(AnalysisJob job, AnalysisResult result, CancellationToken stop)
     {
-        var running = Running(job, await sink.ViewAsync(stop).ConfigureAwait(false));
+        var running = Running(job, await sink.ViewAsync(stop));
         var keepsEarlier = !result.IsComplete && running.Sha256.Length > 0;
         var ended = running with
         {
             State = result.IsComplete ? AttachmentStates.Complete : AttachmentStates.Failed,
             Summary = keepsEarlier ? $"{result.Summary}. The earlier report is kept" : result.Summary,
         };
-        return await sink.AttachAsync(job.Incident, ended, keepsEarlier ? null : result.Text, stop)
-            .ConfigureAwait(false);
+        return await sink.AttachAsync(job.Incident, ended, keepsEarlier ? null : result.Text, stop);
     }
 }

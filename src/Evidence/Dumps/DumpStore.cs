@@ -45,13 +45,13 @@ public sealed class DumpStore(
         using var timer = new PeriodicTimer(PollEvery, clock);
         do
         {
-            await PollAsync(stop).ConfigureAwait(false);
-        } while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
+            await PollAsync(stop);
+        } while (await timer.WaitForNextTickAsync(stop));
     }
 
     internal async Task PollAsync(CancellationToken stop)
     {
-        var status = await sink.ViewAsync(stop).ConfigureAwait(false);
+        var status = await sink.ViewAsync(stop);
         if (status.Book.Open.Values.SelectMany(ids => ids).Any(id => status.Book.Incidents[id].Kind.IsFatal()))
         {
             busyUntil = Now + FullScanEvery;
@@ -62,14 +62,16 @@ public sealed class DumpStore(
         {
             fullScanDue = isFull ? Now + FullScanEvery : fullScanDue;
             (earlierConditions, conditions) = (conditions, []);
-            await TryAsync(ScanAsync(status.Nodes, isFull, stop)).ConfigureAwait(false);
+            await TryAsync(ScanAsync(status.Nodes, isFull, stop));
         }
     }
 
     private async Task ScanAsync(INodeDirectory topology, bool isFull, CancellationToken stop)
     {
-        var scan = await OnOwnThreadAsync(() => scanner.Scan(name => topology.FindNode(name) is not null, isFull), stop)
-            .ConfigureAwait(false);
+        var scan = await OnOwnThreadAsync(
+            () => scanner.Scan(name => topology.FindNode(name) is not null, isFull),
+            stop
+        );
         var now = Now;
         dumps = scan.Dumps.ToDictionary(
             dump => dump.Directory,
@@ -87,7 +89,7 @@ public sealed class DumpStore(
             Report(DumpEvent.LowSpace, root, $" has only {scan.FreeBytes >> 20} MiB free");
         }
 
-        var status = await sink.ViewAsync(stop).ConfigureAwait(false);
+        var status = await sink.ViewAsync(stop);
         foreach (var group in dumps.Values.GroupBy(progress => DumpMatch.NodeOf(progress.Dump, status, resolve)))
         {
             if (group.Key is not { } node)
@@ -100,18 +102,11 @@ public sealed class DumpStore(
             foreach (var progress in group.Where(progress => !progress.IsRefused))
             {
                 await TryAsync(
-                        FollowAsync(
-                            progress,
-                            failures,
-                            status.Book.Lives.GetValueOrDefault(node)?.Current.Boot,
-                            now,
-                            stop
-                        )
-                    )
-                    .ConfigureAwait(false);
+                    FollowAsync(progress, failures, status.Book.Lives.GetValueOrDefault(node)?.Current.Boot, now, stop)
+                );
             }
 
-            await TryAsync(PruneAsync(group.Select(progress => progress.Dump), stop)).ConfigureAwait(false);
+            await TryAsync(PruneAsync(group.Select(progress => progress.Dump), stop));
         }
 
         Analyzer?.Offer(
@@ -124,7 +119,7 @@ public sealed class DumpStore(
         );
         if (scan.Problems.Count == 0)
         {
-            await MarkDeletedAsync(status, stop).ConfigureAwait(false);
+            await MarkDeletedAsync(status, stop);
         }
     }
 
@@ -151,8 +146,7 @@ public sealed class DumpStore(
         if (state is not null)
         {
             var attachment = DumpAttachments.Of(dump, state, incident, nowUnixMs);
-            progress.IsRefused =
-                await sink.AttachAsync(incident.Id, attachment, null, stop).ConfigureAwait(false) is not null;
+            progress.IsRefused = await sink.AttachAsync(incident.Id, attachment, null, stop) is not null;
         }
 
         // kdump finishes the log before it starts the vmcore.
@@ -163,11 +157,10 @@ public sealed class DumpStore(
             && DumpMatch.Recorded(incident, AttachmentTypes.KernelLog, dump.Name) is null
         )
         {
-            var text = await OnOwnThreadAsync(() => DumpScanner.ReadLog(path), stop).ConfigureAwait(false);
+            var text = await OnOwnThreadAsync(() => DumpScanner.ReadLog(path), stop);
             var attachment = DumpAttachments.LogOf(dump, incident, nowUnixMs);
             progress.IsRefused |=
-                await sink.AttachLogAsync(incident.Id, attachment, text, classifier, stop).ConfigureAwait(false)
-                    is not null;
+                await sink.AttachLogAsync(incident.Id, attachment, text, classifier, stop) is not null;
         }
     }
 
@@ -181,14 +174,13 @@ public sealed class DumpStore(
             log(
                 DumpEvent.Deleted,
                 await OnOwnThreadAsync(
-                        () =>
-                        {
-                            scanner.DeleteCore(dump);
-                            return dump.Core!;
-                        },
-                        stop
-                    )
-                    .ConfigureAwait(false)
+                    () =>
+                    {
+                        scanner.DeleteCore(dump);
+                        return dump.Core!;
+                    },
+                    stop
+                )
             );
         }
     }
@@ -218,7 +210,7 @@ public sealed class DumpStore(
             );
         foreach (var (incident, attachment) in missing)
         {
-            await sink.AttachAsync(incident, attachment, null, stop).ConfigureAwait(false);
+            await sink.AttachAsync(incident, attachment, null, stop);
         }
     }
 
@@ -249,7 +241,7 @@ public sealed class DumpStore(
     {
         try
         {
-            await step.ConfigureAwait(false);
+            await step;
         }
         catch (Exception error) when (error is not (OperationCanceledException or OutOfMemoryException))
         {
@@ -264,13 +256,13 @@ public sealed class DumpStore(
         var task = BlockingCall.StartAsync(operation);
         try
         {
-            return await task.WaitAsync(HungAfter, clock, stop).ConfigureAwait(false);
+            return await task.WaitAsync(HungAfter, clock, stop);
         }
         catch (TimeoutException)
         {
             Report(DumpEvent.Unavailable, $"{root}: no answer for {HungAfter.TotalSeconds} seconds");
             earlierConditions.Remove((DumpEvent.Watching, root));
-            return await task.WaitAsync(stop).ConfigureAwait(false);
+            return await task.WaitAsync(stop);
         }
     }
 }

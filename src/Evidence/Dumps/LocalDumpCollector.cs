@@ -26,10 +26,10 @@ public sealed class LocalDumpCollector(
     public async Task CollectAsync(ClusterView view, CancellationToken stop)
     {
         var failures = IncidentMatch.Failures(view.Book, view.Node).Where(static one => !one.IsOpen).ToList();
-        var dumps = await ReadAsync(Scan, stop).ConfigureAwait(false) ?? [];
+        var dumps = await ReadAsync(Scan, stop) ?? [];
         foreach (var (dump, incident) in Match(dumps, failures))
         {
-            await AttachAsync(dump, incident, stop).ConfigureAwait(false);
+            await AttachAsync(dump, incident, stop);
         }
     }
 
@@ -67,18 +67,17 @@ public sealed class LocalDumpCollector(
         if (DumpMatch.Recorded(incident, AttachmentTypes.Dump, dump.Name) is null)
         {
             var state = dump.State == AttachmentStates.Incomplete ? AttachmentStates.Stalled : dump.State;
-            await sink.AttachAsync(incident.Id, DumpAttachments.Of(dump, state, incident, nowUnixMs), null, stop)
-                .ConfigureAwait(false);
+            await sink.AttachAsync(incident.Id, DumpAttachments.Of(dump, state, incident, nowUnixMs), null, stop);
         }
 
         if (
             dump.Log is { } path
             && DumpMatch.Recorded(incident, AttachmentTypes.KernelLog, dump.Name) is null
-            && await ReadAsync(() => DumpScanner.ReadLog(path), stop).ConfigureAwait(false) is { } text
+            && await ReadAsync(() => DumpScanner.ReadLog(path), stop) is { } text
         )
         {
             var log = DumpAttachments.LogOf(dump, incident, nowUnixMs);
-            await sink.AttachLogAsync(incident.Id, log, text, classifier.Analyze(text), stop).ConfigureAwait(false);
+            await sink.AttachLogAsync(incident.Id, log, text, classifier.Analyze(text), stop);
         }
     }
 
@@ -106,9 +105,7 @@ public sealed class LocalDumpCollector(
     {
         try
         {
-            return isHung
-                ? null
-                : await BlockingCall.StartAsync(read).WaitAsync(HungAfter, clock, stop).ConfigureAwait(false);
+            return isHung ? null : await BlockingCall.StartAsync(read).WaitAsync(HungAfter, clock, stop);
         }
         catch (TimeoutException)
         {

@@ -29,12 +29,12 @@ public sealed class FenceKdumpListener(IEvidenceSink sink, PendingEvidence pendi
         var (secondEnds, packets) = (0L, 0);
         while (true)
         {
-            var received = await socket.ReceiveFromAsync(buffer, any, stop).ConfigureAwait(false);
+            var received = await socket.ReceiveFromAsync(buffer, any, stop);
             if (++packets > PacketsPerSecond && secondEnds - Environment.TickCount64 is > 0 and var leftMs)
             {
                 // The kernel drops the excess at no cost to rasd.
                 count("throttled");
-                await Task.Delay((int)leftMs, stop).ConfigureAwait(false);
+                await Task.Delay((int)leftMs, stop);
             }
 
             if (Environment.TickCount64 >= secondEnds)
@@ -49,10 +49,10 @@ public sealed class FenceKdumpListener(IEvidenceSink sink, PendingEvidence pendi
                 continue;
             }
 
-            status ??= await sink.ViewAsync(stop).ConfigureAwait(false);
+            status ??= await sink.ViewAsync(stop);
             var address = ((IPEndPoint)received.RemoteEndPoint).Address;
             address = address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
-            var sender = await senders.FindAsync(status.Nodes, address, stop).ConfigureAwait(false);
+            var sender = await senders.FindAsync(status.Nodes, address, stop);
             count(sender is null ? "unknown_sender" : "received");
             if (sender is { } node && seen.Add(node))
             {

@@ -28,9 +28,8 @@ internal sealed class SenderAddresses(Func<string, IPAddress[]> resolve)
         if (!ReferenceEquals(nodes, resolved) || Environment.TickCount64 > expires)
         {
             entries = await Task.WhenAll(
-                    nodes.Nodes.SelectMany(node => node.Dies.Select(die => ResolveAsync(node.Id, die.Grpc.Host, stop)))
-                )
-                .ConfigureAwait(false);
+                nodes.Nodes.SelectMany(node => node.Dies.Select(die => ResolveAsync(node.Id, die.Grpc.Host, stop)))
+            );
             (resolved, expires) = (nodes, Environment.TickCount64 + 60_000);
         }
 
@@ -61,7 +60,7 @@ internal sealed class SenderAddresses(Func<string, IPAddress[]> resolve)
                 TaskCreationOptions.LongRunning,
                 TaskScheduler.Default
             );
-            return (node, await lookup.WaitAsync(TimeSpan.FromSeconds(5), stop).ConfigureAwait(false));
+            return (node, await lookup.WaitAsync(TimeSpan.FromSeconds(5), stop));
         }
         catch (Exception error) when (error is SocketException or TimeoutException)
         {

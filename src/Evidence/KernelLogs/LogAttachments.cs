@@ -46,7 +46,7 @@ public static class LogAttachments
                 Signature = crash.Signature,
                 Note = crash.Note,
             };
-            refusal = await sink.AttachAsync(incident, trace, crash.Trace, stop).ConfigureAwait(false);
+            refusal = await sink.AttachAsync(incident, trace, crash.Trace, stop);
             log = log with { Task = null };
         }
         else if (crash.Note.Length > 0)
@@ -54,6 +54,6 @@ public static class LogAttachments
             log = log with { Note = crash.Note };
         }
 
-        return await sink.AttachAsync(incident, log, text, stop).ConfigureAwait(false) ?? refusal;
+        return await sink.AttachAsync(incident, log, text, stop) ?? refusal;
     }
 }

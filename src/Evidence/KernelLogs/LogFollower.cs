@@ -62,9 +62,9 @@ public sealed class LogFollower(
     {
         using var both = CancellationTokenSource.CreateLinkedTokenSource(stop);
         Task[] loops = [WatchAsync(both.Token), PublishEverySecondAsync(both.Token)];
-        await Task.WhenAny(loops).ConfigureAwait(false);
-        await both.CancelAsync().ConfigureAwait(false);
-        await Task.WhenAll(loops).ConfigureAwait(false);
+        await Task.WhenAny(loops);
+        await both.CancelAsync();
+        await Task.WhenAll(loops);
     }
 
     internal void Observe(NodeId observer, IncidentBook book)
@@ -143,16 +143,16 @@ public sealed class LogFollower(
             if (MarksPanics && crash.IsPanic && incident.Kind == EventKind.Silent)
             {
                 var panic = log with { Type = AttachmentTypes.Panic, Summary = "The kernel printed a panic" };
-                await sink.AttachAsync(incident.Id, panic, null, stop).ConfigureAwait(false);
+                await sink.AttachAsync(incident.Id, panic, null, stop);
             }
 
-            await sink.AttachLogAsync(incident.Id, log, text, crash, stop).ConfigureAwait(false);
+            await sink.AttachLogAsync(incident.Id, log, text, crash, stop);
         }
     }
 
     private async Task WatchAsync(CancellationToken stop)
     {
-        await foreach (var status in sink.WatchViewAsync(stop).ConfigureAwait(false))
+        await foreach (var status in sink.WatchViewAsync(stop))
         {
             Observe(status.Node, status.Book);
         }
@@ -161,9 +161,9 @@ public sealed class LogFollower(
     private async Task PublishEverySecondAsync(CancellationToken stop)
     {
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), clock);
-        while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
+        while (await timer.WaitForNextTickAsync(stop))
         {
-            await PublishAsync(stop).ConfigureAwait(false);
+            await PublishAsync(stop);
         }
     }
 

@@ -47,11 +47,8 @@ public sealed class PowerAgent(string program, IReadOnlyList<string> options, st
 
     internal async Task<bool> IsOnAsync(BmcTarget bmc, CancellationToken stop)
     {
-        var reader = Open(bmc);
-        await using (reader.ConfigureAwait(false))
-        {
-            return await reader.IsOnAsync(stop).ConfigureAwait(false);
-        }
+        await using var reader = Open(bmc);
+        return await reader.IsOnAsync(stop);
     }
 
     /// <summary>The log's end, and its records unless it still ends at <paramref name="known"/>.</summary>
@@ -61,11 +58,8 @@ public sealed class PowerAgent(string program, IReadOnlyList<string> options, st
         CancellationToken stop
     )
     {
-        var reader = Open(bmc);
-        await using (reader.ConfigureAwait(false))
-        {
-            return await ReadLogAsync(reader, known, stop).ConfigureAwait(false);
-        }
+        await using var reader = Open(bmc);
+        return await ReadLogAsync(reader, known, stop);
     }
 
     /// <summary>Every log that may show a restart since <paramref name="known"/>, and why the event log is incomplete.</summary>
@@ -76,20 +70,17 @@ public sealed class PowerAgent(string program, IReadOnlyList<string> options, st
         CancellationToken stop
     )
     {
-        var reader = Open(bmc);
-        await using (reader.ConfigureAwait(false))
-        {
-            var (position, records) = await ReadLogAsync(reader, known, stop).ConfigureAwait(false);
-            var others = await reader.ReadRestartLogsAsync(age, stop).ConfigureAwait(false);
-            return ([new(position.Clock, known?.After(records) ?? records), .. others], position.Gap);
-        }
+        await using var reader = Open(bmc);
+        var (position, records) = await ReadLogAsync(reader, known, stop);
+        var others = await reader.ReadRestartLogsAsync(age, stop);
+        return ([new(position.Clock, known?.After(records) ?? records), .. others], position.Gap);
     }
 
     /// <summary>Whether the agent finds the power on.</summary>
     internal async Task<bool> StatusAsync(BmcTarget bmc, CancellationToken stop)
     {
         // Exit code 2 alone can also mean bad arguments.
-        var result = await ProcessRunner.RunAsync(Command(bmc, "status"), StatusTimeout, stop).ConfigureAwait(false);
+        var result = await ProcessRunner.RunAsync(Command(bmc, "status"), StatusTimeout, stop);
         return (result.ExitCode, result.Output.Trim()) switch
         {
             (0, "Status: ON") => true,
@@ -109,13 +100,13 @@ public sealed class PowerAgent(string program, IReadOnlyList<string> options, st
         CancellationToken stop
     )
     {
-        var position = await reader.ReadPositionAsync(stop).ConfigureAwait(false);
-        return (position, position.HasNewsSince(known) ? await reader.ListAsync(stop).ConfigureAwait(false) : []);
+        var position = await reader.ReadPositionAsync(stop);
+        return (position, position.HasNewsSince(known) ? await reader.ListAsync(stop) : []);
     }
 
     private async Task SwitchAsync(BmcTarget bmc, string action, CancellationToken stop)
     {
-        var result = await ProcessRunner.RunAsync(Command(bmc, action), SwitchTimeout, stop).ConfigureAwait(false);
+        var result = await ProcessRunner.RunAsync(Command(bmc, action), SwitchTimeout, stop);
         if (result.ExitCode != 0)
         {
             throw bmc.Failure(NameFor(bmc), result);
@@ -185,11 +176,8 @@ public sealed class PowerAgent(string program, IReadOnlyList<string> options, st
         {
             var port = bmc.Address.Port == BmcTarget.IpmiPort ? 443 : bmc.Address.Port;
             HostPort.TryParse(bmc.Address.ToShortString(bmc.Address.Port), port, out var address);
-            var reader = agent.Open(bmc with { Address = address, IsRedfish = true });
-            await using (reader.ConfigureAwait(false))
-            {
-                return await read(reader).ConfigureAwait(false);
-            }
+            await using var reader = agent.Open(bmc with { Address = address, IsRedfish = true });
+            return await read(reader);
         }
     }
 }

@@ -28,53 +28,51 @@ public sealed class PowerCycler(
     /// <exception cref="IOException">The BMC or the console failed, and nothing was done.</exception>
     internal async Task<Outcome> TryAsync(TopologyNode node, Incident incident, CancellationToken stop)
     {
-        var bmc = await FindVerifiedAsync(node, stop).ConfigureAwait(false);
-        if (await FindRestartAsync(bmc, incident, stop).ConfigureAwait(false) is { } early)
+        var bmc = await FindVerifiedAsync(node, stop);
+        if (await FindRestartAsync(bmc, incident, stop) is { } early)
         {
             return (false, early);
         }
 
-        if (await InspectAsync(node, bmc, stop).ConfigureAwait(false) is { } finding)
+        if (await InspectAsync(node, bmc, stop) is { } finding)
         {
-            return await SpareAsync(incident, finding, stop).ConfigureAwait(false);
+            return await SpareAsync(incident, finding, stop);
         }
 
         var (inspected, how) = (Stopwatch.StartNew(), $"the node through {agent.NameFor(bmc)} and {bmc}");
-        if (await FindRestartAsync(bmc, incident, stop).ConfigureAwait(false) is { } late)
+        if (await FindRestartAsync(bmc, incident, stop) is { } late)
         {
             return (false, late);
         }
 
-        if (await CheckAsync(incident, null, stop).ConfigureAwait(false) is { } objection)
+        if (await CheckAsync(incident, null, stop) is { } objection)
         {
             return (false, $"not started: {objection}");
         }
 
         if (settings.IsDryRun)
         {
-            return await EndAsync(incident, DryRun, $"dry run: would power cycle {how}", "", stop)
-                .ConfigureAwait(false);
+            return await EndAsync(incident, DryRun, $"dry run: would power cycle {how}", "", stop);
         }
 
         // It does not matter which node queues the incident.
-        await sink.ClaimAsync(incident.Id, Step(Queued, "the node is due for a power cycle"), stop)
-            .ConfigureAwait(false);
-        if (await CheckAsync(incident, Queued, stop).ConfigureAwait(false) is { } reason)
+        await sink.ClaimAsync(incident.Id, Step(Queued, "the node is due for a power cycle"), stop);
+        if (await CheckAsync(incident, Queued, stop) is { } reason)
         {
             return (false, $"not started: {reason}");
         }
 
-        return await sink.ClaimAsync(incident.Id, Step(Cycle, $"power cycling {how}"), stop).ConfigureAwait(false)
-            ? await CycleAsync(node, incident, bmc, inspected, stop).ConfigureAwait(false)
+        return await sink.ClaimAsync(incident.Id, Step(Cycle, $"power cycling {how}"), stop)
+            ? await CycleAsync(node, incident, bmc, inspected, stop)
             : (false, "not started: another node has started, or the incident takes no attachment");
     }
 
     /// <summary>Rules out a power cycle for the rest of the incident.</summary>
     internal async Task<Outcome> SpareAsync(Incident incident, string reason, CancellationToken stop)
     {
-        var view = await sink.ViewAsync(stop).ConfigureAwait(false);
+        var view = await sink.ViewAsync(stop);
         return HangRules.Step(view.Book.Incidents.GetValueOrDefault(incident.Id, incident), Cycle) is null
-            ? await EndAsync(incident, Spared, $"no power cycle: {reason}", "", stop).ConfigureAwait(false)
+            ? await EndAsync(incident, Spared, $"no power cycle: {reason}", "", stop)
             : (true, "not started: another node has started");
     }
 
@@ -89,8 +87,8 @@ public sealed class PowerCycler(
     {
         try
         {
-            var bmc = await FindVerifiedAsync(node, stop).ConfigureAwait(false);
-            if (await agent.StatusAsync(bmc, stop).ConfigureAwait(false))
+            var bmc = await FindVerifiedAsync(node, stop);
+            if (await agent.StatusAsync(bmc, stop))
             {
                 if (failure is not null && OffMayFollow(incident, Now))
                 {
@@ -98,25 +96,24 @@ public sealed class PowerCycler(
                 }
 
                 var state = failure is null ? AttachmentStates.Complete : AttachmentStates.Failed;
-                return await EndAsync(incident, Cycled, failure ?? "power cycled the node", state, stop)
-                    .ConfigureAwait(false);
+                return await EndAsync(incident, Cycled, failure ?? "power cycled the node", state, stop);
             }
 
-            var view = await sink.ViewAsync(stop).ConfigureAwait(false);
+            var view = await sink.ViewAsync(stop);
             var current = view.Book.Incidents.GetValueOrDefault(incident.Id, incident);
             if (ObjectionToSwitchingOn(view, current, Now) is { } objection)
             {
                 throw new IOException($"it is not switched on, because {objection}");
             }
 
-            await agent.SwitchOnAsync(bmc, stop).ConfigureAwait(false);
+            await agent.SwitchOnAsync(bmc, stop);
             const string summary = "power cycled the node; switching it on took another attempt";
-            return await EndAsync(incident, Cycled, summary, AttachmentStates.Complete, stop).ConfigureAwait(false);
+            return await EndAsync(incident, Cycled, summary, AttachmentStates.Complete, stop);
         }
         catch (IOException error)
         {
             var summary = $"the node may be left off: {error.Message}";
-            await sink.ClaimAsync(incident.Id, Step(LeftOff, summary), stop).ConfigureAwait(false);
+            await sink.ClaimAsync(incident.Id, Step(LeftOff, summary), stop);
             return (false, summary);
         }
     }
@@ -139,46 +136,43 @@ public sealed class PowerCycler(
         {
             // A commit waits for as long as there is no master, which can outdate the inspection.
             var warrant = new Warrant("power recovery", $"incident {incident.Id}", Now);
-            var objection = await sink.AuditAsync("power", node.Id, "cycle", warrant, stop).ConfigureAwait(false)
-                ?? await CheckAsync(incident, Cycle, stop).ConfigureAwait(false);
+            var objection = await sink.AuditAsync("power", node.Id, "cycle", warrant, stop)
+                ?? await CheckAsync(incident, Cycle, stop);
             while (objection is null && inspected.Elapsed > InspectionLife)
             {
-                objection = await monitor.ConfirmAsync(node.Id, bmc, stop).ConfigureAwait(false)
-                    ?? await InspectAsync(node, bmc, stop).ConfigureAwait(false);
+                objection = await monitor.ConfirmAsync(node.Id, bmc, stop) ?? await InspectAsync(node, bmc, stop);
                 inspected.Restart();
-                objection ??= await CheckAsync(incident, Cycle, stop).ConfigureAwait(false);
+                objection ??= await CheckAsync(incident, Cycle, stop);
             }
 
             if (objection is not null)
             {
-                return await FailAsync(incident, $"no power cycle: {objection}", stop).ConfigureAwait(false);
+                return await FailAsync(incident, $"no power cycle: {objection}", stop);
             }
         }
         catch (IOException error)
         {
-            return await FailAsync(incident, $"the power cycle failed: {error.Message}", stop).ConfigureAwait(false);
+            return await FailAsync(incident, $"the power cycle failed: {error.Message}", stop);
         }
 
         string? failure = null;
         try
         {
-            await agent.CycleAsync(bmc, stop).ConfigureAwait(false);
+            await agent.CycleAsync(bmc, stop);
         }
         catch (IOException error)
         {
             failure = $"the power cycle failed: {error.Message}";
-            await sink.ClaimAsync(incident.Id, Step(Unconfirmed, failure), stop).ConfigureAwait(false);
+            await sink.ClaimAsync(incident.Id, Step(Unconfirmed, failure), stop);
         }
 
-        return await EnsureOnAsync(node, incident, failure, stop).ConfigureAwait(false);
+        return await EnsureOnAsync(node, incident, failure, stop);
     }
 
     private async Task<BmcTarget> FindVerifiedAsync(TopologyNode node, CancellationToken stop)
     {
-        var (bmc, _) = await monitor.FindAsync(node, stop).ConfigureAwait(false);
-        return await monitor.ConfirmAsync(node.Id, bmc, stop).ConfigureAwait(false) is { } doubt
-            ? throw new IOException(doubt)
-            : bmc;
+        var (bmc, _) = await monitor.FindAsync(node, stop);
+        return await monitor.ConfirmAsync(node.Id, bmc, stop) is { } doubt ? throw new IOException(doubt) : bmc;
     }
 
     /// <summary>Records a restart that the incident does not have yet, which starts the delay again on every server.</summary>
@@ -191,7 +185,7 @@ public sealed class PowerCycler(
         }
 
         var before = monitor.Before(incident, bmc)?.Position;
-        var (logs, gap) = await agent.ReadRestartLogsAsync(bmc, before, settings.Delay, stop).ConfigureAwait(false);
+        var (logs, gap) = await agent.ReadRestartLogsAsync(bmc, before, settings.Delay, stop);
         if (RestartWatch.Find(logs, settings.Delay) is not { } restart)
         {
             return gap == ""
@@ -208,45 +202,41 @@ public sealed class PowerCycler(
             return null;
         }
 
-        await sink.AttachAsync(incident.Id, step, null, stop).ConfigureAwait(false);
+        await sink.AttachAsync(incident.Id, step, null, stop);
         return summary;
     }
 
     /// <summary>What the machine itself says against a cycle; null: nothing.</summary>
     private async Task<string?> InspectAsync(TopologyNode node, BmcTarget bmc, CancellationToken stop)
     {
-        if (!await ports.ReserveAsync(node.Id, stop).ConfigureAwait(false))
+        if (!await ports.ReserveAsync(node.Id, stop))
         {
             throw new IOException("somebody is sending SysRq to the node");
         }
 
         try
         {
-            var port = await ports.FindAsync(node, "", stop).ConfigureAwait(false)
-                ?? throw new IOException("the node has no console");
-            if (ProofRules.Doubt(await sink.ViewAsync(stop).ConfigureAwait(false), node.Id, port) is { } doubt)
+            var port = await ports.FindAsync(node, "", stop) ?? throw new IOException("the node has no console");
+            if (ProofRules.Doubt(await sink.ViewAsync(stop), node.Id, port) is { } doubt)
             {
                 throw new IOException($"the console is not verified: {doubt}");
             }
 
             // The agent would switch on a node that is off, so the power is read last too.
-            return await CheckPowerAsync().ConfigureAwait(false)
-                ?? await HangProbe.FindLifeAsync(port, stop).ConfigureAwait(false)
-                ?? await CheckPowerAsync().ConfigureAwait(false);
+            return await CheckPowerAsync() ?? await HangProbe.FindLifeAsync(port, stop) ?? await CheckPowerAsync();
         }
         finally
         {
             ports.Release(node.Id);
         }
 
-        async Task<string?> CheckPowerAsync() =>
-            await agent.StatusAsync(bmc, stop).ConfigureAwait(false) ? null : "the node is powered off";
+        async Task<string?> CheckPowerAsync() => await agent.StatusAsync(bmc, stop) ? null : "the node is powered off";
     }
 
     /// <summary>Waits for a master and for the step to reach this node's log, then applies all rules again.</summary>
     private async Task<string?> CheckAsync(Incident incident, string? step, CancellationToken stop)
     {
-        await foreach (var view in sink.WatchViewAsync(stop).ConfigureAwait(false))
+        await foreach (var view in sink.WatchViewAsync(stop))
         {
             if (view.Book.Incidents.GetValueOrDefault(incident.Id) is not { IsOpen: true } current)
             {
@@ -277,7 +267,7 @@ public sealed class PowerCycler(
         CancellationToken stop
     )
     {
-        await sink.ClaimAsync(incident.Id, Step(step, summary) with { State = state }, stop).ConfigureAwait(false);
+        await sink.ClaimAsync(incident.Id, Step(step, summary) with { State = state }, stop);
         return (true, summary);
     }
 }

@@ -18,7 +18,7 @@ public sealed class PowerQuery(IEvidenceSink sink, BmcMonitor monitor, PowerAgen
         CancellationToken stop
     )
     {
-        if (!await slots.WaitAsync(QueueTimeout, stop).ConfigureAwait(false))
+        if (!await slots.WaitAsync(QueueTimeout, stop))
         {
             return ("", null, "too many power queries are waiting for BMCs; try again", false);
         }
@@ -26,11 +26,11 @@ public sealed class PowerQuery(IEvidenceSink sink, BmcMonitor monitor, PowerAgen
         BmcTarget? bmc = null;
         try
         {
-            (bmc, _) = await monitor.FindAsync(node, stop).ConfigureAwait(false);
-            var unverified = await monitor.ConfirmAsync(node.Id, bmc, stop).ConfigureAwait(false);
-            var before = await sink.ViewAsync(stop).ConfigureAwait(false);
-            var isOn = await agent.IsOnAsync(bmc, stop).ConfigureAwait(false);
-            var after = await sink.ViewAsync(stop).ConfigureAwait(false);
+            (bmc, _) = await monitor.FindAsync(node, stop);
+            var unverified = await monitor.ConfirmAsync(node.Id, bmc, stop);
+            var before = await sink.ViewAsync(stop);
+            var isOn = await agent.IsOnAsync(bmc, stop);
+            var after = await sink.ViewAsync(stop);
             var doubt = isOn ? "the power is on" : Doubt(before, node.Id) ?? Doubt(after, node.Id) ?? unverified;
             return ($"{bmc.Address}", isOn, doubt, unverified is not null);
         }

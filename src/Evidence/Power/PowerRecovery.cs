@@ -43,11 +43,11 @@ public sealed class PowerRecovery(
         while (true)
         {
             var isIdle = action.IsCompleted;
-            var view = await sink.ViewAsync(stop).ConfigureAwait(false);
+            var view = await sink.ViewAsync(stop);
             Observe(view);
             if (isIdle)
             {
-                await action.ConfigureAwait(false);
+                await action;
                 var queued = new Lazy<List<Incident>>(() => QueuedIn(view.Book));
                 action = candidates
                     .Values.OrderBy(one => one.QuietSince)
@@ -60,7 +60,7 @@ public sealed class PowerRecovery(
                 .Values.Where(one => one.Obstacle is not null)
                 .Select(one => $"{one.Node.Name} (incident {one.Incident.Id}): {one.Obstacle}")
                 .FirstOrDefault();
-            await Task.Delay(Interval, stop).ConfigureAwait(false);
+            await Task.Delay(Interval, stop);
         }
     }
 
@@ -186,7 +186,7 @@ public sealed class PowerRecovery(
     {
         try
         {
-            (one.IsDone, var summary) = await action.ConfigureAwait(false);
+            (one.IsDone, var summary) = await action;
             Note(one, summary);
         }
         catch (IOException error)

@@ -68,8 +68,7 @@ public sealed class PstoreCollector
                 TaskCreationOptions.LongRunning,
                 TaskScheduler.Default
             )
-            .WaitAsync(stop)
-            .ConfigureAwait(false);
+            .WaitAsync(stop);
         var used = earlier
             .SelectMany(static other => other.Attachments)
             .Select(static record => record.Attachment.Sha256)
@@ -96,19 +95,17 @@ public sealed class PstoreCollector
         {
             crash = classifier.Analyze(dump.Text).For(incident);
             await AttachAsync(
-                    dump,
-                    AttachmentTypes.KernelLog,
-                    $"Kernel log saved at the {dump.Reason.ToLowerInvariant()}",
-                    crash
-                )
-                .ConfigureAwait(false);
+                dump,
+                AttachmentTypes.KernelLog,
+                $"Kernel log saved at the {dump.Reason.ToLowerInvariant()}",
+                crash
+            );
         }
 
         if (console is not null)
         {
             crash = crash.Cause.Length > 0 ? CrashReport.None : classifier.Analyze(console.Text).For(incident);
-            await AttachAsync(console, AttachmentTypes.Console, "Console output of the previous boot", crash)
-                .ConfigureAwait(false);
+            await AttachAsync(console, AttachmentTypes.Console, "Console output of the previous boot", crash);
         }
 
         return (dump ?? console) is not null;

@@ -30,13 +30,13 @@ public sealed class QmpCollector(NodeId node, string path, IEvidenceSink sink, P
             try
             {
                 using var connection = new QmpConnection();
-                await connection.OpenAsync(path, stop).ConfigureAwait(false);
+                await connection.OpenAsync(path, stop);
                 while (true)
                 {
-                    var message = await connection.NextAsync(stop).ConfigureAwait(false);
+                    var message = await connection.NextAsync(stop);
                     ReportChange(StateChanged, message.RunState);
-                    await CollectAsync(message, stop).ConfigureAwait(false);
-                    await Task.Delay(Pace, stop).ConfigureAwait(false);
+                    await CollectAsync(message, stop);
+                    await Task.Delay(Pace, stop);
                 }
             }
             catch (Exception error) when (error is IOException or SocketException or InvalidDataException)
@@ -47,7 +47,7 @@ public sealed class QmpCollector(NodeId node, string path, IEvidenceSink sink, P
                 );
             }
 
-            await Task.Delay(Retry, stop).ConfigureAwait(false);
+            await Task.Delay(Retry, stop);
         }
 
         void ReportChange(Action<string> report, string text)
@@ -66,7 +66,7 @@ public sealed class QmpCollector(NodeId node, string path, IEvidenceSink sink, P
             return;
         }
 
-        var status = await sink.ViewAsync(stop).ConfigureAwait(false);
+        var status = await sink.ViewAsync(stop);
         if (message.RunState.Length == 0)
         {
             EventSeen(evidence.Summary);

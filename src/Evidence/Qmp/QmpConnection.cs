@@ -16,24 +16,24 @@ internal sealed class QmpConnection : IDisposable
     /// <summary>Negotiates, and asks for the run state, which holds what happened before.</summary>
     public async Task OpenAsync(string path, CancellationToken stop)
     {
-        await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), stop).ConfigureAwait(false);
+        await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), stop);
         buffer = new byte[64 * 1024];
-        _ = await ReadAsync(ReplyLimit, stop).ConfigureAwait(false)
+        _ = await ReadAsync(ReplyLimit, stop)
             ?? throw new IOException("no greeting; a monitor serves one client, so give rasd its own");
-        await SendAsync("qmp_capabilities", stop).ConfigureAwait(false);
-        await SendAsync("query-status", stop).ConfigureAwait(false);
+        await SendAsync("qmp_capabilities", stop);
+        await SendAsync("query-status", stop);
     }
 
     /// <summary>The next event or reply. When the monitor is idle, that is the run state.</summary>
     public async Task<QmpMessage> NextAsync(CancellationToken stop)
     {
-        if (await ReadAsync(Idle, stop).ConfigureAwait(false) is { } message)
+        if (await ReadAsync(Idle, stop) is { } message)
         {
             return message;
         }
 
-        await SendAsync("query-status", stop).ConfigureAwait(false);
-        return await ReadAsync(ReplyLimit, stop).ConfigureAwait(false) ?? throw new IOException("QEMU does not answer");
+        await SendAsync("query-status", stop);
+        return await ReadAsync(ReplyLimit, stop) ?? throw new IOException("QEMU does not answer");
     }
 
     public void Dispose() => socket.Dispose();
@@ -55,7 +55,7 @@ internal sealed class QmpConnection : IDisposable
 
             try
             {
-                var count = await socket.ReceiveAsync(buffer.AsMemory(length), timeout.Token).ConfigureAwait(false);
+                var count = await socket.ReceiveAsync(buffer.AsMemory(length), timeout.Token);
                 length += count > 0 ? count : throw new IOException("QEMU closed the connection");
             }
             catch (OperationCanceledException) when (!stop.IsCancellationRequested)

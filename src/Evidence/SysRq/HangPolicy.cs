@@ -31,19 +31,19 @@ public sealed class HangPolicy(
     {
         while (true)
         {
-            var status = await sink.ViewAsync(stop).ConfigureAwait(false);
+            var status = await sink.ViewAsync(stop);
             var open = HangRules.OpenIncidents(status.Book).ToList();
             candidates.Keys.Except(open.Select(incident => incident.Id)).ToList().ForEach(id => candidates.Remove(id));
             var started = open.FindAll(incident => HangRules.Step(incident, HangRules.Start) is not null);
             foreach (var incident in open)
             {
-                if (await ConsiderAsync(status, started, incident, stop).ConfigureAwait(false))
+                if (await ConsiderAsync(status, started, incident, stop))
                 {
                     break;
                 }
             }
 
-            await Task.Delay(Interval, stop).ConfigureAwait(false);
+            await Task.Delay(Interval, stop);
         }
     }
 
@@ -64,7 +64,7 @@ public sealed class HangPolicy(
                 && HangRules.Step(incident, HangRules.Result) is null
             )
             {
-                await FinishAsync(incident, (false, "interrupted by a restart of rasd"), stop).ConfigureAwait(false);
+                await FinishAsync(incident, (false, "interrupted by a restart of rasd"), stop);
             }
 
             return false;
@@ -93,7 +93,7 @@ public sealed class HangPolicy(
 
         try
         {
-            if (await ports.FindAsync(node, "", stop).ConfigureAwait(false) is not { } port)
+            if (await ports.FindAsync(node, "", stop) is not { } port)
             {
                 return Postpone(incident, "this node does not have its console");
             }
@@ -104,21 +104,20 @@ public sealed class HangPolicy(
             }
 
             var claim = HangRun.Step(HangRules.Start, $"examining the node through {port.Location}");
-            if (!await sink.ClaimAsync(incident.Id, claim, stop).ConfigureAwait(false))
+            if (!await sink.ClaimAsync(incident.Id, claim, stop))
             {
                 return Postpone(incident, "another node has started, or the incident takes no attachment");
             }
 
             Note(incident, "started");
             var run = new HangRun(sink, classifier, ProofRules.Marked(status, node.Id, port), incident, crashes);
-            var result = await run.RunAsync(stop).ConfigureAwait(false);
+            var result = await run.RunAsync(stop);
             if (PreparesRecovery && run.IsHung)
             {
-                await sink.ClaimAsync(incident.Id, HangRun.Step(HangRules.Hung, "found no sign of life"), stop)
-                    .ConfigureAwait(false);
+                await sink.ClaimAsync(incident.Id, HangRun.Step(HangRules.Hung, "found no sign of life"), stop);
             }
 
-            await FinishAsync(incident, result, stop).ConfigureAwait(false);
+            await FinishAsync(incident, result, stop);
             return true;
         }
         catch (IOException error)
@@ -138,10 +137,7 @@ public sealed class HangPolicy(
         var step = HangRun.Step(HangRules.Result, result.Summary) with { State = state };
 
         // After a restart, the earlier process's result may be committed and not yet applied here.
-        if (
-            await sink.ClaimAsync(incident.Id, step, stop).ConfigureAwait(false)
-            || HangRules.Step(incident, HangRules.Start) is null
-        )
+        if (await sink.ClaimAsync(incident.Id, step, stop) || HangRules.Step(incident, HangRules.Start) is null)
         {
             Note(incident, result.Summary);
         }

@@ -34,21 +34,18 @@ internal sealed partial class HangProbe
     /// <exception cref="IOException">The console cannot be reached, so its silence means nothing.</exception>
     public static async Task<string?> FindLifeAsync(ConsolePort port, CancellationToken stop)
     {
-        var session = await port.OpenAsync(stop).ConfigureAwait(false);
-        await using (session.ConfigureAwait(false))
+        await using var session = await port.OpenAsync(stop);
+        var reader = new ConsoleReader(session);
+        await session.WriteAsync(Typing, afterBreak: false, stop);
+        if (port.Source != AttachmentSources.Ipmi)
         {
-            var reader = new ConsoleReader(session);
-            await session.WriteAsync(Typing, afterBreak: false, stop).ConfigureAwait(false);
-            if (port.Source != AttachmentSources.Ipmi)
-            {
-                return await ListenAsync(reader, EchoTimeout, stop).ConfigureAwait(false);
-            }
-
-            // OpenIPMI takes a session's first packet for a resend if the session before had only one. So there are always two.
-            var life = await ListenAsync(reader, RetypeAfter, stop).ConfigureAwait(false);
-            await session.WriteAsync(Typing, afterBreak: false, stop).ConfigureAwait(false);
-            return life ?? await ListenAsync(reader, EchoTimeout, stop).ConfigureAwait(false);
+            return await ListenAsync(reader, EchoTimeout, stop);
         }
+
+        // OpenIPMI takes a session's first packet for a resend if the session before had only one. So there are always two.
+        var life = await ListenAsync(reader, RetypeAfter, stop);
+        await session.WriteAsync(Typing, afterBreak: false, stop);
+        return life ?? await ListenAsync(reader, EchoTimeout, stop);
     }
 
     /// <summary>Takes one line of SysRq t.</summary>
@@ -66,7 +63,7 @@ internal sealed partial class HangProbe
         var (clock, text) = (Stopwatch.StartNew(), "");
         while (timeout - clock.Elapsed is { Ticks: > 0 } left)
         {
-            var bytes = await reader.ReadAsync(left, stop).ConfigureAwait(false);
+            var bytes = await reader.ReadAsync(left, stop);
             text = text[^Math.Min(text.Length, OverlapLength)..] + Encoding.Latin1.GetString(bytes.Span);
             if (Echo().IsMatch(text))
             {

@@ -35,13 +35,13 @@ internal sealed class HangRun(
     {
         try
         {
-            var objection = await CheckTypingAsync(stop).ConfigureAwait(false)
-                ?? await SendAsync('7', stop).ConfigureAwait(false)
-                ?? await SendAsync('t', stop).ConfigureAwait(false)
-                ?? await SendAsync('m', stop).ConfigureAwait(false);
+            var objection = await CheckTypingAsync(stop)
+                ?? await SendAsync('7', stop)
+                ?? await SendAsync('t', stop)
+                ?? await SendAsync('m', stop);
 
             // Silence proves a hang only on a console that answered while the node was healthy.
-            var view = await sink.ViewAsync(stop).ConfigureAwait(false);
+            var view = await sink.ViewAsync(stop);
             var doubt = ProofRules.Doubt(view, incident.Victim, port);
             IsHung &= doubt is null;
             if (objection is null && !crashes)
@@ -59,9 +59,9 @@ internal sealed class HangRun(
             }
 
             // The task list may have taken minutes.
-            objection ??= probe.Objection ?? await CheckTypingAsync(stop).ConfigureAwait(false);
+            objection ??= probe.Objection ?? await CheckTypingAsync(stop);
             IsHung |= objection is null;
-            return objection is null ? await CrashAsync(stop).ConfigureAwait(false) : (false, $"no crash: {objection}");
+            return objection is null ? await CrashAsync(stop) : (false, $"no crash: {objection}");
         }
         catch (IOException error)
         {
@@ -71,19 +71,16 @@ internal sealed class HangRun(
     }
 
     private async Task<string?> CheckTypingAsync(CancellationToken stop) =>
-        await CheckAsync(HangRules.Start, stop).ConfigureAwait(false)
-        ?? await HangProbe.FindLifeAsync(port, stop).ConfigureAwait(false);
+        await CheckAsync(HangRules.Start, stop) ?? await HangProbe.FindLifeAsync(port, stop);
 
     private async Task<string?> SendAsync(char key, CancellationToken stop)
     {
-        if (await CheckAsync(HangRules.Start, stop).ConfigureAwait(false) is { } objection)
+        if (await CheckAsync(HangRules.Start, stop) is { } objection)
         {
             return objection;
         }
 
-        var result = await SysRqSender
-            .SendAsync(port, SysRqKey.Of(key), key == 't' ? probe.ReadTask : null, stop)
-            .ConfigureAwait(false);
+        var result = await SysRqSender.SendAsync(port, SysRqKey.Of(key), key == 't' ? probe.ReadTask : null, stop);
         if (key == '7')
         {
             // A kernel booted with "quiet" hides the output of t and m. If this key is disabled, the level may still suffice.
@@ -91,43 +88,39 @@ internal sealed class HangRun(
             return result.Outcome == SysRqOutcome.NoEcho ? result.Summary : null;
         }
 
-        await result.AttachAsync(sink, classifier, incident.Id, port, stop).ConfigureAwait(false);
+        await result.AttachAsync(sink, classifier, incident.Id, port, stop);
         return result.Outcome == SysRqOutcome.Confirmed ? null : result.Summary;
     }
 
     private async Task<(bool, string)> CrashAsync(CancellationToken stop)
     {
         // Over IPMI the first key after the typing probe can be lost. This one is retried; c is not.
-        await SysRqSender.SendAsync(port, SysRqKey.Of('h'), null, stop).ConfigureAwait(false);
+        await SysRqSender.SendAsync(port, SysRqKey.Of('h'), null, stop);
 
         // Connecting can take seconds, so it comes before the last check.
-        var session = await port.OpenAsync(stop).ConfigureAwait(false);
-        await using (session.ConfigureAwait(false))
+        await using var session = await port.OpenAsync(stop);
+        var warrant = new Warrant("hang policy", $"incident {incident.Id}", Now);
+        var objection = await CheckAsync(HangRules.Start, stop)
+            ?? await sink.AuditAsync("sysrq", incident.Victim, "c", warrant, stop)
+            ?? (
+                await sink.ClaimAsync(incident.Id, Step(HangRules.Crash, "forcing a dump"), stop)
+                    ? await CheckAsync(HangRules.Crash, stop)
+                    : "the step could not be recorded"
+            );
+        if (objection is not null)
         {
-            var warrant = new Warrant("hang policy", $"incident {incident.Id}", Now);
-            var objection = await CheckAsync(HangRules.Start, stop).ConfigureAwait(false)
-                ?? await sink.AuditAsync("sysrq", incident.Victim, "c", warrant, stop).ConfigureAwait(false)
-                ?? (
-                    await sink.ClaimAsync(incident.Id, Step(HangRules.Crash, "forcing a dump"), stop)
-                        .ConfigureAwait(false)
-                        ? await CheckAsync(HangRules.Crash, stop).ConfigureAwait(false)
-                        : "the step could not be recorded"
-                );
-            if (objection is not null)
-            {
-                return (false, $"no crash: {objection}");
-            }
-
-            var result = await SysRqSender.SendOnceAsync(session, SysRqKey.Of('c'), stop).ConfigureAwait(false);
-            await result.AttachAsync(sink, classifier, incident.Id, port, stop).ConfigureAwait(false);
-            return (result.Outcome == SysRqOutcome.Confirmed, result.Summary);
+            return (false, $"no crash: {objection}");
         }
+
+        var result = await SysRqSender.SendOnceAsync(session, SysRqKey.Of('c'), stop);
+        await result.AttachAsync(sink, classifier, incident.Id, port, stop);
+        return (result.Outcome == SysRqOutcome.Confirmed, result.Summary);
     }
 
     /// <summary>Waits until this node's log has the claimed step and it is this incident's turn, or until there is an objection.</summary>
     private async Task<string?> CheckAsync(string step, CancellationToken stop)
     {
-        await foreach (var status in sink.WatchViewAsync(stop).ConfigureAwait(false))
+        await foreach (var status in sink.WatchViewAsync(stop))
         {
             if (!status.Book.Incidents.TryGetValue(incident.Id, out var current))
             {

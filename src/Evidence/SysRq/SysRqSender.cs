@@ -39,19 +39,16 @@ public sealed partial class SysRqSender
         if (key.IsDestructive)
         {
             // A pending break would cancel ours. No echo is no reason to stop: a kernel that cannot print may still crash.
-            await SendAsync(port, SysRqKey.Of('h'), null, stop).ConfigureAwait(false);
+            await SendAsync(port, SysRqKey.Of('h'), null, stop);
         }
 
         for (var attempt = 1; ; attempt++)
         {
-            var session = await port.OpenAsync(stop).ConfigureAwait(false);
-            await using (session.ConfigureAwait(false))
+            await using var session = await port.OpenAsync(stop);
+            var result = await new SysRqSender(key, observer).RunAsync(session, stop);
+            if (result.Outcome != SysRqOutcome.NoEcho || key.IsDestructive || attempt == Attempts)
             {
-                var result = await new SysRqSender(key, observer).RunAsync(session, stop).ConfigureAwait(false);
-                if (result.Outcome != SysRqOutcome.NoEcho || key.IsDestructive || attempt == Attempts)
-                {
-                    return result;
-                }
+                return result;
             }
         }
     }
@@ -64,13 +61,13 @@ public sealed partial class SysRqSender
     {
         var (reader, lines) = (new ConsoleReader(session), new LineSplitter(line => Add(line.ToString())));
         var sentAt = ClusterTime.UnixMs;
-        await session.WriteAsync(new[] { (byte)key.Key }, afterBreak: true, stop).ConfigureAwait(false);
+        await session.WriteAsync(new[] { (byte)key.Key }, afterBreak: true, stop);
         var clock = Stopwatch.StartNew();
         try
         {
             while (
                 TimeLeft(clock.Elapsed) is { Ticks: > 0 } timeout
-                && await reader.ReadAsync(timeout, stop).ConfigureAwait(false) is { IsEmpty: false } bytes
+                && await reader.ReadAsync(timeout, stop) is { IsEmpty: false } bytes
             )
             {
                 lines.Write(bytes.Span);

@@ -43,30 +43,27 @@ public static class ConsoleMarker
         CancellationToken stop
     )
     {
-        var session = await port.OpenAsync(stop).ConfigureAwait(false);
-        await using (session.ConfigureAwait(false))
+        await using var session = await port.OpenAsync(stop);
+        var (reader, marker, text) = (new ConsoleReader(session), Of(boot), "");
+        for (var count = 0; count < Requests; count++)
         {
-            var (reader, marker, text) = (new ConsoleReader(session), Of(boot), "");
-            for (var count = 0; count < Requests; count++)
+            if (await request() is { } refusal)
             {
-                if (await request().ConfigureAwait(false) is { } refusal)
-                {
-                    return refusal;
-                }
-
-                var clock = Stopwatch.StartNew();
-                while (PerRequest - clock.Elapsed is { Ticks: > 0 } left)
-                {
-                    var bytes = await reader.ReadAsync(left, stop).ConfigureAwait(false);
-                    text = text[^Math.Min(text.Length, marker.Length)..] + Encoding.Latin1.GetString(bytes.Span);
-                    if (text.Contains(marker, StringComparison.Ordinal))
-                    {
-                        return null;
-                    }
-                }
+                return refusal;
             }
 
-            return "a line that the node's kernel printed did not arrive";
+            var clock = Stopwatch.StartNew();
+            while (PerRequest - clock.Elapsed is { Ticks: > 0 } left)
+            {
+                var bytes = await reader.ReadAsync(left, stop);
+                text = text[^Math.Min(text.Length, marker.Length)..] + Encoding.Latin1.GetString(bytes.Span);
+                if (text.Contains(marker, StringComparison.Ordinal))
+                {
+                    return null;
+                }
+            }
         }
+
+        return "a line that the node's kernel printed did not arrive";
     }
 }

@@ -42,7 +42,7 @@ public sealed class ConsoleVerifier(
         var jobs = new NodeJobs(JobsMax);
         while (true)
         {
-            var view = await sink.ViewAsync(stop).ConfigureAwait(false);
+            var view = await sink.ViewAsync(stop);
             foreach (var gone in watched.Keys.Where(node => view.Nodes.FindNode(node) is null))
             {
                 watched.TryRemove(gone, out _);
@@ -60,7 +60,7 @@ public sealed class ConsoleVerifier(
             }
 
             unverified = [.. findings];
-            await jobs.NextRoundAsync(stop).ConfigureAwait(false);
+            await jobs.NextRoundAsync(stop);
         }
     }
 
@@ -107,7 +107,7 @@ public sealed class ConsoleVerifier(
         {
             try
             {
-                isDone = await TestAsync(view, node, one, boot, stop).ConfigureAwait(false);
+                isDone = await TestAsync(view, node, one, boot, stop);
                 one.Error = null;
             }
             catch (IOException error)
@@ -132,7 +132,7 @@ public sealed class ConsoleVerifier(
         CancellationToken stop
     )
     {
-        var port = one.Port = testsConsoles ? await ports.FindAsync(node, "", stop).ConfigureAwait(false) : null;
+        var port = one.Port = testsConsoles ? await ports.FindAsync(node, "", stop) : null;
         var unproven = monitor.Unproven(view, node.Id);
         bool? hasArrivedThroughBmc = null;
         var isDone = true;
@@ -141,8 +141,8 @@ public sealed class ConsoleVerifier(
             && (ProofRules.Doubt(view, node.Id, port) is not null || view.At - one.ProbedAt > ProofRenewal)
         )
         {
-            var proof = await ProbeAsync(view, node, port, boot, stop).ConfigureAwait(false);
-            isDone = await RecordAsync(view, node, port, proof, stop).ConfigureAwait(false);
+            var proof = await ProbeAsync(view, node, port, boot, stop);
+            isDone = await RecordAsync(view, node, port, proof, stop);
             one.ProbedAt = view.At;
             hasArrivedThroughBmc = port.Location == $"{unproven?.Bmc}" ? proof.State == ProofState.Verified : null;
         }
@@ -153,9 +153,9 @@ public sealed class ConsoleVerifier(
         }
 
         var sol = ConsolePort.Of(unproven.Bmc);
-        if (hasArrivedThroughBmc ?? await AwaitMarkerAsync(sol, node, boot, stop).ConfigureAwait(false) is null)
+        if (hasArrivedThroughBmc ?? await AwaitMarkerAsync(sol, node, boot, stop) is null)
         {
-            return await monitor.RecordMarkerAsync(node, unproven, stop).ConfigureAwait(false) && isDone;
+            return await monitor.RecordMarkerAsync(node, unproven, stop) && isDone;
         }
 
         return false;
@@ -176,13 +176,13 @@ public sealed class ConsoleVerifier(
         {
             Boot = boot,
         };
-        if (await AwaitMarkerAsync(port, node, boot, stop).ConfigureAwait(false) is { } failure)
+        if (await AwaitMarkerAsync(port, node, boot, stop) is { } failure)
         {
             return proof with { State = ProofState.Unverified, Reason = ProofRules.Fit(failure) };
         }
 
         // Only now is it known whose console this is.
-        var echoes = await HangProbe.FindLifeAsync(port, stop).ConfigureAwait(false) is not null;
+        var echoes = await HangProbe.FindLifeAsync(port, stop) is not null;
         var typing = echoes ? "and echoes typing" : "but does not echo typing";
         return proof with { Echoes = echoes, Reason = $"it carries the kernel's text {typing}" };
     }
@@ -203,12 +203,12 @@ public sealed class ConsoleVerifier(
         }
 
         var isVouched = current?.Proof.State == ProofState.Vouched && ProofRules.Doubt(view, node.Id, port) is null;
-        if (!proof.Echoes && (isVouched || !await OutlivesAsync(node.Id, proof.Boot, stop).ConfigureAwait(false)))
+        if (!proof.Echoes && (isVouched || !await OutlivesAsync(node.Id, proof.Boot, stop)))
         {
             return isVouched;
         }
 
-        if (await ledger.RecordAsync(node.Id, proof, current, stop).ConfigureAwait(false) is not "")
+        if (await ledger.RecordAsync(node.Id, proof, current, stop) is not "")
         {
             return false;
         }
@@ -220,7 +220,7 @@ public sealed class ConsoleVerifier(
     /// <summary>A node that hangs during a test must not lose the proof that its recovery needs.</summary>
     private async Task<bool> OutlivesAsync(NodeId node, BootId boot, CancellationToken stop)
     {
-        var view = await sink.ViewAsync(stop).ConfigureAwait(false);
+        var view = await sink.ViewAsync(stop);
         var ended = view.At;
         while (view.HealthyBoot(node) == boot && view.At - ended < HeartbeatTimeout)
         {
@@ -229,8 +229,8 @@ public sealed class ConsoleVerifier(
                 return true;
             }
 
-            await Task.Delay(HeartbeatPoll, stop).ConfigureAwait(false);
-            view = await sink.ViewAsync(stop).ConfigureAwait(false);
+            await Task.Delay(HeartbeatPoll, stop);
+            view = await sink.ViewAsync(stop);
         }
 
         return false;

@@ -16,9 +16,9 @@ public sealed class Vouching(IEvidenceSink sink, IAccessLedger ledger, ConsolePo
     /// <exception cref="IOException">It was refused.</exception>
     public async Task<string> RunAsync(TopologyNode node, VouchOrder order, CancellationToken stop)
     {
-        var view = await sink.ViewAsync(stop).ConfigureAwait(false);
-        var (target, guid) = await LocateAsync(view, node, order, stop).ConfigureAwait(false);
-        view = await sink.ViewAsync(stop).ConfigureAwait(false);
+        var view = await sink.ViewAsync(stop);
+        var (target, guid) = await LocateAsync(view, node, order, stop);
+        view = await sink.ViewAsync(stop);
         var current = view.Book.Proofs.Find(node.Id, order.Kind, target);
         if (order.IsWithdrawal && current?.Proof.State != ProofState.Vouched)
         {
@@ -41,8 +41,8 @@ public sealed class Vouching(IEvidenceSink sink, IAccessLedger ledger, ConsolePo
         };
         var detail =
             $"{(order.IsWithdrawal ? "withdraw " : "")}{(order.Kind == AccessKind.Bmc ? "" : "console ")}{target}";
-        var refusal = await sink.AuditAsync("vouch", node.Id, detail, order.Warrant, stop).ConfigureAwait(false)
-            ?? await ledger.RecordAsync(node.Id, proof, current, stop).ConfigureAwait(false);
+        var refusal = await sink.AuditAsync("vouch", node.Id, detail, order.Warrant, stop)
+            ?? await ledger.RecordAsync(node.Id, proof, current, stop);
         return refusal == "" ? target : throw new IOException(refusal);
     }
 
@@ -55,20 +55,16 @@ public sealed class Vouching(IEvidenceSink sink, IAccessLedger ledger, ConsolePo
     {
         if (order.Kind == AccessKind.Console)
         {
-            var port = await ports.FindAsync(node, "", stop).ConfigureAwait(false)
-                ?? throw new IOException("the node has no console");
+            var port = await ports.FindAsync(node, "", stop) ?? throw new IOException("the node has no console");
             return (ProofRules.TargetOf(view, port), "");
         }
 
-        var inventory = await ports.Bmcs.ReadAsync(stop).ConfigureAwait(false);
+        var inventory = await ports.Bmcs.ReadAsync(stop);
         var bmc = inventory.Get(node);
-        var reader = agent.Open(bmc);
-        await using (reader.ConfigureAwait(false))
-        {
-            var guid = order.IsWithdrawal ? "" : await reader.ReadGuidAsync(stop).ConfigureAwait(false);
-            return BmcOwners.Objection(view, inventory, node.Id, bmc, guid) is { } objection
-                ? throw new IOException($"{bmc}: {objection}; correct sol_consoles")
-                : (ProofRules.TargetOf(bmc), guid);
-        }
+        await using var reader = agent.Open(bmc);
+        var guid = order.IsWithdrawal ? "" : await reader.ReadGuidAsync(stop);
+        return BmcOwners.Objection(view, inventory, node.Id, bmc, guid) is { } objection
+            ? throw new IOException($"{bmc}: {objection}; correct sol_consoles")
+            : (ProofRules.TargetOf(bmc), guid);
     }
 }

@@ -41,7 +41,7 @@ public static class WatchdogBootStatus
         CancellationToken stop
     )
     {
-        await foreach (var status in sink.WatchViewAsync(stop).ConfigureAwait(false))
+        await foreach (var status in sink.WatchViewAsync(stop))
         {
             if (
                 status.Book.Lives.GetValueOrDefault(status.Node) is not { } boots
@@ -60,7 +60,7 @@ public static class WatchdogBootStatus
                 {
                     // Many boards carry out every orderly reboot with their watchdog.
                     var attachment = incident.Kind == EventKind.KernelReboot ? reset with { Cause = "" } : reset;
-                    await sink.AttachAsync(incident.Id, attachment, null, stop).ConfigureAwait(false);
+                    await sink.AttachAsync(incident.Id, attachment, null, stop);
                 }
             }
 

@@ -48,7 +48,7 @@ internal sealed class CheckRunner(CheckSetting check, IFaultSink faults)
 
             try
             {
-                await RunOnceAsync(stop).WaitAsync(stop).ConfigureAwait(false);
+                await RunOnceAsync(stop).WaitAsync(stop);
             }
             catch (Exception error) when (!stop.IsCancellationRequested)
             {
@@ -66,26 +66,24 @@ internal sealed class CheckRunner(CheckSetting check, IFaultSink faults)
 
     public async Task RunOnceAsync(CancellationToken stop)
     {
-        if (session is not null && await BlockingCall.StartAsync(session.Kill).ConfigureAwait(false) is { } stuck)
+        if (session is not null && await BlockingCall.StartAsync(session.Kill) is { } stuck)
         {
             Report(Failure($"not run: process {stuck} of an earlier run cannot be killed"));
             return;
         }
 
         var command = ProgramSession.Launch("echo $$", check.Command) with { WorkingDirectory = "/" };
-        var result = await ProcessRunner
-            .RunAsync(command, TimeSpan.FromSeconds(check.TimeoutSeconds), stop)
-            .ConfigureAwait(false);
+        var result = await ProcessRunner.RunAsync(command, TimeSpan.FromSeconds(check.TimeoutSeconds), stop);
         if (result.ExitCode == Terminated)
         {
             // systemd signals the whole unit, so rasd may be about to stop too.
-            await Task.Delay(TimeSpan.FromSeconds(5), stop).ConfigureAwait(false);
+            await Task.Delay(TimeSpan.FromSeconds(5), stop);
         }
 
         var parts = result.Output.Split('\n', 2);
         Report(Judge(result with { Output = parts.ElementAtOrDefault(1) ?? "" }));
         session = int.TryParse(parts[0], out var pid)
-            ? await BlockingCall.StartAsync(() => ProgramSession.Find(pid)).ConfigureAwait(false)
+            ? await BlockingCall.StartAsync(() => ProgramSession.Find(pid))
             : null;
     }
 

@@ -23,7 +23,7 @@ public sealed class CheckSet(LiveOptions live, IFaultSink faults, FeatureSupervi
 
         var running = entries.Values.Select(entry => entry.Running).ToList();
         Use([], stop);
-        await Task.WhenAll(running).ConfigureAwait(false);
+        await Task.WhenAll(running);
     }
 
     /// <summary>Null: it has not run with these settings.</summary>

@@ -23,7 +23,7 @@ internal sealed class CollectorRunner(string owner)
     {
         try
         {
-            if (await KillLeftOverAsync().ConfigureAwait(false) is { } stuck)
+            if (await KillLeftOverAsync() is { } stuck)
             {
                 return new(false, $"not run: process {stuck} of an earlier run cannot be killed", "", []);
             }
@@ -31,11 +31,11 @@ internal sealed class CollectorRunner(string owner)
             var directory = new CollectorDirectory(owner);
             try
             {
-                return await RunInAsync(directory, collector, cause, stop).ConfigureAwait(false);
+                return await RunInAsync(directory, collector, cause, stop);
             }
             finally
             {
-                await BlockingCall.StartAsync(directory.Remove).ConfigureAwait(false);
+                await BlockingCall.StartAsync(directory.Remove);
             }
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -70,7 +70,7 @@ internal sealed class CollectorRunner(string owner)
                 return reason;
             }
 
-            var found = await BlockingCall.StartAsync<string?>(KillOnViolation).ConfigureAwait(false);
+            var found = await BlockingCall.StartAsync<string?>(KillOnViolation);
             reason ??= found;
         }
 
@@ -119,17 +119,15 @@ internal sealed class CollectorRunner(string owner)
     {
         var timeout = TimeSpan.FromSeconds(collector.TimeoutSeconds);
         var running = ProcessRunner.RunAsync(CommandOf(collector, cause, directory.Work), timeout, stop);
-        var violation = await LimitSizeAsync(directory, running).ConfigureAwait(false);
-        leftOver = await BlockingCall.StartAsync(directory.FindSession).ConfigureAwait(false);
-        await KillLeftOverAsync().ConfigureAwait(false);
+        var violation = await LimitSizeAsync(directory, running);
+        leftOver = await BlockingCall.StartAsync(directory.FindSession);
+        await KillLeftOverAsync();
 
-        var result = await running.ConfigureAwait(false);
+        var result = await running;
         var limit = violation ?? (result.IsTimedOut ? $"killed after {collector.TimeoutSeconds} s" : null);
         try
         {
-            var files = await BlockingCall
-                .StartAsync(() => directory.Pack(CollectorParts.BytesMax))
-                .ConfigureAwait(false);
+            var files = await BlockingCall.StartAsync(() => directory.Pack(CollectorParts.BytesMax));
             return ResultOf(result, limit, files);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -140,5 +138,5 @@ internal sealed class CollectorRunner(string owner)
 
     /// <returns>The pid of a process that does not die, such as one that waits for a dead GPU.</returns>
     private async Task<int?> KillLeftOverAsync() =>
-        leftOver is null ? null : await BlockingCall.StartAsync(leftOver.Kill).ConfigureAwait(false);
+        leftOver is null ? null : await BlockingCall.StartAsync(leftOver.Kill);
 }

@@ -31,10 +31,10 @@ internal sealed class ConditionEvidence(
 
     public async Task RunAsync(ChannelReader<NewCondition> conditions, CancellationToken stop)
     {
-        await BlockingCall.StartAsync(() => CollectorDirectory.RemoveAllOf(owner)).ConfigureAwait(false);
+        await BlockingCall.StartAsync(() => CollectorDirectory.RemoveAllOf(owner));
         try
         {
-            await foreach (var opened in conditions.ReadAllAsync(stop).ConfigureAwait(false))
+            await foreach (var opened in conditions.ReadAllAsync(stop))
             {
                 supervisor.Observe(Feature, AttachKernelLogAsync(opened, stop));
                 if (collectors().FirstOrDefault(one => one.Condition == opened.Condition.Type) is { } collector)
@@ -75,13 +75,13 @@ internal sealed class ConditionEvidence(
         var first = excerpt.Text();
         if (first.Length > 0)
         {
-            await sink.AttachAsync(opened.Incident, attachment, first, stop).ConfigureAwait(false);
+            await sink.AttachAsync(opened.Incident, attachment, first, stop);
         }
 
-        await Task.Delay(FollowLogFor, time, stop).ConfigureAwait(false);
+        await Task.Delay(FollowLogFor, time, stop);
         if (excerpt.Text() is var longer && longer != first)
         {
-            await sink.AttachAsync(opened.Incident, attachment, longer, stop).ConfigureAwait(false);
+            await sink.AttachAsync(opened.Incident, attachment, longer, stop);
         }
     }
 
@@ -119,19 +119,18 @@ internal sealed class ConditionEvidence(
         await previous.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         stop.ThrowIfCancellationRequested();
         var result = collectors().FirstOrDefault(one => one.Condition == collector.Condition) is { } current
-            ? await runner.RunAsync(collector = current, opened, stop).ConfigureAwait(false)
+            ? await runner.RunAsync(collector = current, opened, stop)
             : new(false, "not run: a reload has removed it", "", []);
-        await noted.ConfigureAwait(false);
+        await noted;
 
-        if (await AttachFilesAsync(opened.Incident, result.Archive, stop).ConfigureAwait(false) is { } refusal)
+        if (await AttachFilesAsync(opened.Incident, result.Archive, stop) is { } refusal)
         {
             result = result with { IsSuccess = false, Outcome = $"its files are lost: {refusal}" };
         }
 
         var state = result.IsSuccess ? AttachmentStates.Complete : AttachmentStates.Failed;
         var output = result.Output.Length > 0 ? result.Output : null;
-        await sink.AttachAsync(opened.Incident, Progress(collector, state, result.Outcome), output, stop)
-            .ConfigureAwait(false);
+        await sink.AttachAsync(opened.Incident, Progress(collector, state, result.Outcome), output, stop);
     }
 
     /// <returns>Why a part was refused; null: none was.</returns>
@@ -143,7 +142,7 @@ internal sealed class ConditionEvidence(
             {
                 Name = name,
             };
-            if (await sink.AttachAsync(incident, part, text, stop).ConfigureAwait(false) is { } refusal)
+            if (await sink.AttachAsync(incident, part, text, stop) is { } refusal)
             {
                 return refusal;
             }

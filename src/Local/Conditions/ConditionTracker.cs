@@ -104,7 +104,7 @@ public sealed class ConditionTracker : IFaultSink, IDisposable
         var saver = SaveAsync(stop);
         try
         {
-            await Loops.AllAsync(saver, PublishAsync(sink, stop), FollowHistoryAsync(sink, stop)).ConfigureAwait(false);
+            await Loops.AllAsync(saver, PublishAsync(sink, stop), FollowHistoryAsync(sink, stop));
         }
         finally
         {
@@ -132,7 +132,7 @@ public sealed class ConditionTracker : IFaultSink, IDisposable
     {
         for (var known = default(HistoryId); ; )
         {
-            known = await sink.WhenHistoryDiffersAsync(known, stop).ConfigureAwait(false);
+            known = await sink.WhenHistoryDiffersAsync(known, stop);
             lock (gate)
             {
                 table.OnHistory(known);
@@ -157,7 +157,7 @@ public sealed class ConditionTracker : IFaultSink, IDisposable
                 }
             }
 
-            await TakeAsync(step, sink, stop).ConfigureAwait(false);
+            await TakeAsync(step, sink, stop);
         }
     }
 
@@ -166,10 +166,10 @@ public sealed class ConditionTracker : IFaultSink, IDisposable
         switch (step)
         {
             case ConditionStep.Wait(var until):
-                await publishing.WaitAsync((int)Math.Clamp(until - Now, 1, int.MaxValue), stop).ConfigureAwait(false);
+                await publishing.WaitAsync((int)Math.Clamp(until - Now, 1, int.MaxValue), stop);
                 return;
             case ConditionStep.Read(var incidents):
-                var found = await sink.ReadAsync(incidents, stop).ConfigureAwait(false);
+                var found = await sink.ReadAsync(incidents, stop);
                 lock (gate)
                 {
                     table.OnRead(found, Now);
@@ -177,7 +177,7 @@ public sealed class ConditionTracker : IFaultSink, IDisposable
 
                 break;
             case ConditionStep.Write(var condition, var trace) write:
-                var (refusal, incident) = await sink.SetAsync(condition, trace, stop).ConfigureAwait(false);
+                var (refusal, incident) = await sink.SetAsync(condition, trace, stop);
                 if (IsAccepted(refusal, condition.Type, condition.Subject))
                 {
                     OnWritten(condition, incident, write.IsNew);
@@ -185,7 +185,7 @@ public sealed class ConditionTracker : IFaultSink, IDisposable
 
                 break;
             case ConditionStep.Clear(var type, var subject):
-                _ = IsAccepted(await sink.ClearAsync(type, subject, stop).ConfigureAwait(false), type, subject);
+                _ = IsAccepted(await sink.ClearAsync(type, subject, stop), type, subject);
                 break;
         }
 
@@ -245,7 +245,7 @@ public sealed class ConditionTracker : IFaultSink, IDisposable
 
             if (file.Changed(saved) is { } content)
             {
-                await BlockingCall.StartAsync(() => file.Write(content)).ConfigureAwait(false);
+                await BlockingCall.StartAsync(() => file.Write(content));
             }
         }
     }

@@ -21,7 +21,7 @@ internal sealed class CoreDumpSource(IReadOnlyList<WatchedProcess> processes, IF
             string failure;
             try
             {
-                failure = await FollowAsync(isFirst: lastFailure is null, stop).ConfigureAwait(false);
+                failure = await FollowAsync(isFirst: lastFailure is null, stop);
             }
             catch (Exception error) when (!stop.IsCancellationRequested)
             {
@@ -29,13 +29,13 @@ internal sealed class CoreDumpSource(IReadOnlyList<WatchedProcess> processes, IF
             }
 
             // systemd may stop journalctl just before it stops rasd.
-            await Task.Delay(TimeSpan.FromSeconds(1), stop).ConfigureAwait(false);
+            await Task.Delay(TimeSpan.FromSeconds(1), stop);
             if (failure != lastFailure)
             {
                 FaultLog.NoCoreDumps(log, lastFailure = failure);
             }
 
-            await Task.Delay(RetryInterval, stop).ConfigureAwait(false);
+            await Task.Delay(RetryInterval, stop);
         }
     }
 
@@ -89,13 +89,7 @@ internal sealed class CoreDumpSource(IReadOnlyList<WatchedProcess> processes, IF
     /// <returns>Why it ended.</returns>
     private async Task<string> FollowAsync(bool isFirst, CancellationToken stop)
     {
-        if (
-            isFirst
-            && !(await File.ReadAllTextAsync(CorePattern, stop).ConfigureAwait(false)).Contains(
-                "systemd",
-                StringComparison.Ordinal
-            )
-        )
+        if (isFirst && !(await File.ReadAllTextAsync(CorePattern, stop)).Contains("systemd", StringComparison.Ordinal))
         {
             FaultLog.NoCoreDumps(log, "kernel.core_pattern does not name systemd-coredump; install that package");
         }
@@ -113,20 +107,17 @@ internal sealed class CoreDumpSource(IReadOnlyList<WatchedProcess> processes, IF
         {
             Error = null,
         };
-        using var journal = await BlockingCall
-            .StartAsync(() => ProcessRunner.Start(command))
-            .WaitAsync(stop)
-            .ConfigureAwait(false);
+        using var journal = await BlockingCall.StartAsync(() => ProcessRunner.Start(command)).WaitAsync(stop);
         using var output = journal.StandardOutput;
         try
         {
             journal.StandardInput.Close();
-            while (await output.ReadLineAsync(stop).ConfigureAwait(false) is { } line)
+            while (await output.ReadLineAsync(stop) is { } line)
             {
                 Add(line);
             }
 
-            await journal.WaitForExitAsync(stop).ConfigureAwait(false);
+            await journal.WaitForExitAsync(stop);
             return $"journalctl ended with {new ProcessResult { ExitCode = journal.ExitCode }.Summary}; retrying";
         }
         finally

@@ -38,14 +38,14 @@ public sealed class NodeCommandLine
         {
             foreach (var problem in problems)
             {
-                await System.Console.Error.WriteLineAsync($"rasd: {problem}").ConfigureAwait(false);
+                await System.Console.Error.WriteLineAsync($"rasd: {problem}");
             }
 
             var known = result.CommandResult.Command.Options.Select(static option => option.Name).ToList();
             var guesses = result.UnmatchedTokens.Select(word => Fabric.Spelling.Closest(word.Split('=')[0], known));
             foreach (var guess in guesses.OfType<string>())
             {
-                await System.Console.Error.WriteLineAsync($"rasd: did you mean {guess}?").ConfigureAwait(false);
+                await System.Console.Error.WriteLineAsync($"rasd: did you mean {guess}?");
             }
 
             return 2;
@@ -53,7 +53,7 @@ public sealed class NodeCommandLine
 
         // Signals are ours: by default the process would be ended, with 143, two seconds after SIGTERM, whatever it still has to do.
         var invocation = new InvocationConfiguration { ProcessTerminationTimeout = null };
-        return await result.InvokeAsync(invocation).ConfigureAwait(false);
+        return await result.InvokeAsync(invocation);
     }
 
     /// <summary>No option takes another as its value, and a word that starts with "@" is not the name of a file to read.</summary>

@@ -16,7 +16,7 @@ public sealed class SharedResult<T>(TimeSpan lifetime)
                 _run = Task.Run(
                     async () =>
                     {
-                        var result = await run().ConfigureAwait(false);
+                        var result = await run();
                         _finished = TimeProvider.System.GetTimestamp();
                         return result;
                     },

@@ -43,7 +43,7 @@ public sealed partial class FeatureSupervisor(TimeProvider time, ILoggerFactory 
             {
                 try
                 {
-                    await run(attempt.Token).ConfigureAwait(false);
+                    await run(attempt.Token);
                     return;
                 }
                 catch (OperationCanceledException) when (stop.IsCancellationRequested)

@@ -18,7 +18,7 @@ public static class RasdHost
         var lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
         try
         {
-            await host.StartAsync().ConfigureAwait(false);
+            await host.StartAsync();
         }
         catch (Exception) when (lifetime.ApplicationStopping.IsCancellationRequested)
         {
@@ -30,9 +30,9 @@ public static class RasdHost
             return 1;
         }
 
-        await signal.Received.ConfigureAwait(false);
+        await signal.Received;
         lifetime.StopApplication();
-        await host.StopAsync().ConfigureAwait(false);
+        await host.StopAsync();
         return 0;
     }
 }

@@ -43,7 +43,7 @@ public static class SystemdWatchdog
         using var timer = new PeriodicTimer(interval);
         do
         {
-            await probeCore().WaitAsync(stop).ConfigureAwait(false);
+            await probeCore().WaitAsync(stop);
             try
             {
                 systemd.Notify(Alive);
@@ -52,6 +52,6 @@ public static class SystemdWatchdog
             {
                 // Out of descriptors or memory. If that lasts, systemd restarts the daemon.
             }
-        } while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
+        } while (await timer.WaitForNextTickAsync(stop));
     }
 }

@@ -28,8 +28,8 @@ internal sealed class Worker(Func<CancellationToken, Task> run, IHostApplication
 
     public async Task StopAsync(CancellationToken cancellationToken)
     {
-        await stopping.CancelAsync().ConfigureAwait(false);
-        await running.ConfigureAwait(false);
+        await stopping.CancelAsync();
+        await running;
     }
 
     public void Dispose() => stopping.Dispose();
@@ -38,7 +38,7 @@ internal sealed class Worker(Func<CancellationToken, Task> run, IHostApplication
     {
         try
         {
-            await run(stopping.Token).ConfigureAwait(false);
+            await run(stopping.Token);
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {

@@ -35,7 +35,7 @@ public sealed partial class ProbeAnswers(Func<Task<string?>> whyNotReady, TimePr
             return Answer(isLive);
         }
 
-        var reason = isLive ? await check.ConfigureAwait(false) : "it does not respond";
+        var reason = isLive ? await check : "it does not respond";
         LogIfNew(reason);
         return Answer(reason is null);
     }

@@ -24,7 +24,7 @@ internal sealed class ProbeListener(IPEndPoint address, ProbeAnswers probes) : I
             throw new IOException($"{address}: {error.Message}; give probe_listen a free port of this machine", error);
         }
 
-        var listener = new TextListener(async path => await probes.AnswerAsync(path).ConfigureAwait(false) ?? NotFound);
+        var listener = new TextListener(async path => await probes.AnswerAsync(path) ?? NotFound);
         _ = listener.RunAsync(socket);
         return Task.CompletedTask;
     }

@@ -22,7 +22,7 @@ public sealed class TextListener(Func<string, Task<TextAnswer>> answer)
         {
             try
             {
-                _ = ServeAsync(await listener.AcceptAsync().ConfigureAwait(false));
+                _ = ServeAsync(await listener.AcceptAsync());
             }
             catch (ObjectDisposedException)
             {
@@ -32,7 +32,7 @@ public sealed class TextListener(Func<string, Task<TextAnswer>> answer)
             {
                 // A probe resets its connection at once. Anything else is a lack of descriptors or memory.
                 var isProbe = error.SocketErrorCode is SocketError.ConnectionAborted or SocketError.ConnectionReset;
-                await Task.Delay(isProbe ? 0 : 100).ConfigureAwait(false);
+                await Task.Delay(isProbe ? 0 : 100);
             }
         }
     }
@@ -65,9 +65,7 @@ public sealed class TextListener(Func<string, Task<TextAnswer>> answer)
             while (request.AsSpan(0, length).IndexOf("\r\n\r\n"u8) < 0)
             {
                 var count =
-                    length == request.Length
-                        ? 0
-                        : await socket.ReceiveAsync(request.AsMemory(length), limit.Token).ConfigureAwait(false);
+                    length == request.Length ? 0 : await socket.ReceiveAsync(request.AsMemory(length), limit.Token);
                 if (count == 0)
                 {
                     return;
@@ -76,10 +74,10 @@ public sealed class TextListener(Func<string, Task<TextAnswer>> answer)
                 length += count;
             }
 
-            var (status, body, type) = await answer(PathOf(request)).ConfigureAwait(false);
+            var (status, body, type) = await answer(PathOf(request));
             var response =
                 $"HTTP/1.1 {(int)status} {Phrase(status)}\r\nContent-Type: {type}\r\nContent-Length: {body.Length}\r\nConnection: close\r\n\r\n{body}";
-            await socket.SendAsync(Encoding.ASCII.GetBytes(response), limit.Token).ConfigureAwait(false);
+            await socket.SendAsync(Encoding.ASCII.GetBytes(response), limit.Token);
         }
         catch (Exception error) when (error is SocketException or OperationCanceledException)
         {

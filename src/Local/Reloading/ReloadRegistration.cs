@@ -32,12 +32,12 @@ public static partial class ReloadRegistration
         do
         {
             var looking = BlockingCall.StartAsync(() => watch.HasChanged(live.Current.Settings!.ReloadedFiles()));
-            if (await looking.WaitAsync(stop).ConfigureAwait(false))
+            if (await looking.WaitAsync(stop))
             {
                 VolumeChanged(log);
                 signal.Raise();
             }
-        } while (!watch.IsIdle && await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
+        } while (!watch.IsIdle && await timer.WaitForNextTickAsync(stop));
     }
 
     private static async Task RunAsync(
@@ -51,11 +51,8 @@ public static partial class ReloadRegistration
         var input = live.Current.Settings!.Input with { IsReload = true };
         for (var count = 1; ; count++)
         {
-            await signal.WaitAsync(stop).ConfigureAwait(false);
-            var (options, problems) = await BlockingCall
-                .StartAsync(() => read(input))
-                .WaitAsync(stop)
-                .ConfigureAwait(false);
+            await signal.WaitAsync(stop);
+            var (options, problems) = await BlockingCall.StartAsync(() => read(input)).WaitAsync(stop);
             var result = options is null ? Refuse(live, problems, log) : Apply(live, options, log);
             provider.GetRequiredService<OwnConfiguration>().NoteChange();
 

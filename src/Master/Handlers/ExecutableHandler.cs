@@ -37,13 +37,13 @@ public sealed class ExecutableHandler(
     {
         if (call.Term != default)
         {
-            return await ExecuteAsync(call, stop).ConfigureAwait(false);
+            return await ExecuteAsync(call, stop);
         }
 
-        await localCalls.Writer.WriteAsync(true, stop).ConfigureAwait(false);
+        await localCalls.Writer.WriteAsync(true, stop);
         try
         {
-            return await ExecuteAsync(call, stop).ConfigureAwait(false);
+            return await ExecuteAsync(call, stop);
         }
         finally
         {
@@ -60,7 +60,7 @@ public sealed class ExecutableHandler(
             Error = null,
             OutputWait = OutputEndsWithin,
         };
-        var run = await ProcessRunner.RunAsync(program, call.Deadline + TimeoutMargin, stop).ConfigureAwait(false);
+        var run = await ProcessRunner.RunAsync(program, call.Deadline + TimeoutMargin, stop);
         var lastLine = run.Output.TrimEnd().Split('\n')[^1].TrimStart();
         var isNumber = ulong.TryParse(lastLine, NumberStyles.None, CultureInfo.InvariantCulture, out var result);
         if (call.Kind == EventKind.PowerOff && run.ExitCode == 0 && run.IsOutputOpen && !isNumber)

@@ -84,7 +84,7 @@ public sealed class HandlerRoster(Action<Input> into, TimeProvider time)
                 return;
             }
 
-            await Task.WhenAll(calls).ConfigureAwait(false);
+            await Task.WhenAll(calls);
         }
     }
 
@@ -124,14 +124,14 @@ public sealed class HandlerRoster(Action<Input> into, TimeProvider time)
         try
         {
             // A handler that ignores its token is left to itself at its deadline.
-            handler = await ConnectedAsync(call.Handler, deadline.Token).ConfigureAwait(false);
+            handler = await ConnectedAsync(call.Handler, deadline.Token);
             result = handler is not null
-                ? await handler.RunAsync(call, deadline.Token).WaitAsync(deadline.Token).ConfigureAwait(false)
+                ? await handler.RunAsync(call, deadline.Token).WaitAsync(deadline.Token)
                 : Result(call, HandlerOutcome.Absent, "disconnected before the call");
         }
         catch (OperationCanceledException) when (deadline.IsCancellationRequested)
         {
-            await AwaitAsync(call.Deadline, started, stop).ConfigureAwait(false);
+            await AwaitAsync(call.Deadline, started, stop);
             result = Result(call, HandlerOutcome.TimedOut, "no answer by its deadline");
         }
 #pragma warning disable CA1031 // A handler is foreign code: whatever it throws is its answer, and must not end the daemon.
@@ -145,7 +145,7 @@ public sealed class HandlerRoster(Action<Input> into, TimeProvider time)
         var sharesSignals = handler is { SharesSignals: true };
         if (result.Outcome == HandlerOutcome.Failed && sharesSignals)
         {
-            await AwaitSignalAsync(call.Deadline - time.GetElapsedTime(started), stop).ConfigureAwait(false);
+            await AwaitSignalAsync(call.Deadline - time.GetElapsedTime(started), stop);
         }
 
         // Whatever ends because this process does has said nothing of its work: the next process is asked anew.
@@ -175,7 +175,7 @@ public sealed class HandlerRoster(Action<Input> into, TimeProvider time)
     {
         while (!stop.IsCancellationRequested && time.GetElapsedTime(started) < deadline)
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(1), time, CancellationToken.None).ConfigureAwait(false);
+            await Task.Delay(TimeSpan.FromMilliseconds(1), time, CancellationToken.None);
         }
     }
 

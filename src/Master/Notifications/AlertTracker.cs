@@ -247,10 +247,10 @@ internal sealed class AlertTracker(
         var accepted = 0;
         try
         {
-            var whole = frames is null ? updates : await frames.AddAsync(updates, stop).ConfigureAwait(false);
+            var whole = frames is null ? updates : await frames.AddAsync(updates, stop);
             foreach (var batch in whole.Chunk(BatchSize))
             {
-                var outcome = await webhook.ResendAsync(batch, stop).ConfigureAwait(false);
+                var outcome = await webhook.ResendAsync(batch, stop);
                 if (!outcome.IsTaken)
                 {
                     failed(

@@ -83,13 +83,11 @@ internal sealed class AuditSender(NotificationDoors doors, TimeProvider time, Fu
         var sent = after;
         try
         {
-            foreach (var entry in await doors.ReadAuditAsync(after, stop).ConfigureAwait(false))
+            foreach (var entry in await doors.ReadAuditAsync(after, stop))
             {
                 var message = MessageOf(status, channel, entry with { At = entry.At ?? time.GetUtcNow() });
                 var outcome = isMaster()
-                    ? await delivery
-                        .DeliverAsync(message, static () => true, isMaster, doors.Failed, stop)
-                        .ConfigureAwait(false)
+                    ? await delivery.DeliverAsync(message, static () => true, isMaster, doors.Failed, stop)
                     : null;
                 if (outcome is not { IsTaken: true })
                 {
@@ -107,7 +105,7 @@ internal sealed class AuditSender(NotificationDoors doors, TimeProvider time, Fu
 
             if (sent == after)
             {
-                await Task.Delay(PauseAfterFailure, time, stop).ConfigureAwait(false);
+                await Task.Delay(PauseAfterFailure, time, stop);
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)

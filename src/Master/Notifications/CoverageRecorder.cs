@@ -90,7 +90,7 @@ internal sealed class CoverageRecorder(
     {
         try
         {
-            await Task.WhenAll(changes.Select(change => recorded.RecordAsync(change, stop))).ConfigureAwait(false);
+            await Task.WhenAll(changes.Select(change => recorded.RecordAsync(change, stop)));
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {

@@ -61,7 +61,7 @@ public sealed class DeliveryRetries(INotificationDelivery delivery, TimeSpan? gi
         Interlocked.Add(ref panicsInFlight, isPanic ? 1 : 0);
         try
         {
-            var last = await pipeline.ExecuteAsync(AttemptAsync, waits.Token).ConfigureAwait(false);
+            var last = await pipeline.ExecuteAsync(AttemptAsync, waits.Token);
             return last is null || (!last.IsTaken && retired.IsCancellationRequested)
                 ? null
                 : last with
@@ -85,7 +85,7 @@ public sealed class DeliveryRetries(INotificationDelivery delivery, TimeSpan? gi
         {
             if (tries > 0 || delivery.PauseLeft > TimeSpan.Zero)
             {
-                await WaitForTurnAsync(isPanic, token).ConfigureAwait(false);
+                await WaitForTurnAsync(isPanic, token);
                 if (!isMaster())
                 {
                     return null;
@@ -93,7 +93,7 @@ public sealed class DeliveryRetries(INotificationDelivery delivery, TimeSpan? gi
             }
 
             var attempt = notification with { Attempt = notification.Attempt + tries++ };
-            return await delivery.AttemptAsync(attempt, stop).ConfigureAwait(false);
+            return await delivery.AttemptAsync(attempt, stop);
         }
     }
 
@@ -109,14 +109,14 @@ public sealed class DeliveryRetries(INotificationDelivery delivery, TimeSpan? gi
     {
         while (delivery.PauseLeft is { Ticks: > 0 } pause)
         {
-            await Task.Delay(Longer(pause, FirstPause), time, stop).ConfigureAwait(false);
+            await Task.Delay(Longer(pause, FirstPause), time, stop);
         }
 
         // A rate-limited receiver's next free turn belongs to a panic.
         var yieldedAt = time.GetTimestamp();
         while (!isPanic && Volatile.Read(ref panicsInFlight) > 0 && time.GetElapsedTime(yieldedAt) < PauseMax)
         {
-            await Task.Delay(FirstPause, time, stop).ConfigureAwait(false);
+            await Task.Delay(FirstPause, time, stop);
         }
     }
 }

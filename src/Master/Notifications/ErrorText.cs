@@ -21,8 +21,8 @@ internal static class ErrorText
         CancellationToken limit
     )
     {
-        var body = await response.Content.ReadAsStreamAsync(CancellationToken.None).ConfigureAwait(false);
-        var text = await ReadAsync(body, limit).ConfigureAwait(false);
+        var body = await response.Content.ReadAsStreamAsync(CancellationToken.None);
+        var text = await ReadAsync(body, limit);
         foreach (
             var secret in SecretsOf(request)
                 .Where(static one => one.Length > 1)
@@ -44,10 +44,7 @@ internal static class ErrorText
         var buffer = new byte[4096];
         try
         {
-            while (
-                kept.Length < ReadMax
-                && await stream.ReadAsync(buffer, limit).ConfigureAwait(false) is > 0 and var count
-            )
+            while (kept.Length < ReadMax && await stream.ReadAsync(buffer, limit) is > 0 and var count)
             {
                 kept.Write(buffer, 0, count);
             }

@@ -18,7 +18,7 @@ internal sealed class FrameReader(Func<string, CancellationToken, Task<IReadOnly
         var whole = new List<Notification>(notifications.Count);
         foreach (var one in notifications)
         {
-            var frames = await FramesAsync(one.Details, either.Token).ConfigureAwait(false);
+            var frames = await FramesAsync(one.Details, either.Token);
             whole.Add(frames is null ? one : one with { Details = one.Details with { Frames = frames } });
         }
 
@@ -42,7 +42,7 @@ internal sealed class FrameReader(Func<string, CancellationToken, Task<IReadOnly
 
         try
         {
-            frames = await read(details.TraceDigest, limit).WaitAsync(limit).ConfigureAwait(false);
+            frames = await read(details.TraceDigest, limit).WaitAsync(limit);
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {

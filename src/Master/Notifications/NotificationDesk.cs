@@ -152,8 +152,8 @@ public sealed class NotificationDesk(
             (NodeStatus Status, NotificationText Text, long EndedAt, TimeSpan Pause)? last = null;
             while (true)
             {
-                await news.WaitAsync(next, stop).ConfigureAwait(false);
-                await Task.Delay(Pace, time, stop).ConfigureAwait(false);
+                await news.WaitAsync(next, stop);
+                await Task.Delay(Pace, time, stop);
                 while (news.Wait(0, stop)) { }
 
                 // Before the book is read, so that it has their outcomes.
@@ -186,7 +186,7 @@ public sealed class NotificationDesk(
                     continue;
                 }
 
-                var status = await doors.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+                var status = await doors.ReadAsync().WaitAsync(stop);
                 if (Interlocked.Exchange(ref reloaded, null) is { } replacements)
                 {
                     declaring.RemoveAll(static task => task.IsCompleted);
@@ -210,13 +210,12 @@ public sealed class NotificationDesk(
         }
 
         await Task.WhenAll([
-                .. declaring,
-                coverage.Recording,
-                audit.Sending,
-                .. running.Values,
-                .. trackers.Values.Select(tracker => tracker.Posting),
-            ])
-            .ConfigureAwait(false);
+            .. declaring,
+            coverage.Recording,
+            audit.Sending,
+            .. running.Values,
+            .. trackers.Values.Select(tracker => tracker.Posting),
+        ]);
     }
 
     private void Wake() => news.Release();
@@ -474,7 +473,7 @@ public sealed class NotificationDesk(
         {
             try
             {
-                await work().ConfigureAwait(false);
+                await work();
             }
             catch (OperationCanceledException) when (stop.IsCancellationRequested)
             {

@@ -21,7 +21,7 @@ public sealed class NotifyProgram(ImmutableArray<string> command, TimeSpan timeo
             Output = kept,
             Error = kept,
         };
-        var run = await ProcessRunner.RunAsync(program, timeout, stop, time).ConfigureAwait(false);
+        var run = await ProcessRunner.RunAsync(program, timeout, stop, time);
         var summary =
             run.IsTimedOut ? $"killed after the timeout of {timeout.TotalMilliseconds:F0} ms"
             : run.StartError is not null ? $"{command[0]} {run.Summary}"

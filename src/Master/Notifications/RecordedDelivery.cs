@@ -21,14 +21,13 @@ internal sealed class RecordedDelivery(NotificationDoors doors, TimeProvider tim
     )
     {
         var lead = Notification.Of(members.ConvertAll(static member => member.What));
-        var details = (await frames.AddAsync([lead], stop).ConfigureAwait(false))[0].Details;
+        var details = (await frames.AddAsync([lead], stop))[0].Details;
 
         // First the word that it may be sent, then the sending: who comes after this node knows of it.
         var started = new List<(Notification What, EntryPayload.Notified Start)>();
         foreach (var chunk in members.Chunk(EntriesAtOnce))
         {
-            var isRecorded = await Task.WhenAll(chunk.Select(member => RecordAsync(member.Start, stop)))
-                .ConfigureAwait(false);
+            var isRecorded = await Task.WhenAll(chunk.Select(member => RecordAsync(member.Start, stop)));
             started.AddRange(chunk.Where((_, at) => isRecorded[at]));
             if (isRecorded.Contains(false))
             {
@@ -43,9 +42,7 @@ internal sealed class RecordedDelivery(NotificationDoors doors, TimeProvider tim
 
         var what = Notification.Of(started.ConvertAll(static member => member.What));
         what = what.Incident == lead.Incident ? what with { Details = details } : what;
-        var outcome = await delivery
-            .DeliverAsync(what, () => what.Incidents.Any(isOpen), isMaster, doors.Failed, stop)
-            .ConfigureAwait(false);
+        var outcome = await delivery.DeliverAsync(what, () => what.Incidents.Any(isOpen), isMaster, doors.Failed, stop);
         if (outcome is null)
         {
             return;
@@ -58,21 +55,20 @@ internal sealed class RecordedDelivery(NotificationDoors doors, TimeProvider tim
         foreach (var chunk in started.Chunk(EntriesAtOnce))
         {
             await Task.WhenAll(
-                    chunk.Select(member => RecordAsync(member.Start with { Stage = stage, Detail = detail }, stop))
-                )
-                .ConfigureAwait(false);
+                chunk.Select(member => RecordAsync(member.Start with { Stage = stage, Detail = detail }, stop))
+            );
         }
     }
 
     public async Task<bool> RecordAsync(EntryPayload entry, CancellationToken stop)
     {
-        if ((await doors.RecordAsync(entry, stop).ConfigureAwait(false)).Length == 0)
+        if ((await doors.RecordAsync(entry, stop)).Length == 0)
         {
             return true;
         }
 
         // Another node was first, or the master takes nothing now: not at once again.
-        await Task.Delay(RefusedAgain, time, stop).ConfigureAwait(false);
+        await Task.Delay(RefusedAgain, time, stop);
         return false;
     }
 
@@ -81,7 +77,7 @@ internal sealed class RecordedDelivery(NotificationDoors doors, TimeProvider tim
     {
         try
         {
-            while (!await RecordAsync(new EntryPayload.ChannelDeclared(name), stop).ConfigureAwait(false)) { }
+            while (!await RecordAsync(new EntryPayload.ChannelDeclared(name), stop)) { }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {

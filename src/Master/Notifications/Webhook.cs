@@ -118,8 +118,7 @@ public sealed class Webhook(WebhookOptions options, HttpClient http, TimeProvide
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
         try
         {
-            using var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, either.Token)
-                .ConfigureAwait(false);
+            using var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, either.Token);
             var code = (int)response.StatusCode;
             var pause = response.IsSuccessStatusCode ? "" : ApplyRetryAfter(response.Headers);
             return new DeliveryOutcome(
@@ -129,7 +128,7 @@ public sealed class Webhook(WebhookOptions options, HttpClient http, TimeProvide
             {
                 Response =
                     isTest && !response.IsSuccessStatusCode
-                        ? await ErrorText.OfAsync(request, response, either.Token).ConfigureAwait(false)
+                        ? await ErrorText.OfAsync(request, response, either.Token)
                         : "",
             };
         }

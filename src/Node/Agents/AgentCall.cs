@@ -49,9 +49,9 @@ internal static class AgentCall
         limit.CancelAfter(timeout);
         try
         {
-            using var turn = await limiter.AcquireAsync(1, limit.Token).ConfigureAwait(false);
+            using var turn = await limiter.AcquireAsync(1, limit.Token);
             return turn.IsAcquired
-                ? await run(limit.Token).ConfigureAwait(false)
+                ? await run(limit.Token)
                 : throw Busy("too many agents' calls are waiting at this server");
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)

@@ -25,10 +25,7 @@ internal static class AgentChecks
         return new()
         {
             Authorities = trust.Authorities.ExportCertificatePems(),
-            TokenProblem =
-                request.JoinToken.Length == 0
-                    ? ""
-                    : await TokenProblemAsync(request.JoinToken, name, trust).ConfigureAwait(false),
+            TokenProblem = request.JoinToken.Length == 0 ? "" : await TokenProblemAsync(request.JoinToken, name, trust),
         };
     }
 
@@ -36,7 +33,7 @@ internal static class AgentChecks
     {
         try
         {
-            return await trust.VerifyAsync(token).ConfigureAwait(false) switch
+            return await trust.VerifyAsync(token) switch
             {
                 { Scope: null } => "the token is not a join token",
                 { Scope: var scope } when !scope.Admits(name) => $"the token does not admit the name {name}",

@@ -70,7 +70,7 @@ internal sealed class AgentEvidence(CurrentMap map, IEvidenceSink sink, ClusterC
         {
             var uptimeMs = (long)AgentCall.Age(wire.UptimeMs).TotalMilliseconds;
             var request = new EntryPayload.BootDescribed(agent.Node, lives.Current.Boot, details, uptimeMs);
-            await CommitAsync(boots, agent.Node, limit => ProposeAsync(request, limit), stop).ConfigureAwait(false);
+            await CommitAsync(boots, agent.Node, limit => ProposeAsync(request, limit), stop);
         }
 
         static string Field(string text) => AgentCall.Line(text, BootDetails.MaxFieldBytes);
@@ -123,7 +123,7 @@ internal sealed class AgentEvidence(CurrentMap map, IEvidenceSink sink, ClusterC
             node,
             async limit =>
             {
-                var incident = await RequireOwnAsync(id, node, limit).ConfigureAwait(false);
+                var incident = await RequireOwnAsync(id, node, limit);
                 if (
                     attachment.Source == AttachmentSources.Kdump
                     && AttachmentRules.Current(incident, attachment) is { } current
@@ -134,7 +134,7 @@ internal sealed class AgentEvidence(CurrentMap map, IEvidenceSink sink, ClusterC
                     return "";
                 }
 
-                return await sink.AttachAsync(id, attachment, request.Text, limit).ConfigureAwait(false) ?? "";
+                return await sink.AttachAsync(id, attachment, request.Text, limit) ?? "";
             },
             stop
         );
@@ -220,7 +220,7 @@ internal sealed class AgentEvidence(CurrentMap map, IEvidenceSink sink, ClusterC
                 throw AgentCall.Denied($"this node has no incident {id}");
             }
 
-            await Task.Delay(CatchUpDelay, stop).ConfigureAwait(false);
+            await Task.Delay(CatchUpDelay, stop);
         }
     }
 
@@ -233,15 +233,12 @@ internal sealed class AgentEvidence(CurrentMap map, IEvidenceSink sink, ClusterC
     {
         AgentCall.RequireMaster(map);
         rate.Take(node);
-        if (
-            await limiter.RunAsync(AgentCall.CommitWithin, commit, stop).ConfigureAwait(false) is
-            { Length: > 0 } refusal
-        )
+        if (await limiter.RunAsync(AgentCall.CommitWithin, commit, stop) is { Length: > 0 } refusal)
         {
             throw AgentCall.Refused(refusal);
         }
     }
 
     private async Task<string> ProposeAsync(EntryPayload request, CancellationToken stop) =>
-        (await cluster.CommitAsync(request, CommitPolicy.Repeatable, stop).ConfigureAwait(false)).Reason;
+        (await cluster.CommitAsync(request, CommitPolicy.Repeatable, stop)).Reason;
 }

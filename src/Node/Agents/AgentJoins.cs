@@ -52,7 +52,7 @@ internal sealed class AgentJoins(
         if (TokenProblem(request, caller) is { } problem)
         {
             var code = caller.Credential is null ? StatusCode.Unauthenticated : StatusCode.PermissionDenied;
-            throw await RefuseAsync(request, new(JoinRefusalCause.Token, problem), code, stop).ConfigureAwait(false);
+            throw await RefuseAsync(request, new(JoinRefusalCause.Token, problem), code, stop);
         }
 
         RequireWritableLog(request);
@@ -61,10 +61,10 @@ internal sealed class AgentJoins(
             throw AgentCall.Unavailable(doubt);
         }
 
-        await earlierCluster.RecordAsync(wire, stop).ConfigureAwait(false);
-        if (await RefusalAsync(request, stop).ConfigureAwait(false) is { } refusal)
+        await earlierCluster.RecordAsync(wire, stop);
+        if (await RefusalAsync(request, stop) is { } refusal)
         {
-            throw await RefuseAsync(request, refusal, StatusCode.FailedPrecondition, stop).ConfigureAwait(false);
+            throw await RefuseAsync(request, refusal, StatusCode.FailedPrecondition, stop);
         }
 
         if (ReplyIfJoined(request) is { } renewed)
@@ -72,9 +72,7 @@ internal sealed class AgentJoins(
             return renewed;
         }
 
-        var reply = await joins
-            .RunAsync(AgentCall.CommitWithin, limit => CommitAsync(request, limit), stop)
-            .ConfigureAwait(false);
+        var reply = await joins.RunAsync(AgentCall.CommitWithin, limit => CommitAsync(request, limit), stop);
         var version = AgentCall.Line(wire.Version, VersionBytesMax);
         log.AgentAdmitted(request.Name, request.Source, request.Boot, version);
         return reply;
@@ -187,7 +185,7 @@ internal sealed class AgentJoins(
             && !book.RefusedJoins.IsApproved(request);
         if (mayBeDuplicate && book.Agents.Find(request.Name) is { Node: var node } && IsOtherBoot(book))
         {
-            var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+            var status = await feed.ReadAsync().WaitAsync(stop);
             if (IsOtherBoot(status.Book) && duplicates.IsDuplicate(status, node, request.Boot))
             {
                 return JoinRefusal.OfDuplicate(request.Name);
@@ -208,7 +206,7 @@ internal sealed class AgentJoins(
         CancellationToken stop
     )
     {
-        await refusals.RecordAsync(request, refusal, stop).ConfigureAwait(false);
+        await refusals.RecordAsync(request, refusal, stop);
         return Refuse(request, refusal.Reason, code);
     }
 
@@ -218,7 +216,7 @@ internal sealed class AgentJoins(
         V1.AgentJoinReply? reply = null;
         while (reply is null)
         {
-            var result = await cluster.CommitAsync(PrepareAsync, CommitPolicy.Repeatable, stop).ConfigureAwait(false);
+            var result = await cluster.CommitAsync(PrepareAsync, CommitPolicy.Repeatable, stop);
             if (!result.IsCommitted)
             {
                 throw result.Status == CommitStatus.Undecided
@@ -237,16 +235,14 @@ internal sealed class AgentJoins(
                 return Proposal.Done;
             }
 
-            var lives = map.Book.Agents.Find(request.Name) is { } known
-                ? await CheckAsync(known).ConfigureAwait(false)
-                : null;
+            var lives = map.Book.Agents.Find(request.Name) is { } known ? await CheckAsync(known) : null;
             return Proposal.Of(request with { After = lives?.CurrentIndex ?? default });
         }
 
         // Returns the boots that were checked: the master refuses the request if another has joined since.
         async Task<NodeLives?> CheckAsync(AgentRecord known)
         {
-            var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+            var status = await feed.ReadAsync().WaitAsync(stop);
             var lives = status.Book.Lives.GetValueOrDefault(known.Node);
             if (
                 lives?.Current.Boot != request.Boot

@@ -72,15 +72,15 @@ internal static class AgentMonitorRegistration
             if (map.Topology.Tuning[ClusterOption.AgentPort] is not (> 0 and var port))
             {
                 failed(null);
-                await change.WaitAsync(stop).ConfigureAwait(false);
-                await Task.Delay(TimeSpan.FromSeconds(1), stop).ConfigureAwait(false);
+                await change.WaitAsync(stop);
+                await Task.Delay(TimeSpan.FromSeconds(1), stop);
                 continue;
             }
 
             try
             {
                 failed(null);
-                await OnThread(() => monitor.Run(port, isDeaf: false, stop)).ConfigureAwait(false);
+                await OnThread(() => monitor.Run(port, isDeaf: false, stop));
             }
             catch (SocketException error)
             {
@@ -92,7 +92,7 @@ internal static class AgentMonitorRegistration
 
                 using var retry = CancellationTokenSource.CreateLinkedTokenSource(stop);
                 retry.CancelAfter(RetryAfter);
-                await OnThread(() => monitor.Run(port, isDeaf: true, retry.Token)).ConfigureAwait(false);
+                await OnThread(() => monitor.Run(port, isDeaf: true, retry.Token));
             }
         }
     }

@@ -16,8 +16,7 @@ internal static class AgentProbe
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
         timeout.CancelAfter(Timeout);
-        var results = await Task.WhenAll(addresses.Select(address => ConnectAsync(address, timeout.Token)))
-            .ConfigureAwait(false);
+        var results = await Task.WhenAll(addresses.Select(address => ConnectAsync(address, timeout.Token)));
         return results.Contains(AgentState.Accepted) ? AgentState.Accepted
             : results.Contains(AgentState.Refused) ? AgentState.Refused
             : results.Contains(AgentState.Missed) ? AgentState.Missed
@@ -37,7 +36,7 @@ internal static class AgentProbe
             using var connect = new SocketAsyncEventArgs { RemoteEndPoint = target };
             connect.Completed += (_, ended) => done.TrySetResult(ended.SocketError);
             using var giveUp = timeout.Register(() => done.TrySetResult(SocketError.TimedOut));
-            return StateOf(socket.ConnectAsync(connect) ? await done.Task.ConfigureAwait(false) : connect.SocketError);
+            return StateOf(socket.ConnectAsync(connect) ? await done.Task : connect.SocketError);
         }
         catch (SocketException error)
         {

@@ -110,15 +110,14 @@ internal sealed class AgentReports(CurrentMap map, CallerDesk callers, CoreGatew
         using (var caller = callers.Come(report.Id))
         {
             core.Post(new Input.Raised(report, null));
-            answer = await WaitAsync(caller, () => isWaiting ? IsOver(report) : Recorded(report).Recorded, stop)
-                .ConfigureAwait(false);
+            answer = await WaitAsync(caller, () => isWaiting ? IsOver(report) : Recorded(report).Recorded, stop);
         }
 
         if (!isWaiting && answer is { Verdict: Verdict.None })
         {
             // That was only the end of its window. The caller wants to know when the report is committed.
             using var caller = callers.Come(report.Id);
-            answer = await WaitAsync(caller, () => Recorded(report).Recorded, stop).ConfigureAwait(false);
+            answer = await WaitAsync(caller, () => Recorded(report).Recorded, stop);
         }
 
         return answer is { Incident: { } incident }
@@ -144,7 +143,7 @@ internal sealed class AgentReports(CurrentMap map, CallerDesk callers, CoreGatew
             stop.ThrowIfCancellationRequested();
             if (caller.Answer.IsCompleted)
             {
-                return await caller.Answer.ConfigureAwait(false);
+                return await caller.Answer;
             }
 
             if (isDone())

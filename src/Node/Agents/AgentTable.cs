@@ -167,7 +167,7 @@ internal sealed class AgentTable(
         book.OpenFatal(agent.Node)?.Kind == EventKind.Panic;
 
     private async Task ProbeAsync(WatchedAgent agent, Instant now) =>
-        probed.Enqueue((agent, await probe(agent.Addresses).ConfigureAwait(false), now));
+        probed.Enqueue((agent, await probe(agent.Addresses), now));
 
     private byte[]? KeyOf(WatchedAgent agent, ReadOnlySpan<byte> bytes, string cluster)
     {

@@ -38,7 +38,7 @@ internal sealed class AgentsService(
         var history = AgentEvidence.HistoryOf(map.Book, agent.Node, map.Master);
         if (request.Check is { } check)
         {
-            history.Check = await AgentChecks.RunAsync(check, agent.Name, certificates!).ConfigureAwait(false);
+            history.Check = await AgentChecks.RunAsync(check, agent.Name, certificates!);
         }
 
         return history;
@@ -73,7 +73,7 @@ internal sealed class AgentsService(
 
     private static async Task<V1.AgentDone> DoneAsync(Task call)
     {
-        await call.ConfigureAwait(false);
+        await call;
         return new();
     }
 

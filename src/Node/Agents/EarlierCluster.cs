@@ -28,7 +28,7 @@ internal sealed class EarlierCluster(NodeOptions options, CurrentMap map, Cluste
         var why = $"{join.Name} was an agent of the earlier cluster {earlier}";
         var loss = new EntryPayload.LedgerLost(new("rasd", why, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()));
         var policy = CommitPolicy.Repeatable.Within(AgentCall.CommitWithin);
-        if (await cluster.CommitAsync(loss, policy, stop).ConfigureAwait(false) is { IsCommitted: false } failed)
+        if (await cluster.CommitAsync(loss, policy, stop) is { IsCommitted: false } failed)
         {
             throw AgentCall.Unavailable(failed.Reason);
         }

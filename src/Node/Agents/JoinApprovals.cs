@@ -31,7 +31,7 @@ internal sealed class JoinApprovals(CurrentMap map, NodeOrders orders)
     {
         var warrant = ClusterService.Signed(request.By, request.Why);
         AgentCall.RequireMaster(map);
-        var status = await orders.ReadyAsync(stop).ConfigureAwait(false);
+        var status = await orders.ReadyAsync(stop);
         var joins = Approvable(status.Book, request)
             .Select(static join => new WaitingJoin(join.Name, join.Source, join.Boot));
         var (names, last) = (new List<string>(), 0UL);
@@ -40,7 +40,7 @@ internal sealed class JoinApprovals(CurrentMap map, NodeOrders orders)
             foreach (var batch in joins.Chunk(Order.JoinsMax))
             {
                 var order = NodeOrders.New(OrderKind.Approve, warrant) with { Joins = [.. batch] };
-                var (decision, index) = await orders.DecideAsync(status, order, stop).ConfigureAwait(false);
+                var (decision, index) = await orders.DecideAsync(status, order, stop);
                 names.AddRange(decision.Order.Joins.Select(static join => join.Name));
                 last = Math.Max(last, index);
             }

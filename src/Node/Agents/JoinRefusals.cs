@@ -25,9 +25,7 @@ internal sealed class JoinRefusals(CurrentMap map, ClusterClient cluster) : IDis
         var entry = new EntryPayload.JoinRefused(request, refusal, ClusterTime.UnixMs);
         try
         {
-            await turns
-                .RunAsync(RecordWithin, limit => cluster.CommitAsync(entry, CommitPolicy.Once, limit), stop)
-                .ConfigureAwait(false);
+            await turns.RunAsync(RecordWithin, limit => cluster.CommitAsync(entry, CommitPolicy.Once, limit), stop);
         }
         catch (Exception error) when (error is RpcException or CoreRestartedException)
         {

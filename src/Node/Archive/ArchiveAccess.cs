@@ -32,8 +32,8 @@ internal sealed class ArchiveAccess(ArchiveKeeper keeper) : IDisposable
     {
         try
         {
-            var warning = await SyncAsync(status, lag, stop).ConfigureAwait(false);
-            return (await RunAsync(status, read, stop).WaitAsync(ListWithin, stop).ConfigureAwait(false), warning);
+            var warning = await SyncAsync(status, lag, stop);
+            return (await RunAsync(status, read, stop).WaitAsync(ListWithin, stop), warning);
         }
         catch (Exception error) when (error is TimeoutException || ArchiveKeeper.IsFileError(error))
         {
@@ -51,8 +51,8 @@ internal sealed class ArchiveAccess(ArchiveKeeper keeper) : IDisposable
     {
         try
         {
-            var warning = await SyncAsync(status, 0, stop).ConfigureAwait(false);
-            return (await RunAsync(status, read, stop).ConfigureAwait(false), warning);
+            var warning = await SyncAsync(status, 0, stop);
+            return (await RunAsync(status, read, stop), warning);
         }
         catch (Exception error) when (ArchiveKeeper.IsFileError(error))
         {
@@ -66,7 +66,7 @@ internal sealed class ArchiveAccess(ArchiveKeeper keeper) : IDisposable
     /// <summary>Null: nothing suggests that the archive is behind.</summary>
     public async Task<string?> SyncAsync(NodeStatus status, long lag, CancellationToken stop)
     {
-        var isCurrent = await keeper.SyncAsync(status.CommitIndex.Value - lag, stop).ConfigureAwait(false);
+        var isCurrent = await keeper.SyncAsync(status.CommitIndex.Value - lag, stop);
         return isCurrent && !keeper.AwaitsCopy ? null
             : keeper.Problem is { } problem
                 ? $"The archive of {status.OwnName()} is not current. {problem.TrimEnd('.')}."
@@ -97,18 +97,16 @@ internal sealed class ArchiveAccess(ArchiveKeeper keeper) : IDisposable
 
     private async Task<T> RunAsync<T>(NodeStatus status, Func<ArchiveReader, T> read, CancellationToken stop)
     {
-        await readers.WaitAsync(stop).ConfigureAwait(false);
+        await readers.WaitAsync(stop);
         try
         {
-            return await BlockingCall
-                .StartAsync(() =>
-                {
-                    using var reader = Open(status);
-                    var result = read(reader);
-                    keeper.NoteDamaged(reader.Damaged);
-                    return result;
-                })
-                .ConfigureAwait(false);
+            return await BlockingCall.StartAsync(() =>
+            {
+                using var reader = Open(status);
+                var result = read(reader);
+                keeper.NoteDamaged(reader.Damaged);
+                return result;
+            });
         }
         finally
         {

@@ -24,13 +24,13 @@ internal sealed partial class ArchiveCopier(ArchiveKeeper keeper, StatusFeed fee
             if (!HasGap)
             {
                 keeper.NoteAskedPeers();
-                await keeper.Gaps.WaitToReadAsync(stop).ConfigureAwait(false);
+                await keeper.Gaps.WaitToReadAsync(stop);
             }
 
             delay = keeper.Gaps.TryRead(out _) ? RetryFirst : delay;
 
             // A peer that keeps refusing must not keep the warning up.
-            if (await AskPeersAsync(stop).ConfigureAwait(false) || delay == RetryMax)
+            if (await AskPeersAsync(stop) || delay == RetryMax)
             {
                 keeper.NoteAskedPeers();
             }
@@ -46,7 +46,7 @@ internal sealed partial class ArchiveCopier(ArchiveKeeper keeper, StatusFeed fee
     /// <returns>False: a live peer has not answered.</returns>
     private async Task<bool> AskPeersAsync(CancellationToken stop)
     {
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(stop);
         var others = status.Map.Topology.Nodes.Select(static node => node.Id).Except([status.Node]).ToList();
         if (status.Master is null)
         {
@@ -59,7 +59,7 @@ internal sealed partial class ArchiveCopier(ArchiveKeeper keeper, StatusFeed fee
         {
             try
             {
-                haveAnswered &= await CopyAsync(status, peer, stop).ConfigureAwait(false);
+                haveAnswered &= await CopyAsync(status, peer, stop);
             }
             catch (RpcException)
             {
@@ -81,22 +81,21 @@ internal sealed partial class ArchiveCopier(ArchiveKeeper keeper, StatusFeed fee
             AfterIndex = ours.Archive.LogIndex,
             SummaryOnly = true,
         };
-        await AskAsync(part => Task.FromResult(theirs = part.Summary ?? theirs)).ConfigureAwait(false);
+        await AskAsync(part => Task.FromResult(theirs = part.Summary ?? theirs));
         return ArchiveGaps.CopyAfter(ours, theirs) is not { } after
-            || await keeper.UseAsync(file => ImportAsync(file, after), stop).ConfigureAwait(false);
+            || await keeper.UseAsync(file => ImportAsync(file, after), stop);
 
         async Task ImportAsync(ArchiveFile file, long after)
         {
             ours = file.Summary;
             (request.LogIndex, request.AfterIndex, request.SummaryOnly) = (ours.Archive.LogIndex, after, false);
-            using var import = await BlockingCall.StartAsync(() => file.BeginImport(after)).ConfigureAwait(false);
+            using var import = await BlockingCall.StartAsync(() => file.BeginImport(after));
             await AskAsync(part =>
-                    part.Summary is { } now && ArchiveGaps.CopyAfter(ours, now) != after
-                        ? throw new RpcException(new(StatusCode.Aborted, "an archive has changed meanwhile"))
-                        : BlockingCall.StartAsync(() => import.Add(part))
-                )
-                .ConfigureAwait(false);
-            await BlockingCall.StartAsync(import.Commit).ConfigureAwait(false);
+                part.Summary is { } now && ArchiveGaps.CopyAfter(ours, now) != after
+                    ? throw new RpcException(new(StatusCode.Aborted, "an archive has changed meanwhile"))
+                    : BlockingCall.StartAsync(() => import.Add(part))
+            );
+            await BlockingCall.StartAsync(import.Commit);
             var added = file.Summary.Archive.IncidentCount - ours.Archive.IncidentCount;
             LogCopied(log, status.Nodes.NameOf(peer), added);
         }

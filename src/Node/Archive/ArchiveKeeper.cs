@@ -150,7 +150,7 @@ internal sealed partial class ArchiveKeeper(
         {
             urgent.Writer.TryWrite(true);
             timeout ??= Task.Delay(SyncWithin, stop);
-            if (Problem is not null || await Task.WhenAny(timeout, next).ConfigureAwait(false) == timeout)
+            if (Problem is not null || await Task.WhenAny(timeout, next) == timeout)
             {
                 return false;
             }
@@ -169,13 +169,13 @@ internal sealed partial class ArchiveKeeper(
         using var timer = new Timer(_ => due.Writer.TryWrite(true), null, CheckSizeEvery, CheckSizeEvery);
         while (true)
         {
-            await storm.WaitAsync(stop).ConfigureAwait(false);
+            await storm.WaitAsync(stop);
             due.Reader.TryRead(out _);
             var (hasMore, committed) = (false, Volatile.Read(ref commitIndex));
             var step = UseAsync(open => BlockingCall.StartAsync(() => hasMore = Step(open)), needsRoom: false, stop);
-            if (!await step.WaitAsync(stop).ConfigureAwait(false))
+            if (!await step.WaitAsync(stop))
             {
-                await Task.Delay(problem is null ? TimeSpan.Zero : RetryEvery, stop).ConfigureAwait(false);
+                await Task.Delay(problem is null ? TimeSpan.Zero : RetryEvery, stop);
             }
             else if (!hasMore)
             {
@@ -185,8 +185,8 @@ internal sealed partial class ArchiveKeeper(
                     _ = FlushLedgerAsync(stop);
                 }
 
-                await due.Reader.WaitToReadAsync(stop).ConfigureAwait(false);
-                await CollectAsync(stop).ConfigureAwait(false);
+                await due.Reader.WaitToReadAsync(stop);
+                await CollectAsync(stop);
             }
         }
     }
@@ -208,18 +208,18 @@ internal sealed partial class ArchiveKeeper(
 
     private async Task<bool> UseAsync(Func<ArchiveFile, Task> use, bool needsRoom, CancellationToken stop)
     {
-        await gate.WaitAsync(stop).ConfigureAwait(false);
+        await gate.WaitAsync(stop);
         try
         {
-            var open = await BlockingCall.StartAsync(() => Open(needsRoom)).ConfigureAwait(false);
-            await use(open).ConfigureAwait(false);
+            var open = await BlockingCall.StartAsync(() => Open(needsRoom));
+            await use(open);
             (problem, wasSetAside) = (null, false);
             Publish(open);
             return true;
         }
         catch (Exception error) when (IsFileError(error))
         {
-            await BlockingCall.StartAsync(() => Recover(error)).ConfigureAwait(false);
+            await BlockingCall.StartAsync(() => Recover(error));
             return false;
         }
         finally

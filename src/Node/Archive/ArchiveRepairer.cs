@@ -54,14 +54,14 @@ internal sealed partial class ArchiveRepairer(ArchiveKeeper keeper, StatusFeed f
         {
             if (Damaged.Count == 0)
             {
-                await keeper.Damage.WaitToReadAsync(stop).ConfigureAwait(false);
+                await keeper.Damage.WaitToReadAsync(stop);
             }
 
             delay = keeper.Damage.TryRead(out _) ? RetryFirst : delay;
             var rows = Damaged;
 
             // A peer that keeps refusing must not hold up the audit channels.
-            if (await RepairAsync(stop).ConfigureAwait(false) || delay == RetryMax)
+            if (await RepairAsync(stop) || delay == RetryMax)
             {
                 triedRows = [.. Damaged.Select(DamagedRows.Key).Intersect(rows.Select(DamagedRows.Key))];
             }
@@ -78,10 +78,10 @@ internal sealed partial class ArchiveRepairer(ArchiveKeeper keeper, StatusFeed f
     /// <returns>False: the ledger or a live peer may still have a row.</returns>
     private async Task<bool> RepairAsync(CancellationToken stop)
     {
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-        var isCurrent = await keeper.SyncAsync(status.CommitIndex.Value, stop).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(stop);
+        var isCurrent = await keeper.SyncAsync(status.CommitIndex.Value, stop);
         var lacked = Damaged;
-        if (status.Master is null || !isCurrent || !await UseAsync("the ledger", FromLedgerAsync).ConfigureAwait(false))
+        if (status.Master is null || !isCurrent || !await UseAsync("the ledger", FromLedgerAsync))
         {
             return false;
         }
@@ -91,17 +91,17 @@ internal sealed partial class ArchiveRepairer(ArchiveKeeper keeper, StatusFeed f
         foreach (var peer in live.Shuffle().TakeWhile(_ => Damaged.Count > 0))
         {
             List<V1.HistoryPart> parts = [];
-            await UseAsync(status.Nodes.NameOf(peer), file => FromPeerAsync(file, status, peer, parts, stop))
-                .ConfigureAwait(false);
+            await UseAsync(status.Nodes.NameOf(peer), file => FromPeerAsync(file, status, peer, parts, stop));
             var answered = parts.SelectMany(static part => part.Damaged).Select(DamagedRows.Key);
             lacked = [.. lacked.IntersectBy(answered, DamagedRows.Key)];
         }
 
         if (live.Count == others.Count && lacked.Count > 0)
         {
-            await keeper
-                .UseAsync(file => BlockingCall.StartAsync(() => file.NoteLost(lacked, ClusterTime.UnixMs)), stop)
-                .ConfigureAwait(false);
+            await keeper.UseAsync(
+                file => BlockingCall.StartAsync(() => file.NoteLost(lacked, ClusterTime.UnixMs)),
+                stop
+            );
         }
 
         return !Damaged.ExceptBy(lacked.Select(DamagedRows.Key), DamagedRows.Key).Any();
@@ -113,7 +113,7 @@ internal sealed partial class ArchiveRepairer(ArchiveKeeper keeper, StatusFeed f
                 async file =>
                 {
                     var before = file.Summary.Archive.Damaged.Count;
-                    await repair(file).ConfigureAwait(false);
+                    await repair(file);
                     if (before - file.Summary.Archive.Damaged.Count is > 0 and var count)
                     {
                         LogRepaired(log, count, source);
@@ -142,19 +142,17 @@ internal sealed partial class ArchiveRepairer(ArchiveKeeper keeper, StatusFeed f
         };
         try
         {
-            await peers
-                .StreamAsync(
-                    peer,
-                    (channel, call) => new V1.Statistics.StatisticsClient(channel).GetHistory(request, call),
-                    part =>
-                    {
-                        parts.Add(part);
-                        return Task.CompletedTask;
-                    },
-                    PartTimeout,
-                    stop
-                )
-                .ConfigureAwait(false);
+            await peers.StreamAsync(
+                peer,
+                (channel, call) => new V1.Statistics.StatisticsClient(channel).GetHistory(request, call),
+                part =>
+                {
+                    parts.Add(part);
+                    return Task.CompletedTask;
+                },
+                PartTimeout,
+                stop
+            );
         }
         catch (RpcException)
         {
@@ -164,7 +162,7 @@ internal sealed partial class ArchiveRepairer(ArchiveKeeper keeper, StatusFeed f
         // A peer with a gap may have an outdated version of a row, or be about to copy one that it lacks.
         if (parts is [{ Summary: { } theirs }, ..] && ArchiveGaps.HasNoOtherGap(theirs, file.Summary))
         {
-            await BlockingCall.StartAsync(() => file.Repair(parts)).ConfigureAwait(false);
+            await BlockingCall.StartAsync(() => file.Repair(parts));
         }
         else
         {

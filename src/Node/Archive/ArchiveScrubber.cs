@@ -20,7 +20,7 @@ internal sealed class ArchiveScrubber(ArchiveKeeper keeper, StormPause storm)
         var delay = StartAfter;
         while (true)
         {
-            await Task.Delay(delay, stop).ConfigureAwait(false);
+            await Task.Delay(delay, stop);
             if (keeper.Summary is null)
             {
                 continue;
@@ -28,7 +28,7 @@ internal sealed class ArchiveScrubber(ArchiveKeeper keeper, StormPause storm)
 
             try
             {
-                await ScanAsync(stop).ConfigureAwait(false);
+                await ScanAsync(stop);
                 delay = Every;
             }
             catch (Exception error) when (ArchiveKeeper.IsFileError(error))
@@ -45,9 +45,9 @@ internal sealed class ArchiveScrubber(ArchiveKeeper keeper, StormPause storm)
         {
             for (long? last = long.MinValue; last is { } after; )
             {
-                await storm.WaitAsync(stop).ConfigureAwait(false);
-                last = await BlockingCall.StartAsync(() => Check(table, after)).WaitAsync(stop).ConfigureAwait(false);
-                await Task.Delay(last is null ? TimeSpan.Zero : Pause, stop).ConfigureAwait(false);
+                await storm.WaitAsync(stop);
+                last = await BlockingCall.StartAsync(() => Check(table, after)).WaitAsync(stop);
+                await Task.Delay(last is null ? TimeSpan.Zero : Pause, stop);
             }
         }
     }

@@ -22,11 +22,11 @@ internal sealed class RecordRpcs(StatusFeed feed, ArchiveAccess archive, SiteRul
     {
         var (filter, search) = (FilterOf(request), SearchOf(request.Search));
         var count = Math.Min(CountOf(request.Count), request.Job.Length > 0 ? CountDefault : CountMax);
-        var status = await feed.ReadAsync().ConfigureAwait(false);
+        var status = await feed.ReadAsync();
         var (reply, warning) =
             filter.IsOpen == true
                 ? (List(null), null)
-                : await archive.TryReadAsync(status, ArchiveAccess.OverlapEntries, List, stop).ConfigureAwait(false);
+                : await archive.TryReadAsync(status, ArchiveAccess.OverlapEntries, List, stop);
         reply.Warnings.Add(warning is null ? [] : [warning]);
         if (status.CopyAge is { } age)
         {
@@ -41,11 +41,14 @@ internal sealed class RecordRpcs(StatusFeed feed, ArchiveAccess archive, SiteRul
 
     public async Task<V1.Incident> GetIncidentAsync(ulong id, CancellationToken stop)
     {
-        var status = await feed.ReadAsync().ConfigureAwait(false);
+        var status = await feed.ReadAsync();
         var number = (long)Math.Min(id, long.MaxValue);
-        var ((context, forgotten, reasons), warning) = await archive
-            .TryReadAsync(status, LagFor(status, number), Find, stop)
-            .ConfigureAwait(false);
+        var ((context, forgotten, reasons), warning) = await archive.TryReadAsync(
+            status,
+            LagFor(status, number),
+            Find,
+            stop
+        );
         if (context is null)
         {
             var why = warning ?? string.Join(' ', reasons);
@@ -54,7 +57,7 @@ internal sealed class RecordRpcs(StatusFeed feed, ArchiveAccess archive, SiteRul
             );
         }
 
-        context = await siteRules.SearchAsync(context, stop).ConfigureAwait(false);
+        context = await siteRules.SearchAsync(context, stop);
         var names = ClusterRecord.Names(status, forgotten);
         var message = names.Of(context.Incident, status.Book.KnownIssues);
         EvidenceView.WriteContext(status, context, message, names);
@@ -86,11 +89,11 @@ internal sealed class RecordRpcs(StatusFeed feed, ArchiveAccess archive, SiteRul
 
     public async Task<V1.ListCrashesReply> ListCrashesAsync(V1.ListCrashesRequest request, CancellationToken stop)
     {
-        var status = await feed.ReadAsync().ConfigureAwait(false);
+        var status = await feed.ReadAsync();
         var since = (long)Math.Min(request.SinceUnixMs, long.MaxValue);
         var newest = new List<Incident>();
-        var (reply, warning) = await archive.ReadAsync(status, List, stop).ConfigureAwait(false);
-        var (noted, isComplete) = await siteRules.SearchAsync(newest, stop).ConfigureAwait(false);
+        var (reply, warning) = await archive.ReadAsync(status, List, stop);
+        var (noted, isComplete) = await siteRules.SearchAsync(newest, stop);
         foreach (var (crash, incident) in reply.Crashes.Zip(noted))
         {
             crash.KnownIssue = status.Book.KnownIssues.NoteOf(incident);
@@ -131,11 +134,9 @@ internal sealed class RecordRpcs(StatusFeed feed, ArchiveAccess archive, SiteRul
 
     public async Task<V1.ListActsReply> ListActsAsync(V1.ListActsRequest request, CancellationToken stop)
     {
-        var status = await feed.ReadAsync().ConfigureAwait(false);
+        var status = await feed.ReadAsync();
         var (before, count, search) = (BeforeOf(request.Before), CountOf(request.Count), SearchOf(request.Search));
-        var (reply, warning) = await archive
-            .TryReadAsync(status, ArchiveAccess.OverlapEntries, List, stop)
-            .ConfigureAwait(false);
+        var (reply, warning) = await archive.TryReadAsync(status, ArchiveAccess.OverlapEntries, List, stop);
         reply.Warnings.Add(warning is null ? [] : [warning]);
         if (status.CopyAge is { } age)
         {

@@ -71,9 +71,9 @@ internal sealed class AttachmentTexts(
     /// <summary>Once the ledger has caught up after the start, tells health what the first repair will have to copy.</summary>
     public async Task CountMissingAsync(CancellationToken stop)
     {
-        var status = await feed.ReadInSyncAsync(TimeSpan.MaxValue, stop).ConfigureAwait(false);
-        var (retained, _) = await kept.ListAsync(status, stop).ConfigureAwait(false);
-        textsToCopy = (await MissingAsync(status, retained, stop).ConfigureAwait(false)).Count;
+        var status = await feed.ReadInSyncAsync(TimeSpan.MaxValue, stop);
+        var (retained, _) = await kept.ListAsync(status, stop);
+        textsToCopy = (await MissingAsync(status, retained, stop)).Count;
         board.NoteStarted();
     }
 
@@ -92,47 +92,45 @@ internal sealed class AttachmentTexts(
         var copies = Peers(status, digest)
             .Take(TextPlacement.Copies - 1)
             .Select(peer => WriteToAsync(peer, text, stop));
-        return (await Task.WhenAll(copies.Append(WriteLocalAsync(text, stop))).ConfigureAwait(false)).Contains(true);
+        return (await Task.WhenAll(copies.Append(WriteLocalAsync(text, stop)))).Contains(true);
     }
 
     /// <summary>Null: expired, or on no reachable node.</summary>
     public async Task<byte[]?> ReadAsync(string digest, CancellationToken stop)
     {
-        if (await ReadLocalAsync(digest, stop).ConfigureAwait(false) is { } text)
+        if (await ReadLocalAsync(digest, stop) is { } text)
         {
             return text;
         }
 
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-        return await kept.ContainsAsync(status, digest, stop).ConfigureAwait(false)
-            ? await FetchAsync(status, digest, stop).ConfigureAwait(false)
-            : null;
+        var status = await feed.ReadAsync().WaitAsync(stop);
+        return await kept.ContainsAsync(status, digest, stop) ? await FetchAsync(status, digest, stop) : null;
     }
 
     /// <summary>Deletes expired texts, and fetches some of those that this node should hold.</summary>
     public async Task RepairAsync(CancellationToken stop)
     {
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(stop);
         if (status.CopyAge is null || !status.IsBootRegistered)
         {
             return;
         }
 
         var earlierError = storeError;
-        var (retained, isComplete) = await kept.ListAsync(status, stop).ConfigureAwait(false);
+        var (retained, isComplete) = await kept.ListAsync(status, stop);
         if (isComplete)
         {
-            await TryAsync(() => store.Expire(retained, DateTime.UtcNow), stop).ConfigureAwait(false);
+            await TryAsync(() => store.Expire(retained, DateTime.UtcNow), stop);
         }
 
-        var missing = await MissingAsync(status, retained, stop).ConfigureAwait(false);
+        var missing = await MissingAsync(status, retained, stop);
 
         // Shuffled, so that texts that are lost for good do not block the others.
         var (copied, failures) = (0, 0);
         foreach (var digest in missing.Shuffle().Take(MaxFetchesPerRepair))
         {
-            await FetchAsync(status, digest, stop).ConfigureAwait(false);
-            if (await disk.StartNew(() => store.Has(digest), stop).WaitAsync(stop).ConfigureAwait(false))
+            await FetchAsync(status, digest, stop);
+            if (await disk.StartNew(() => store.Has(digest), stop).WaitAsync(stop))
             {
                 copied++;
             }
@@ -175,7 +173,7 @@ internal sealed class AttachmentTexts(
         };
         try
         {
-            await peers.CallAsync(peer, Send, CallTimeout, stop).ConfigureAwait(false);
+            await peers.CallAsync(peer, Send, CallTimeout, stop);
             return true;
         }
         catch (RpcException)
@@ -200,18 +198,16 @@ internal sealed class AttachmentTexts(
         {
             try
             {
-                var reply = await peers
-                    .CallAsync(
-                        peer,
-                        (channel, call) => new V1.Attachments.AttachmentsClient(channel).GetTextAsync(request, call),
-                        CallTimeout,
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                var reply = await peers.CallAsync(
+                    peer,
+                    (channel, call) => new V1.Attachments.AttachmentsClient(channel).GetTextAsync(request, call),
+                    CallTimeout,
+                    stop
+                );
                 if (TextStore.DigestOf(reply.Text.Span) == digest)
                 {
                     var text = reply.Text.ToByteArray();
-                    await WriteLocalAsync(text, stop).ConfigureAwait(false);
+                    await WriteLocalAsync(text, stop);
                     return text;
                 }
             }
@@ -229,7 +225,7 @@ internal sealed class AttachmentTexts(
     {
         try
         {
-            await disk.StartNew(change, stop).WaitAsync(stop).ConfigureAwait(false);
+            await disk.StartNew(change, stop).WaitAsync(stop);
             return true;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

@@ -52,13 +52,13 @@ internal static class AttachmentsRegistration
     )
     {
         using var timer = new Timer(_ => due.Writer.TryWrite(true), null, RepairInterval, RepairInterval);
-        await texts.CountMissingAsync(stop).ConfigureAwait(false);
+        await texts.CountMissingAsync(stop);
         due.Writer.TryWrite(true);
-        while (await due.Reader.ReadAsync(stop).ConfigureAwait(false))
+        while (await due.Reader.ReadAsync(stop))
         {
-            await Task.Delay(RepairDelay, stop).ConfigureAwait(false);
-            await storm.WaitAsync(stop).ConfigureAwait(false);
-            await texts.RepairAsync(stop).ConfigureAwait(false);
+            await Task.Delay(RepairDelay, stop);
+            await storm.WaitAsync(stop);
+            await texts.RepairAsync(stop);
         }
     }
 
@@ -66,16 +66,13 @@ internal static class AttachmentsRegistration
     {
         var (response, stop) = (context.Response, context.RequestAborted);
         response.ContentType = "text/plain; charset=utf-8";
-        if (
-            await texts.ReadAsync(context.Request.RouteValues["sha256"] as string ?? "", stop).ConfigureAwait(false) is
-            { } text
-        )
+        if (await texts.ReadAsync(context.Request.RouteValues["sha256"] as string ?? "", stop) is { } text)
         {
-            await response.Body.WriteAsync(text, stop).ConfigureAwait(false);
+            await response.Body.WriteAsync(text, stop);
             return;
         }
 
         response.StatusCode = StatusCodes.Status404NotFound;
-        await response.WriteAsync(AttachmentsService.NotFound + "\n", stop).ConfigureAwait(false);
+        await response.WriteAsync(AttachmentsService.NotFound + "\n", stop);
     }
 }

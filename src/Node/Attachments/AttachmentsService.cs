@@ -28,7 +28,7 @@ internal sealed class AttachmentsService(
         var read = request.LocalOnly
             ? texts.ReadLocalAsync(request.Sha256, context.CancellationToken)
             : texts.ReadAsync(request.Sha256, context.CancellationToken);
-        var text = await read.ConfigureAwait(false) ?? throw Refused(StatusCode.NotFound, NotFound);
+        var text = await read ?? throw Refused(StatusCode.NotFound, NotFound);
         return new() { Text = UnsafeByteOperations.UnsafeWrap(text) };
     }
 
@@ -42,21 +42,21 @@ internal sealed class AttachmentsService(
     {
         CheckSize(request.Text.Length);
         var text = request.Text.ToByteArray();
-        return Reply(await texts.WriteLocalAsync(text, context.CancellationToken).ConfigureAwait(false));
+        return Reply(await texts.WriteLocalAsync(text, context.CancellationToken));
     }
 
     public override async Task<V1.StoreTextReply> StoreTexts(V1.StoreTextsRequest request, ServerCallContext context)
     {
         var batch = request.Texts.Select(static text => text.ToByteArray()).ToList();
         batch.ForEach(static text => CheckSize(text.Length));
-        return Reply(await texts.WriteLocalAsync(batch, context.CancellationToken).ConfigureAwait(false));
+        return Reply(await texts.WriteLocalAsync(batch, context.CancellationToken));
     }
 
     public override async Task<V1.AttachLogReply> AttachLog(V1.AttachLogRequest request, ServerCallContext context)
     {
         CheckSize(System.Text.Encoding.UTF8.GetByteCount(request.Text));
         var stop = context.CancellationToken;
-        var status = await sink.ViewAsync(stop).ConfigureAwait(false);
+        var status = await sink.ViewAsync(stop);
         if (!status.Book.Incidents.TryGetValue(new(new((long)request.Incident)), out var incident))
         {
             throw Refused(
@@ -77,8 +77,7 @@ internal sealed class AttachmentsService(
         };
         var classifier = services.GetRequiredService<KernelLogClassifier>();
         var refusal = await sink.AuditAsync("attach", incident.Victim, request.Name, warrant, stop)
-            .ConfigureAwait(false)
-            ?? await sink.AttachLogAsync(incident.Id, log, request.Text, classifier, stop).ConfigureAwait(false);
+            ?? await sink.AttachLogAsync(incident.Id, log, request.Text, classifier, stop);
         return refusal is null ? new() : throw Refused(StatusCode.FailedPrecondition, refusal);
     }
 

@@ -19,8 +19,7 @@ internal sealed class EvidenceSink(
 
     private readonly ILogger log = logs.CreateLogger("evidence");
 
-    public async Task<ClusterView> ViewAsync(CancellationToken stop) =>
-        ClusterView.Of(await ReadAsync(stop).ConfigureAwait(false));
+    public async Task<ClusterView> ViewAsync(CancellationToken stop) => ClusterView.Of(await ReadAsync(stop));
 
     public IAsyncEnumerable<ClusterView> WatchViewAsync(CancellationToken stop) =>
         feed.WatchAsync(stop).Select(ClusterView.Of);
@@ -38,7 +37,7 @@ internal sealed class EvidenceSink(
             attachment = attachment with { Size = bytes.Length, Sha256 = TextStore.DigestOf(bytes) };
         }
 
-        var refusal = await CommitAsync(incident, attachment with { Claim = 0 }, bytes, stop).ConfigureAwait(false);
+        var refusal = await CommitAsync(incident, attachment with { Claim = 0 }, bytes, stop);
         if (refusal is not null)
         {
             counters.Add("attachments", "refused");
@@ -50,15 +49,14 @@ internal sealed class EvidenceSink(
 
     public async Task<bool> ClaimAsync(IncidentId incident, Attachment attachment, CancellationToken stop) =>
         await CommitAsync(
-                incident,
-                attachment with
-                {
-                    Claim = (ulong)Random.Shared.NextInt64(1, long.MaxValue),
-                },
-                null,
-                stop
-            )
-            .ConfigureAwait(false)
+            incident,
+            attachment with
+            {
+                Claim = (ulong)Random.Shared.NextInt64(1, long.MaxValue),
+            },
+            null,
+            stop
+        )
             is null;
 
     public async Task<string?> AuditAsync(
@@ -79,7 +77,7 @@ internal sealed class EvidenceSink(
                 Why = AttachmentBounds.Head(warrant.Why),
             }
         );
-        var result = await cluster.CommitAsync(entry, CommitPolicy.Repeatable, stop).ConfigureAwait(false);
+        var result = await cluster.CommitAsync(entry, CommitPolicy.Repeatable, stop);
         return result.IsCommitted ? null : result.Reason;
     }
 
@@ -88,7 +86,7 @@ internal sealed class EvidenceSink(
     private async Task<string?> CommitAsync(IncidentId id, Attachment attachment, byte[]? text, CancellationToken stop)
     {
         var (isStored, startedAt) = (false, TimeProvider.System.GetTimestamp());
-        var result = await cluster.CommitAsync(PrepareAsync, CommitPolicy.Repeatable, stop).ConfigureAwait(false);
+        var result = await cluster.CommitAsync(PrepareAsync, CommitPolicy.Repeatable, stop);
         if (!result.IsCommitted)
         {
             return result.Reason;
@@ -97,14 +95,14 @@ internal sealed class EvidenceSink(
         // The copies may have expired during a long wait for a master.
         if (text is not null && (!isStored || TimeProvider.System.GetElapsedTime(startedAt) > TextStore.Grace / 2))
         {
-            await texts.WriteLocalAsync(text, stop).ConfigureAwait(false);
+            await texts.WriteLocalAsync(text, stop);
         }
 
         return null;
 
         async Task<Proposal> PrepareAsync(CancellationToken limit)
         {
-            var status = await ReadAsync(limit).ConfigureAwait(false);
+            var status = await ReadAsync(limit);
             if (!status.Book.Incidents.TryGetValue(id, out var incident))
             {
                 return Proposal.Refused($"no incident {id}");
@@ -127,7 +125,7 @@ internal sealed class EvidenceSink(
             if (
                 text is not null
                 && !isStored
-                && !(isStored = await texts.WriteAsync(status, text, attachment.Sha256, limit).ConfigureAwait(false))
+                && !(isStored = await texts.WriteAsync(status, text, attachment.Sha256, limit))
             )
             {
                 return Proposal.Refused("no node could store the text; free space in the data directories");

@@ -15,9 +15,12 @@ internal sealed class KeptTexts(ArchiveAccess archive)
     /// <returns>The digests. Unless they are complete, no text may be deleted for lacking among them.</returns>
     public async Task<(HashSet<string> Digests, bool IsComplete)> ListAsync(NodeStatus status, CancellationToken stop)
     {
-        var ((digests, mayGrow), warning) = await archive
-            .TryReadAsync(status, ArchiveAccess.OverlapEntries, Read, stop)
-            .ConfigureAwait(false);
+        var ((digests, mayGrow), warning) = await archive.TryReadAsync(
+            status,
+            ArchiveAccess.OverlapEntries,
+            Read,
+            stop
+        );
         return (digests, warning is null && !mayGrow);
 
         (HashSet<string>, bool) Read(ArchiveReader? reader) =>
@@ -31,20 +34,18 @@ internal sealed class KeptTexts(ArchiveAccess archive)
 
     /// <summary>For a backup, which must fail rather than leave texts out.</summary>
     public async Task<HashSet<string>> ListAllAsync(NodeStatus status, CancellationToken stop) =>
-        (await archive.ReadAsync(status, reader => List(status, reader), stop).ConfigureAwait(false)).Result;
+        (await archive.ReadAsync(status, reader => List(status, reader), stop)).Result;
 
     public async Task<bool> ContainsAsync(NodeStatus status, string digest, CancellationToken stop)
     {
-        var (isKept, _) = await archive
-            .TryReadAsync(
-                status,
-                ArchiveAccess.OverlapEntries,
-                reader =>
-                    reader?.KeepsText(digest) == true
-                    || After(status, reader?.Summary.Archive.LogIndex ?? 0).Contains(digest),
-                stop
-            )
-            .ConfigureAwait(false);
+        var (isKept, _) = await archive.TryReadAsync(
+            status,
+            ArchiveAccess.OverlapEntries,
+            reader =>
+                reader?.KeepsText(digest) == true
+                || After(status, reader?.Summary.Archive.LogIndex ?? 0).Contains(digest),
+            stop
+        );
         return isKept;
     }
 

@@ -50,7 +50,7 @@ internal sealed class TextBatcher(Func<IReadOnlyList<byte[]>, Task<bool>> write)
     }
 
     // Also an exception before its first wait ends up in the task.
-    private async Task<bool> WriteBatchAsync(List<byte[]> texts) => await write(texts).ConfigureAwait(false);
+    private async Task<bool> WriteBatchAsync(List<byte[]> texts) => await write(texts);
 
     private List<(byte[] Text, TaskCompletionSource<bool> Done)> Take(int bytes)
     {

@@ -21,24 +21,24 @@ internal sealed class TextExport(AttachmentTexts texts, KeptTexts kept, StatusFe
     {
         if (request.Sha256.Count > 0)
         {
-            await WriteLocalAsync([.. request.Sha256], client, stop).ConfigureAwait(false);
+            await WriteLocalAsync([.. request.Sha256], client, stop);
             return;
         }
 
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-        var wanted = await kept.ListAllAsync(status, stop).ConfigureAwait(false);
-        await WriteLocalAsync(wanted, client, stop).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(stop);
+        var wanted = await kept.ListAllAsync(status, stop);
+        await WriteLocalAsync(wanted, client, stop);
         foreach (var peer in status.Map.Topology.Nodes.Select(static node => node.Id).Except([status.Node]))
         {
             if (status.HealthOf(peer) is NodeHealth.Up or NodeHealth.Degraded)
             {
-                await RelayAsync(peer, wanted, client, stop).ConfigureAwait(false);
+                await RelayAsync(peer, wanted, client, stop);
             }
         }
 
         foreach (var digest in wanted)
         {
-            await client.WriteAsync(new() { Sha256 = digest }, stop).ConfigureAwait(false);
+            await client.WriteAsync(new() { Sha256 = digest }, stop);
         }
     }
 
@@ -51,10 +51,10 @@ internal sealed class TextExport(AttachmentTexts texts, KeptTexts kept, StatusFe
     {
         foreach (var digest in wanted.ToList())
         {
-            if (await texts.ReadLocalAsync(digest, stop).ConfigureAwait(false) is { } text)
+            if (await texts.ReadLocalAsync(digest, stop) is { } text)
             {
                 var found = new V1.ExportedText { Sha256 = digest, Text = UnsafeByteOperations.UnsafeWrap(text) };
-                await client.WriteAsync(found, stop).ConfigureAwait(false);
+                await client.WriteAsync(found, stop);
                 wanted.Remove(digest);
             }
         }
@@ -72,15 +72,13 @@ internal sealed class TextExport(AttachmentTexts texts, KeptTexts kept, StatusFe
             foreach (var digests in wanted.Chunk(DigestsPerCall).ToList())
             {
                 var request = new V1.ExportTextsRequest { Sha256 = { digests } };
-                await peers
-                    .StreamAsync(
-                        peer,
-                        (channel, call) => new V1.Attachments.AttachmentsClient(channel).ExportTexts(request, call),
-                        ForwardAsync,
-                        PeerTimeout,
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                await peers.StreamAsync(
+                    peer,
+                    (channel, call) => new V1.Attachments.AttachmentsClient(channel).ExportTexts(request, call),
+                    ForwardAsync,
+                    PeerTimeout,
+                    stop
+                );
             }
         }
         catch (RpcException)

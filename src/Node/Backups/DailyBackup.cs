@@ -23,18 +23,15 @@ internal sealed partial class DailyBackup(
     public async Task RunAsync(CancellationToken stop)
     {
         using var timer = new PeriodicTimer(CheckEvery);
-        while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
+        while (await timer.WaitForNextTickAsync(stop))
         {
             if (!schedule.IsDue)
             {
                 continue;
             }
 
-            var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-            if (
-                (IsCurrent(status) || schedule.HasWaitedEnough)
-                && await TryAsync(status, stop).ConfigureAwait(false) is { } reason
-            )
+            var status = await feed.ReadAsync().WaitAsync(stop);
+            if ((IsCurrent(status) || schedule.HasWaitedEnough) && await TryAsync(status, stop) is { } reason)
             {
                 schedule.NoteFailure(reason);
                 LogFailed(log, reason);
@@ -76,7 +73,7 @@ internal sealed partial class DailyBackup(
     {
         try
         {
-            if (await BlockingCall.StartAsync(MountProblem).WaitAsync(stop).ConfigureAwait(false) is { } problem)
+            if (await BlockingCall.StartAsync(MountProblem).WaitAsync(stop) is { } problem)
             {
                 return problem;
             }
@@ -102,14 +99,14 @@ internal sealed partial class DailyBackup(
                 "--timeout=60s",
             ];
             var command = new ProcessCommand(rasctl, arguments);
-            var result = await ProcessRunner.RunAsync(command, TimeLimit, stop).ConfigureAwait(false);
+            var result = await ProcessRunner.RunAsync(command, TimeLimit, stop);
             if (result.ExitCode != 0)
             {
                 return ReasonOf(result);
             }
 
             schedule.NoteSuccess();
-            await BlockingCall.StartAsync(Record).WaitAsync(stop).ConfigureAwait(false);
+            await BlockingCall.StartAsync(Record).WaitAsync(stop);
             var summary = result.Output.Trim();
             LogSaved(log, summary);
             return null;

@@ -40,12 +40,11 @@ internal sealed class AgentConditionCalls(CurrentMap map, StatusFeed feed, Condi
     {
         // The master is never behind, unless the log was restored from a backup.
         var status = await feed.WatchAsync(stop)
-            .FirstAsync(one => one.IsReady || (ulong)one.CommitIndex.Value >= request.CommitIndex, stop)
-            .ConfigureAwait(false);
+            .FirstAsync(one => one.IsReady || (ulong)one.CommitIndex.Value >= request.CommitIndex, stop);
         if (status.IsCatchingUp)
         {
             // An agent that has just started names no index, and would take what this copy lacks for lost.
-            status = await feed.ReadInSyncAsync(TimeSpan.MaxValue, stop).ConfigureAwait(false);
+            status = await feed.ReadInSyncAsync(TimeSpan.MaxValue, stop);
         }
 
         if (request.Condition is { } wire)
@@ -53,9 +52,9 @@ internal sealed class AgentConditionCalls(CurrentMap map, StatusFeed feed, Condi
             var change = request.Cleared
                 ? writer.ClearAsync(node, (wire.Type, wire.Subject), stop)
                 : writer.ReportAsync(node, ConditionEntries.Read(wire), request.Trace, stop);
-            status = await change.ConfigureAwait(false) is { Length: > 0 } refusal
+            status = await change is { Length: > 0 } refusal
                 ? throw AgentCall.Refused(refusal)
-                : await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+                : await feed.ReadAsync().WaitAsync(stop);
         }
 
         var set = request.Condition is { } named

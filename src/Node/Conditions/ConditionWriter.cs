@@ -10,21 +10,17 @@ internal sealed class ConditionWriter(StatusFeed feed, ClusterClient cluster, IE
 {
     public async Task<string> SetAsync(NodeId node, Condition condition, CancellationToken stop) =>
         ConditionBounds.Fit(condition) is { IsValid: true } fitted
-            ? await CommitAsync(status => new(node, fitted, false, status.CommitIndex), stop).ConfigureAwait(false)
+            ? await CommitAsync(status => new(node, fitted, false, status.CommitIndex), stop)
             : $"a condition needs a severity, a clearing rule, a count, and a type that is {DnsLabel.Form}";
 
     /// <summary>Sets a node's own condition, and attaches the trace to its incident.</summary>
     public async Task<string> ReportAsync(NodeId node, Condition condition, string? trace, CancellationToken stop)
     {
-        var refusal = await SetAsync(node, condition, stop).ConfigureAwait(false);
+        var refusal = await SetAsync(node, condition, stop);
         if (
             refusal.Length == 0
             && !string.IsNullOrEmpty(trace)
-            && (await ReadAsync(stop).ConfigureAwait(false)).Book.Conditions.Find(
-                node,
-                ConditionBounds.Fit(condition).Key
-            )
-                is { } set
+            && (await ReadAsync(stop)).Book.Conditions.Find(node, ConditionBounds.Fit(condition).Key) is { } set
         )
         {
             var reason = set.Condition.Reason;
@@ -40,7 +36,7 @@ internal sealed class ConditionWriter(StatusFeed feed, ClusterClient cluster, IE
             };
 
             // The sink logs its refusal, and the condition stands without the trace.
-            await evidence.AttachAsync(set.Incident, attachment, trace, stop).ConfigureAwait(false);
+            await evidence.AttachAsync(set.Incident, attachment, trace, stop);
         }
 
         return refusal;
@@ -62,9 +58,9 @@ internal sealed class ConditionWriter(StatusFeed feed, ClusterClient cluster, IE
         CancellationToken stop
     )
     {
-        return (await cluster.CommitAsync(PrepareAsync, CommitPolicy.Repeatable, stop).ConfigureAwait(false)).Reason;
+        return (await cluster.CommitAsync(PrepareAsync, CommitPolicy.Repeatable, stop)).Reason;
 
         async Task<Proposal> PrepareAsync(CancellationToken limit) =>
-            create(await ReadAsync(limit).ConfigureAwait(false)) is { } request ? Proposal.Of(request) : Proposal.Done;
+            create(await ReadAsync(limit)) is { } request ? Proposal.Of(request) : Proposal.Done;
     }
 }

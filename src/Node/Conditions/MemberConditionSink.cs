@@ -11,10 +11,10 @@ internal sealed class MemberConditionSink(CurrentMap map, StatusFeed feed, Condi
 
     public async Task<ConditionLog> ReadAsync(IReadOnlyList<long> incidents, CancellationToken stop)
     {
-        await WhenReadyAsync(stop).ConfigureAwait(false);
+        await WhenReadyAsync(stop);
 
         // What a copy that is still catching up lacks has been neither cleared nor lost.
-        var status = await feed.ReadInSyncAsync(TimeSpan.MaxValue, stop).ConfigureAwait(false);
+        var status = await feed.ReadInSyncAsync(TimeSpan.MaxValue, stop);
         return ConditionLog.Of(status, status.Node, incidents) with { Boot = status.Life.Boot };
     }
 
@@ -22,7 +22,7 @@ internal sealed class MemberConditionSink(CurrentMap map, StatusFeed feed, Condi
     {
         while (HistoryId.Of(map.Book) == known)
         {
-            await Task.Delay(CheckHistoryEvery, stop).ConfigureAwait(false);
+            await Task.Delay(CheckHistoryEvery, stop);
         }
 
         return HistoryId.Of(map.Book);
@@ -34,18 +34,18 @@ internal sealed class MemberConditionSink(CurrentMap map, StatusFeed feed, Condi
         CancellationToken stop
     )
     {
-        var status = await WhenReadyAsync(stop).ConfigureAwait(false);
+        var status = await WhenReadyAsync(stop);
         var current = condition with { Boot = status.Life.Boot };
-        var refusal = await writer.ReportAsync(status.Node, current, trace, stop).ConfigureAwait(false);
-        status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var refusal = await writer.ReportAsync(status.Node, current, trace, stop);
+        status = await feed.ReadAsync().WaitAsync(stop);
         var set = status.Book.Conditions.Find(status.Node, ConditionBounds.Fit(condition).Key);
         return (refusal, set is null ? null : new(HistoryId.Of(status.Book).Cluster, set.Incident.Index.Value));
     }
 
     public async Task<string> ClearAsync(string type, string subject, CancellationToken stop)
     {
-        var status = await WhenReadyAsync(stop).ConfigureAwait(false);
-        return await writer.ClearAsync(status.Node, (type, subject), stop).ConfigureAwait(false);
+        var status = await WhenReadyAsync(stop);
+        return await writer.ClearAsync(status.Node, (type, subject), stop);
     }
 
     // A log that has this boot also has everything that earlier boots set.

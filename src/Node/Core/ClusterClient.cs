@@ -26,11 +26,7 @@ internal sealed class ClusterClient(WishDesk requests, Action<Input> post)
     /// <param name="input">Creates the input from its nonce. The core answers it with <see cref="Effect.Granted"/>.</param>
     /// <exception cref="CoreRestartedException">The outcome is unknown.</exception>
     public Task<CommitResult> AskAsync(Func<ulong, Input> input, TimeSpan deadline, CancellationToken stop) =>
-        WithinAsync(
-            deadline,
-            async limit => CommitResult.Of(await requests.AskAsync(input, post, limit).ConfigureAwait(false)),
-            stop
-        );
+        WithinAsync(deadline, async limit => CommitResult.Of(await requests.AskAsync(input, post, limit)), stop);
 
     private static async Task<CommitResult> WithinAsync(
         TimeSpan deadline,
@@ -42,7 +38,7 @@ internal sealed class ClusterClient(WishDesk requests, Action<Input> post)
         limit.CancelAfter(deadline);
         try
         {
-            return await run(limit.Token).ConfigureAwait(false);
+            return await run(limit.Token);
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested && !stop.IsCancellationRequested)
         {
@@ -59,13 +55,13 @@ internal sealed class ClusterClient(WishDesk requests, Action<Input> post)
         var running = Stopwatch.StartNew();
         while (true)
         {
-            var proposal = await prepare(stop).ConfigureAwait(false);
+            var proposal = await prepare(stop);
             if (proposal.Entry is not { } entry)
             {
                 return proposal.Result;
             }
 
-            var result = await AttemptAsync(entry, policy, stop).ConfigureAwait(false);
+            var result = await AttemptAsync(entry, policy, stop);
             TimeSpan? pause = result.Status switch
             {
                 CommitStatus.TryAgain or CommitStatus.TimedOut when policy.IsRepeatSafe => RetryDelay,
@@ -77,7 +73,7 @@ internal sealed class ClusterClient(WishDesk requests, Action<Input> post)
                 return result;
             }
 
-            await Task.Delay(pause.Value, stop).ConfigureAwait(false);
+            await Task.Delay(pause.Value, stop);
         }
     }
 
@@ -85,7 +81,7 @@ internal sealed class ClusterClient(WishDesk requests, Action<Input> post)
     {
         try
         {
-            return await AskAsync(Request, policy.AttemptTimeout, stop).ConfigureAwait(false);
+            return await AskAsync(Request, policy.AttemptTimeout, stop);
         }
         catch (CoreRestartedException restart) when (policy.IsRepeatSafe)
         {

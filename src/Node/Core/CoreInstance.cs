@@ -157,7 +157,7 @@ internal sealed class CoreInstance : IAsyncDisposable
             Service<ProblemBoard>(),
             log
         );
-        await wires.All.StartAsync(sink, stopping.Token).ConfigureAwait(false);
+        await wires.All.StartAsync(sink, stopping.Token);
         OtherTiming = timing.ChangedAsync(stopping.Token);
         DiskRenewalDue = WaitForDiskRenewalAsync(stopping.Token);
         logStarted();
@@ -172,7 +172,7 @@ internal sealed class CoreInstance : IAsyncDisposable
         try
         {
             var end = recording?.DisposeAsync().AsTask() ?? Task.CompletedTask;
-            await end.WaitAsync(RecordingEndsWithin).ConfigureAwait(false);
+            await end.WaitAsync(RecordingEndsWithin);
         }
         catch (TimeoutException)
         {
@@ -183,16 +183,14 @@ internal sealed class CoreInstance : IAsyncDisposable
     /// <summary>Before a stop that is wanted: whoever is master sees to it that another one is, and the cluster misses nobody.</summary>
     public async Task LeaveAsync(string why)
     {
-        var before = await feed.ReadAsync().WaitAsync(LeaveWithin).ConfigureAwait(false);
+        var before = await feed.ReadAsync().WaitAsync(LeaveWithin);
         if (before.Role != RaftRole.Leader)
         {
             return;
         }
 
         var warrant = new Warrant($"rasd on {options.Node.Name}", why, ClusterTime.UnixMs);
-        var (refusal, after) = await Service<Handover>()
-            .LeaveAsync(before.Term, warrant, LeaveWithin, stopping.Token)
-            .ConfigureAwait(false);
+        var (refusal, after) = await Service<Handover>().LeaveAsync(before.Term, warrant, LeaveWithin, stopping.Token);
         if (refusal.Length > 0)
         {
             log.NotHandedOver(refusal);
@@ -209,27 +207,27 @@ internal sealed class CoreInstance : IAsyncDisposable
     {
         if (!stopping.IsCancellationRequested)
         {
-            await stopping.CancelAsync().ConfigureAwait(false);
+            await stopping.CancelAsync();
             await Task.WhenAll(OtherTiming, DiskRenewalDue).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await observing.ConfigureAwait(false);
-            await wires.All.DisposeAsync().ConfigureAwait(false);
+            await observing;
+            await wires.All.DisposeAsync();
         }
     }
 
     /// <inheritdoc />
     public async ValueTask DisposeAsync()
     {
-        await DisconnectAsync().ConfigureAwait(false);
+        await DisconnectAsync();
         gateway.Detach();
         loop.Dispose();
         jobs.Dispose();
         if (etcd is not null)
         {
-            await etcd.DisposeAsync().ConfigureAwait(false);
+            await etcd.DisposeAsync();
         }
 
-        await scope.DisposeAsync().ConfigureAwait(false);
-        await EndRecordingAsync().ConfigureAwait(false);
+        await scope.DisposeAsync();
+        await EndRecordingAsync();
         ledger.Dispose();
         stopping.Dispose();
         log.Stopped();
@@ -310,7 +308,7 @@ internal sealed class CoreInstance : IAsyncDisposable
 
     private async Task<bool> MayRestartAsync(CancellationToken stop)
     {
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(stop);
         if (
             status.StorageStalled is not null
             || status.Book.Map.Newest is not { } newest
@@ -321,14 +319,14 @@ internal sealed class CoreInstance : IAsyncDisposable
         }
 
         // What they do for a machine that is dead by now nobody would do again. But two rhythms in a cluster hide the next death, so this ends.
-        await DrainHandlersAsync(stop).ConfigureAwait(false);
+        await DrainHandlersAsync(stop);
         return true;
     }
 
     private async Task WaitForDiskRenewalAsync(CancellationToken stop)
     {
-        await diskLost.Task.WaitAsync(stop).ConfigureAwait(false);
-        await DrainHandlersAsync(stop).ConfigureAwait(false);
+        await diskLost.Task.WaitAsync(stop);
+        await DrainHandlersAsync(stop);
     }
 
     private Task<Task> DrainHandlersAsync(CancellationToken stop) =>

@@ -46,21 +46,21 @@ internal sealed class CoreService(
         }
 
         // After the sources: a faulty driver can delay this, and a kernel may send as soon as a port is open.
-        await Core.ConnectAsync().ConfigureAwait(false);
+        await Core.ConnectAsync();
         supervising = SuperviseAsync();
     }
 
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
-        await supervising.ConfigureAwait(false);
-        await Core.DisconnectAsync().ConfigureAwait(false);
+        await supervising;
+        await Core.DisconnectAsync();
     }
 
     public async Task StopAsync(CancellationToken cancellationToken)
     {
         foreach (var source in sources)
         {
-            await source.DisposeAsync().ConfigureAwait(false);
+            await source.DisposeAsync();
         }
     }
 
@@ -72,9 +72,9 @@ internal sealed class CoreService(
     {
         try
         {
-            while (await WaitForRestartAsync().ConfigureAwait(false))
+            while (await WaitForRestartAsync())
             {
-                await RestartAsync().ConfigureAwait(false);
+                await RestartAsync();
             }
         }
         catch (Exception error) when (error is LedgerException or IOException or UnauthorizedAccessException)
@@ -90,20 +90,19 @@ internal sealed class CoreService(
     /// <returns>False: the daemon is stopping.</returns>
     private async Task<bool> WaitForRestartAsync()
     {
-        await Task.WhenAny(signal.Received, Core.Failure, Core.OtherTiming, Core.DiskRenewalDue).ConfigureAwait(false);
+        await Task.WhenAny(signal.Received, Core.Failure, Core.OtherTiming, Core.DiskRenewalDue);
         var restarts = !signal.Received.IsCompleted;
 
         // A node that restarts on time does not hand over: all the others are restarting too.
         if (!Core.Failure.IsCompleted && (!restarts || Core.IsLate))
         {
-            await HandOverAsync(restarts ? "rasd is restarting to apply new timing" : "rasd is stopped")
-                .ConfigureAwait(false);
+            await HandOverAsync(restarts ? "rasd is restarting to apply new timing" : "rasd is stopped");
         }
 
         if (Core.Failure.IsCompleted)
         {
-            await Core.EndRecordingAsync().ConfigureAwait(false);
-            exit.Fail(await Core.Failure.ConfigureAwait(false));
+            await Core.EndRecordingAsync();
+            exit.Fail(await Core.Failure);
         }
 
         return restarts;
@@ -114,7 +113,7 @@ internal sealed class CoreService(
         try
         {
             // The handover's own time limits depend on the loop, which may hang.
-            await Task.WhenAny(Core.LeaveAsync(why), Core.Failure).Unwrap().WaitAsync(StepLimit).ConfigureAwait(false);
+            await Task.WhenAny(Core.LeaveAsync(why), Core.Failure).Unwrap().WaitAsync(StepLimit);
         }
         catch (Exception error) when (error is TimeoutException or OperationCanceledException)
         {
@@ -141,7 +140,7 @@ internal sealed class CoreService(
             )
         )
         {
-            await Core.DisposeAsync().ConfigureAwait(false);
+            await Core.DisposeAsync();
             requests.Interrupt();
 
             // A large ledger takes a while to open.
@@ -154,6 +153,6 @@ internal sealed class CoreService(
             Core.Start();
         }
 
-        await Core.ConnectAsync().ConfigureAwait(false);
+        await Core.ConnectAsync();
     }
 }

@@ -127,11 +127,11 @@ internal sealed class RunRecording : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         End(Stopped);
-        await writing.ConfigureAwait(false);
+        await writing;
         recorder.Dispose();
         try
         {
-            await file.DisposeAsync().ConfigureAwait(false);
+            await file.DisposeAsync();
         }
         catch (IOException)
         {
@@ -150,7 +150,7 @@ internal sealed class RunRecording : IAsyncDisposable
     {
         try
         {
-            if (!await WriteStepsAsync().ConfigureAwait(false))
+            if (!await WriteStepsAsync())
             {
                 // Also where a stop came meanwhile: steps that waited are left out.
                 ending = FullSize;
@@ -158,7 +158,7 @@ internal sealed class RunRecording : IAsyncDisposable
             }
 
             recorder.End(ending ?? Stopped);
-            await file.FlushAsync().ConfigureAwait(false);
+            await file.FlushAsync();
         }
 #pragma warning disable CA1031 // Whatever is wrong with the recording must not end the daemon.
         catch (Exception trouble)
@@ -178,7 +178,7 @@ internal sealed class RunRecording : IAsyncDisposable
     /// <returns>False: the file has its full size.</returns>
     private async Task<bool> WriteStepsAsync()
     {
-        while (await waiting.Reader.WaitToReadAsync().ConfigureAwait(false))
+        while (await waiting.Reader.WaitToReadAsync())
         {
             while (waiting.Reader.TryRead(out var step))
             {
@@ -198,7 +198,7 @@ internal sealed class RunRecording : IAsyncDisposable
             }
 
             // So that a kill costs only what waits.
-            await file.FlushAsync().ConfigureAwait(false);
+            await file.FlushAsync();
         }
 
         return true;

@@ -52,14 +52,14 @@ internal sealed class StatusFeed(
         var waiting = System.Diagnostics.Stopwatch.StartNew();
         while (true)
         {
-            var status = await ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+            var status = await ReadAsync().WaitAsync(stop);
             if (status.CopyAge is not null || waiting.Elapsed >= within)
             {
                 return status;
             }
 
             // A heartbeat that only confirms the copy is not announced as a change.
-            await Task.Delay(Pace, stop).ConfigureAwait(false);
+            await Task.Delay(Pace, stop);
         }
     }
 
@@ -101,9 +101,9 @@ internal sealed class StatusFeed(
                 next = changed.Task;
             }
 
-            yield return await ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-            await next.WaitAsync(stop).ConfigureAwait(false);
-            await Task.Delay(Pace, stop).ConfigureAwait(false);
+            yield return await ReadAsync().WaitAsync(stop);
+            await next.WaitAsync(stop);
+            await Task.Delay(Pace, stop);
         }
     }
 

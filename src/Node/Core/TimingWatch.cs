@@ -47,18 +47,18 @@ internal sealed class TimingWatch(
     /// <summary>Ends when this node is to begin anew.</summary>
     public async Task ChangedAsync(CancellationToken stop)
     {
-        await pause(RunsAtLeast, stop).ConfigureAwait(false);
-        await seen.Task.WaitAsync(stop).ConfigureAwait(false);
+        await pause(RunsAtLeast, stop);
+        await seen.Task.WaitAsync(stop);
 
         // Only what holds up this node alone makes it late: all run their least time, and all wait while a map is taken back.
         var dueSince = now();
         bool isOther;
         do
         {
-            await pause(SettlesWithin, stop).ConfigureAwait(false);
+            await pause(SettlesWithin, stop);
             isOther = IsOther;
             dueSince = isOther ? dueSince : now();
-        } while (!isOther || !await isKept(stop).ConfigureAwait(false));
+        } while (!isOther || !await isKept(stop));
 
         IsLate = now() - dueSince > OthersBackWithin;
     }

@@ -18,7 +18,7 @@ internal sealed class WishDesk
         try
         {
             post(input(nonce));
-            return await answer.Task.WaitAsync(stop).ConfigureAwait(false);
+            return await answer.Task.WaitAsync(stop);
         }
         finally
         {

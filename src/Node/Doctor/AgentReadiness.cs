@@ -76,16 +76,14 @@ internal sealed class AgentReadiness(TimeProvider time)
             answer = Ask(agent, Now).Answer.Task;
         }
 
-        await WaitAsync(answer, stop).ConfigureAwait(false);
-        return answer.IsCompleted
-            ? new(agent.Name, await answer.ConfigureAwait(false))
-            : new(agent.Name, [], Unanswered);
+        await WaitAsync(answer, stop);
+        return answer.IsCompleted ? new(agent.Name, await answer) : new(agent.Name, [], Unanswered);
     }
 
     /// <summary>Asks in turn all agents that have no recent results, and summarizes what is known after a bounded wait.</summary>
     public async Task<List<NodeReport>> CheckAllAsync(IReadOnlyList<CheckedAgent> agents, CancellationToken stop)
     {
-        await WaitAsync(Task.WhenAll(AskInTurn(agents)), stop).ConfigureAwait(false);
+        await WaitAsync(Task.WhenAll(AskInTurn(agents)), stop);
         List<(NodeReport, TimeSpan)> reports;
         lock (gate)
         {

@@ -31,7 +31,7 @@ internal sealed class LocalDoctor(
 
     private async Task<IReadOnlyList<CheckResult>> RunAsync()
     {
-        var status = await feed.ReadAsync().ConfigureAwait(false);
+        var status = await feed.ReadAsync();
         var topology = status.Map.Topology;
         var node = topology.FindNode(status.Node) ?? options.Node;
         var arming = PanicReportingPicture.OfModule(status, status.Node);
@@ -64,8 +64,6 @@ internal sealed class LocalDoctor(
             NetconsoleProblem = tracker.Capture.NetconsoleProblem,
             UsesSentryDrivers = options.Sentry.ManagesDrivers,
         };
-        return await _runner
-            .RunAsync(DoctorInputs.OptionsOf(options, agent), lifetime.ApplicationStopping)
-            .ConfigureAwait(false);
+        return await _runner.RunAsync(DoctorInputs.OptionsOf(options, agent), lifetime.ApplicationStopping);
     }
 }

@@ -25,11 +25,11 @@ internal sealed class ReadinessService(
     private readonly SharedResult<List<NodeReport>> _allAgents = new(TimeSpan.FromSeconds(1));
 
     public override async Task<NodeReadiness> CheckNode(CheckNodeRequest request, ServerCallContext context) =>
-        ReadinessMessages.Write(await CheckSelfAsync(context.CancellationToken).ConfigureAwait(false));
+        ReadinessMessages.Write(await CheckSelfAsync(context.CancellationToken));
 
     public override async Task<ClusterReadiness> CheckCluster(CheckClusterRequest request, ServerCallContext context)
     {
-        var reports = await ReportAsync(request.Node, context.CancellationToken).ConfigureAwait(false);
+        var reports = await ReportAsync(request.Node, context.CancellationToken);
         return new() { Nodes = { reports.Select(ReadinessMessages.Write) } };
     }
 
@@ -37,13 +37,13 @@ internal sealed class ReadinessService(
     /// <exception cref="RpcException">There is no such node.</exception>
     public async Task<NodeReport[]> ReportAsync(string name, CancellationToken stop)
     {
-        var reports = await CheckAsync(name, stop).ConfigureAwait(false);
+        var reports = await CheckAsync(name, stop);
         if (reports.Length == 0)
         {
             throw new RpcException(new(StatusCode.NotFound, $"the cluster has no node {Spelling.Shown(name)}"));
         }
 
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(stop);
         var blocker = Views.HealthPicture.Blocker(status);
         return Array.ConvertAll(reports, report =>
             LacksQuorum(blocker) ? WithoutMaster(report, status.OwnName()) : report
@@ -81,8 +81,8 @@ internal sealed class ReadinessService(
             && map.Book.Agents.Active.TryGetValue(node.Id, out var agent)
         )
         {
-            var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-            return [await agents.CheckAsync(Describe(agent, status), stop).ConfigureAwait(false)];
+            var status = await feed.ReadAsync().WaitAsync(stop);
+            return [await agents.CheckAsync(Describe(agent, status), stop)];
         }
 
         if (map.Book.Agents.IdOf(name) is { } expected && map.Book.Agents.Expected.ContainsKey(expected))
@@ -91,8 +91,8 @@ internal sealed class ReadinessService(
         }
 
         var members = CheckMembersAsync(name, stop);
-        var groups = name.Length == 0 ? await _allAgents.GetAsync(CheckAgentsAsync, stop).ConfigureAwait(false) : [];
-        return [.. await members.ConfigureAwait(false), .. groups];
+        var groups = name.Length == 0 ? await _allAgents.GetAsync(CheckAgentsAsync, stop) : [];
+        return [.. await members, .. groups];
     }
 
     private static CheckedAgent Describe(Protocol.AgentRecord agent, Protocol.NodeStatus status) =>
@@ -106,13 +106,11 @@ internal sealed class ReadinessService(
 
     private async Task<List<NodeReport>> CheckAgentsAsync()
     {
-        var status = await feed.ReadAsync().ConfigureAwait(false);
-        var joined = await agents
-            .CheckAllAsync(
-                [.. status.Book.Agents.Active.Values.Select(agent => Describe(agent, status))],
-                CancellationToken.None
-            )
-            .ConfigureAwait(false);
+        var status = await feed.ReadAsync();
+        var joined = await agents.CheckAllAsync(
+            [.. status.Book.Agents.Active.Values.Select(agent => Describe(agent, status))],
+            CancellationToken.None
+        );
         var absent = status.Book.Agents.Expected.Values.Select(static agent =>
             (NeverJoined(agent.Name), TimeSpan.Zero)
         );
@@ -134,7 +132,7 @@ internal sealed class ReadinessService(
         );
 
     private async Task<NodeReport> CheckSelfAsync(CancellationToken stop) =>
-        new(map.Name(options.Node.Id), await doctor.CheckAsync(stop).ConfigureAwait(false));
+        new(map.Name(options.Node.Id), await doctor.CheckAsync(stop));
 
     private async Task<NodeReport> AskAsync(TopologyNode node)
     {
@@ -142,14 +140,12 @@ internal sealed class ReadinessService(
         string error;
         try
         {
-            var answer = await peers
-                .CallAsync(
-                    node.Id,
-                    (channel, call) => new Readiness.ReadinessClient(channel).CheckNodeAsync(new(), call),
-                    PeerTimeout,
-                    deadline.Token
-                )
-                .ConfigureAwait(false);
+            var answer = await peers.CallAsync(
+                node.Id,
+                (channel, call) => new Readiness.ReadinessClient(channel).CheckNodeAsync(new(), call),
+                PeerTimeout,
+                deadline.Token
+            );
             if (answer.Node == node.Name)
             {
                 return ReadinessMessages.Read(answer);

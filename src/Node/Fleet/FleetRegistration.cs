@@ -22,9 +22,9 @@ internal static partial class FleetRegistration
         var summarizer = new Summarizer(RasdHost.Version);
         FleetPublisher? publisher = null;
         var isFailing = false;
-        while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
+        while (await timer.WaitForNextTickAsync(stop))
         {
-            var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+            var status = await feed.ReadAsync().WaitAsync(stop);
             if (!status.IsReady)
             {
                 continue;
@@ -33,7 +33,7 @@ internal static partial class FleetRegistration
             try
             {
                 publisher ??= new(etcd, status.Map.Topology.Cluster, TimeProvider.System);
-                if (await publisher.PublishAsync(summarizer.Of(status), stop).ConfigureAwait(false) && isFailing)
+                if (await publisher.PublishAsync(summarizer.Of(status), stop) && isFailing)
                 {
                     isFailing = false;
                     PublishResumed(log);

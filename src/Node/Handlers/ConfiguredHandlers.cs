@@ -26,15 +26,15 @@ internal sealed class ConfiguredHandlers(
         using var following = live.Follow(options => loaded.Writer.TryWrite(((NodeOptions)options).Handlers));
         while (true)
         {
-            var handlers = await loaded.Reader.ReadAsync(stop).ConfigureAwait(false);
+            var handlers = await loaded.Reader.ReadAsync(stop);
             Withdraw(handlers);
 
             // Without a master, the declarations wait; a further reload replaces them.
             using var round = CancellationTokenSource.CreateLinkedTokenSource(stop);
             var offering = Loops.AllAsync(handlers.Select(handler => OfferAsync(handler, round.Token)));
             var reloaded = loaded.Reader.WaitToReadAsync(stop).AsTask();
-            await (await Task.WhenAny(offering, reloaded).ConfigureAwait(false)).ConfigureAwait(false);
-            await round.CancelAsync().ConfigureAwait(false);
+            await (await Task.WhenAny(offering, reloaded));
+            await round.CancelAsync();
             await offering.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -55,7 +55,7 @@ internal sealed class ConfiguredHandlers(
     private async Task OfferAsync(ExecutableHandlerOptions handler, CancellationToken stop)
     {
         var declaration = handler.Declaration;
-        await cluster.DeclareAsync(declaration, logs.CreateLogger("rasd"), stop).ConfigureAwait(false);
+        await cluster.DeclareAsync(declaration, logs.CreateLogger("rasd"), stop);
         lock (gate)
         {
             stop.ThrowIfCancellationRequested();

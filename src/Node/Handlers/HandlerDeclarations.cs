@@ -15,13 +15,10 @@ internal static class HandlerDeclarations
     )
     {
         var entry = new EntryPayload.HandlerDeclared(declaration);
-        while (
-            await cluster.CommitAsync(entry, CommitPolicy.Repeatable, stop).ConfigureAwait(false)
-                is { IsCommitted: false } refused
-        )
+        while (await cluster.CommitAsync(entry, CommitPolicy.Repeatable, stop) is { IsCommitted: false } refused)
         {
             log.HandlerRefused(declaration.Name, refused.Reason);
-            await Task.Delay(AfterRefusal, stop).ConfigureAwait(false);
+            await Task.Delay(AfterRefusal, stop);
         }
     }
 }

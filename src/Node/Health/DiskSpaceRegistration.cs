@@ -36,8 +36,8 @@ internal static class DiskSpaceRegistration
                         hasExisted |= exists;
                         return hasExisted && !exists ? Deleted(options.Node.Name, ledger) : Check(options);
                     });
-                    Volatile.Write(ref found, await check.WaitAsync(stop).ConfigureAwait(false));
-                } while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
+                    Volatile.Write(ref found, await check.WaitAsync(stop));
+                } while (await timer.WaitForNextTickAsync(stop));
             });
     }
 

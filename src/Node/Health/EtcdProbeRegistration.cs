@@ -25,13 +25,10 @@ internal static class EtcdProbeRegistration
                 using var etcd = new EtcdConnection(settings);
                 using var timer = new PeriodicTimer(Interval);
                 var probe = new EtcdWriteProbe(etcd, options.Topology.Cluster);
-                while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
+                while (await timer.WaitForNextTickAsync(stop))
                 {
-                    var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-                    Volatile.Write(
-                        ref found,
-                        status.IsReady ? await probe.CheckAsync(status.OwnName(), stop).ConfigureAwait(false) : null
-                    );
+                    var status = await feed.ReadAsync().WaitAsync(stop);
+                    Volatile.Write(ref found, status.IsReady ? await probe.CheckAsync(status.OwnName(), stop) : null);
                 }
             });
     }

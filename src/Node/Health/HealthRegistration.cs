@@ -73,12 +73,12 @@ internal static class HealthRegistration
         using var timer = new Timer(_ => Tick(), null, Interval, Interval);
         do
         {
-            var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+            var status = await feed.ReadAsync().WaitAsync(stop);
             if (board.Update(status, sources.SelectMany(source => Run(source, status))))
             {
                 feed.Touch();
             }
-        } while (await board.WaitForRefreshAsync(stop).ConfigureAwait(false));
+        } while (await board.WaitForRefreshAsync(stop));
 
         void Tick()
         {

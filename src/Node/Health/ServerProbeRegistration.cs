@@ -40,9 +40,9 @@ internal static class ServerProbeRegistration
 
     private static async Task WriteAsync(HttpContext context, ProbeAnswers probes, string path)
     {
-        var answer = (await probes.AnswerAsync(path).ConfigureAwait(false))!;
+        var answer = (await probes.AnswerAsync(path))!;
         context.Response.StatusCode = (int)answer.Status;
         context.Response.ContentType = answer.ContentType;
-        await context.Response.WriteAsync(answer.Body, context.RequestAborted).ConfigureAwait(false);
+        await context.Response.WriteAsync(answer.Body, context.RequestAborted);
     }
 }

@@ -53,15 +53,15 @@ internal sealed class ApiActions(ClusterService cluster, NodesService nodes, Api
 
     private static async Task<string> JsonAsync(Task<ChangedNodes> change)
     {
-        var reply = await change.ConfigureAwait(false);
+        var reply = await change;
         return NodesJson.Of(reply.Hosts, reply.Count, reply.Order);
     }
 
     private async Task<string> CloseAsync(ApiRequest request)
     {
         var close = new CloseIncidentRequest { Id = request.Id, Why = request.Text("why") };
-        var reply = await cluster.CloseIncident(close, request.Call).ConfigureAwait(false);
-        return await queries.JsonAsync(reply.Incident, request, changed: !reply.Unchanged).ConfigureAwait(false);
+        var reply = await cluster.CloseIncident(close, request.Call);
+        return await queries.JsonAsync(reply.Incident, request, changed: !reply.Unchanged);
     }
 
     private async Task<string> ReleaseActionsAsync(ApiRequest request)
@@ -72,7 +72,7 @@ internal sealed class ApiActions(ClusterService cluster, NodesService nodes, Api
             All = request.Flag("all"),
             Why = request.Text("why"),
         };
-        return ActionJson.Of(await cluster.ReleaseActions(release, request.Call).ConfigureAwait(false));
+        return ActionJson.Of(await cluster.ReleaseActions(release, request.Call));
     }
 
     private Task<string> MuteAsync(ApiRequest request)
@@ -90,7 +90,7 @@ internal sealed class ApiActions(ClusterService cluster, NodesService nodes, Api
     {
         mute.UntilUnixMs = (ulong)(ClusterTime.Now + request.Duration("for")).ToUnixTimeMilliseconds();
         mute.Why = request.Text("why");
-        return MuteJson.Of((await cluster.Mute(new() { Mute = mute }, request.Call).ConfigureAwait(false)).Mute);
+        return MuteJson.Of((await cluster.Mute(new() { Mute = mute }, request.Call)).Mute);
     }
 
     private async Task<string> EndMuteAsync(ApiRequest request)
@@ -101,7 +101,7 @@ internal sealed class ApiActions(ClusterService cluster, NodesService nodes, Api
             Hosts = request.Text("hosts"),
             Why = request.Text("why"),
         };
-        return ActionJson.MuteEnded(request.Id, await cluster.Unmute(end, request.Call).ConfigureAwait(false));
+        return ActionJson.MuteEnded(request.Id, await cluster.Unmute(end, request.Call));
     }
 
     private async Task<string> LabelAsync(ApiRequest request)
@@ -113,7 +113,7 @@ internal sealed class ApiActions(ClusterService cluster, NodesService nodes, Api
             RemoveKeys = { request.Texts("remove") },
             Why = request.Text("why"),
         };
-        var reply = await nodes.LabelNodes(change, request.Call).ConfigureAwait(false);
+        var reply = await nodes.LabelNodes(change, request.Call);
         return NodesJson.Of(reply.Hosts, reply.Count);
     }
 
@@ -138,6 +138,6 @@ internal sealed class ApiActions(ClusterService cluster, NodesService nodes, Api
             Off = request.Flag("off"),
             Why = request.Text("why"),
         };
-        return ActionJson.Of(drain.NodeName, drain.Off, await cluster.Drain(drain, request.Call).ConfigureAwait(false));
+        return ActionJson.Of(drain.NodeName, drain.Off, await cluster.Drain(drain, request.Call));
     }
 }

@@ -48,20 +48,18 @@ internal static class ApiEndpoints
                 throw new RpcException(new(StatusCode.PermissionDenied, reason));
             }
 
-            var given = await ApiParameters
-                .ReadAsync(http.Request, route.ParameterNames, deadline.Token)
-                .ConfigureAwait(false);
+            var given = await ApiParameters.ReadAsync(http.Request, route.ParameterNames, deadline.Token);
             var request = new ApiRequest(http, given, deadline.Token);
             var answer =
                 key.Length > 0
                     ? repeated.OnceAsync(IdentityOf(http, key, given), () => route.Answer(request))
                     : route.Answer(request);
-            json = await answer.WaitAsync(deadline.Token).ConfigureAwait(false);
+            json = await answer.WaitAsync(deadline.Token);
             response.ContentType = request.ReplyType;
         }
         catch (RpcException error)
         {
-            await ApiError.WriteAsync(response, error.StatusCode, error.Status.Detail).ConfigureAwait(false);
+            await ApiError.WriteAsync(response, error.StatusCode, error.Status.Detail);
             return;
         }
         catch (Exception error) when (error is OperationCanceledException or CoreRestartedException)
@@ -69,11 +67,11 @@ internal static class ApiEndpoints
             var message = isAction
                 ? "the cluster has not confirmed the action, but may still carry it out; check /api/v1/health and /api/v1/audit"
                 : "this server cannot answer now; ask another";
-            await ApiError.WriteAsync(response, StatusCode.Unavailable, message).ConfigureAwait(false);
+            await ApiError.WriteAsync(response, StatusCode.Unavailable, message);
             return;
         }
 
-        await response.WriteAsync(json.EndsWith('\n') ? json : json + "\n").ConfigureAwait(false);
+        await response.WriteAsync(json.EndsWith('\n') ? json : json + "\n");
     }
 
     private static string IdentityOf(HttpContext http, string key, Dictionary<string, string[]> given)
@@ -95,7 +93,7 @@ internal static class ApiEndpoints
     {
         using var file = typeof(ApiEndpoints).Assembly.GetManifestResourceStream("openapi.json")!;
         http.Response.ContentType = ApiError.JsonType;
-        await file.CopyToAsync(http.Response.Body, http.RequestAborted).ConfigureAwait(false);
+        await file.CopyToAsync(http.Response.Body, http.RequestAborted);
     }
 
     private static Task RefuseMethodAsync(HttpContext http, string methods)

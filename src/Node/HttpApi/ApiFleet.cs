@@ -25,8 +25,7 @@ internal sealed class ApiFleet(NodeOptions options) : IDisposable
 
     public void Dispose() => etcd?.Dispose();
 
-    private async Task<string> StatusAsync(ApiRequest request) =>
-        FleetStatus.Of(await ReadAsync(request).ConfigureAwait(false)).ToJson();
+    private async Task<string> StatusAsync(ApiRequest request) => FleetStatus.Of(await ReadAsync(request)).ToJson();
 
     private async Task<string> IncidentsAsync(ApiRequest request)
     {
@@ -36,7 +35,7 @@ internal sealed class ApiFleet(NodeOptions options) : IDisposable
             throw ApiError.Invalid(refusal);
         }
 
-        var clusters = await ReadAsync(request).ConfigureAwait(false);
+        var clusters = await ReadAsync(request);
         return FleetEvents.Of(clusters, HasSignature, IncidentsMax).ToJson();
 
         bool HasSignature(FleetIncident incident) =>
@@ -49,12 +48,10 @@ internal sealed class ApiFleet(NodeOptions options) : IDisposable
             ?? throw new RpcException(new(StatusCode.NotFound, "a fleet needs the etcd back end"));
         try
         {
-            return await reading
-                .GetAsync(
-                    () => new FleetDirectory(etcd ??= new(settings)).ReadAsync(CancellationToken.None),
-                    request.Call.CancellationToken
-                )
-                .ConfigureAwait(false);
+            return await reading.GetAsync(
+                () => new FleetDirectory(etcd ??= new(settings)).ReadAsync(CancellationToken.None),
+                request.Call.CancellationToken
+            );
         }
         catch (EtcdException error)
         {

@@ -23,10 +23,10 @@ internal sealed class ApiFreshness(StatusFeed feed)
     private async Task<string> AnswerAsync(ApiRoute route, ApiRequest request)
     {
         var (isAction, stop) = (HttpMethods.IsPost(route.Method), request.Call.CancellationToken);
-        var before = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var before = await feed.ReadAsync().WaitAsync(stop);
         if (isAction && before.CopyAge is null)
         {
-            var inSync = await feed.ReadInSyncAsync(SyncWithin, stop).ConfigureAwait(false);
+            var inSync = await feed.ReadInSyncAsync(SyncWithin, stop);
             before = Services.CurrentReads.StillAdmitted(before, inSync);
         }
 
@@ -37,11 +37,11 @@ internal sealed class ApiFreshness(StatusFeed feed)
 
         try
         {
-            return await route.Answer(request).ConfigureAwait(false);
+            return await route.Answer(request);
         }
         catch (RpcException error) when (error.StatusCode is StatusCode.NotFound or StatusCode.FailedPrecondition)
         {
-            var after = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+            var after = await feed.ReadAsync().WaitAsync(stop);
             if (before.CopyAge is not null && after.CopyAge is not null)
             {
                 throw;

@@ -62,7 +62,7 @@ internal sealed class ApiNodes(
             Strict = true,
             Count = (uint)(request.Number("count", NodeQuery.CountMax) ?? 100),
         };
-        return NodesJson.Of(options.Node.Name, await nodes.ListNodes(filter, request.Call).ConfigureAwait(false));
+        return NodesJson.Of(options.Node.Name, await nodes.ListNodes(filter, request.Call));
     }
 
     private async Task<string> HeatMapAsync(ApiRequest request)
@@ -73,18 +73,16 @@ internal sealed class ApiNodes(
             Facts = { request.Texts("is") },
             By = request.Text("by"),
         };
-        return NodesJson.Of(await nodes.GetHeatMap(filter, request.Call).ConfigureAwait(false));
+        return NodesJson.Of(await nodes.GetHeatMap(filter, request.Call));
     }
 
     private async Task<string> HistoryAsync(ApiRequest request) =>
-        NodeHistoryJson.Of(
-            await nodes.GetNodeHistory(new() { Name = request.InPath("name") }, request.Call).ConfigureAwait(false)
-        );
+        NodeHistoryJson.Of(await nodes.GetNodeHistory(new() { Name = request.InPath("name") }, request.Call));
 
     private async Task<string> ConfigurationAsync(ApiRequest request)
     {
         var asked = new GetConfigurationRequest { Node = request.InPath("name") };
-        var configuration = await configurations.GetConfiguration(asked, request.Call).ConfigureAwait(false);
+        var configuration = await configurations.GetConfiguration(asked, request.Call);
         return JsonLine.Of(json => ConfigurationJson.Write(json, configuration));
     }
 
@@ -95,7 +93,7 @@ internal sealed class ApiNodes(
             NodeName = request.InPath("name"),
             Cursor = (long)(request.Number("cursor") ?? 0),
         };
-        var reply = await consoles.ReadConsole(asked, request.Call).ConfigureAwait(false);
+        var reply = await consoles.ReadConsole(asked, request.Call);
         return JsonLine.Of(json =>
         {
             json.WriteString("text", reply.Text);
@@ -109,7 +107,7 @@ internal sealed class ApiNodes(
     private async Task<string> ReadinessAsync(ApiRequest request)
     {
         var stop = request.Call.CancellationToken;
-        var reports = await readiness.ReportAsync(request.Text("node"), stop).ConfigureAwait(false);
+        var reports = await readiness.ReportAsync(request.Text("node"), stop);
         return JsonLine.Of(json => NodeReport.WriteMembers(json, reports));
     }
 }

@@ -25,7 +25,7 @@ internal static class ApiParameters
         }
 
         var given = isPost
-            ? await ReadBodyAsync(request, stop).ConfigureAwait(false)
+            ? await ReadBodyAsync(request, stop)
             : request.Query.ToDictionary(
                 static pair => pair.Key,
                 static pair => pair.Value.Select(static value => value ?? "").ToArray()
@@ -67,9 +67,11 @@ internal static class ApiParameters
             BodyBytesMax;
         try
         {
-            using var body = await JsonDocument
-                .ParseAsync(request.Body, new() { AllowDuplicateProperties = false }, stop)
-                .ConfigureAwait(false);
+            using var body = await JsonDocument.ParseAsync(
+                request.Body,
+                new() { AllowDuplicateProperties = false },
+                stop
+            );
             return body.RootElement.ValueKind == JsonValueKind.Object
                 ? body.RootElement.EnumerateObject().ToDictionary(static member => member.Name, Values)
                 : throw Invalid("the body must be a JSON object");

@@ -33,7 +33,7 @@ internal sealed class ApiQueries(ClusterService cluster, StatsService stats)
 
     public async Task<string> JsonAsync(Incident incident, ApiRequest request, bool? changed = null)
     {
-        var names = new NodeNames(await StatusOfAsync(request).ConfigureAwait(false));
+        var names = new NodeNames(await StatusOfAsync(request));
         return JsonLine.Of(json =>
         {
             IncidentJson.Write(json, incident, names);
@@ -51,14 +51,14 @@ internal sealed class ApiQueries(ClusterService cluster, StatsService stats)
 
     private async Task<string> HealthAsync(ApiRequest request)
     {
-        var status = await StatusOfAsync(request).ConfigureAwait(false);
+        var status = await StatusOfAsync(request);
         return HealthJson.Of(status, HealthReport.Of(status));
     }
 
     private async Task<string> StatusAsync(ApiRequest request)
     {
         var withLinks = request.Flag("links");
-        var status = await StatusOfAsync(request).ConfigureAwait(false);
+        var status = await StatusOfAsync(request);
         return JsonLine.Of(json => StatusJson.Write(json, status, new(status), withLists: true, withLinks));
     }
 
@@ -95,21 +95,21 @@ internal sealed class ApiQueries(ClusterService cluster, StatsService stats)
                 (ulong)until >= filter.SinceUnixMs ? (ulong)until : throw Invalid("since is later than until");
         }
 
-        var reply = await cluster.ListIncidents(filter, request.Call).ConfigureAwait(false);
-        var status = await StatusOfAsync(request).ConfigureAwait(false);
+        var reply = await cluster.ListIncidents(filter, request.Call);
+        var status = await StatusOfAsync(request);
         return IncidentJson.Of(status.NodeName, reply, new(status));
     }
 
     private async Task<string> IncidentAsync(ApiRequest request)
     {
-        var incident = await cluster.GetIncident(new() { Id = request.Id }, request.Call).ConfigureAwait(false);
-        return await JsonAsync(incident, request).ConfigureAwait(false);
+        var incident = await cluster.GetIncident(new() { Id = request.Id }, request.Call);
+        return await JsonAsync(incident, request);
     }
 
     private async Task<string> MutesAsync(ApiRequest request)
     {
-        var reply = await cluster.ListMutes(new(), request.Call).ConfigureAwait(false);
-        return MuteJson.Of((await StatusOfAsync(request).ConfigureAwait(false)).NodeName, reply);
+        var reply = await cluster.ListMutes(new(), request.Call);
+        return MuteJson.Of((await StatusOfAsync(request)).NodeName, reply);
     }
 
     private async Task<string> AuditAsync(ApiRequest request)
@@ -120,8 +120,8 @@ internal sealed class ApiQueries(ClusterService cluster, StatsService stats)
             Before = request.Number("before") ?? 0,
             Count = (uint)(request.Number("count", Archive.RecordRpcs.CountMax) ?? 0),
         };
-        var reply = await cluster.ListActs(page, request.Call).ConfigureAwait(false);
-        return AuditJson.Of((await StatusOfAsync(request).ConfigureAwait(false)).NodeName, reply);
+        var reply = await cluster.ListActs(page, request.Call);
+        return AuditJson.Of((await StatusOfAsync(request)).NodeName, reply);
     }
 
     private async Task<string> StatsAsync(ApiRequest request)
@@ -142,7 +142,7 @@ internal sealed class ApiQueries(ClusterService cluster, StatsService stats)
             period.UntilUnixMs = until;
         }
 
-        var report = await stats.GetStats(period, request.Call).ConfigureAwait(false);
+        var report = await stats.GetStats(period, request.Call);
         if (table.Length == 0)
         {
             return JsonLine.Of(json => StatsTables.WriteMembers(json, report));

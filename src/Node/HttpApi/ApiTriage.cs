@@ -37,11 +37,10 @@ internal sealed class ApiTriage(TriageService triage, ApiQueries queries)
             Why = request.Text("why"),
         };
 
-    private static async Task<string> JsonAsync(Task<ChangeIssueReply> change) =>
-        TriageJson.Of(await change.ConfigureAwait(false));
+    private static async Task<string> JsonAsync(Task<ChangeIssueReply> change) => TriageJson.Of(await change);
 
     private async Task<string> ListAsync(ApiRequest request) =>
-        TriageJson.Of(await triage.ListKnownIssues(new(), request.Call).ConfigureAwait(false));
+        TriageJson.Of(await triage.ListKnownIssues(new(), request.Call));
 
     private Task<string> NoteAsync(ApiRequest request) =>
         JsonAsync(triage.AddNote(new() { Id = request.Id, Text = request.Required("text") }, request.Call), request);
@@ -60,7 +59,7 @@ internal sealed class ApiTriage(TriageService triage, ApiQueries queries)
 
     private async Task<string> JsonAsync(Task<IncidentChangeReply> change, ApiRequest request)
     {
-        var reply = await change.ConfigureAwait(false);
-        return await queries.JsonAsync(reply.Incident, request, reply.Changed).ConfigureAwait(false);
+        var reply = await change;
+        return await queries.JsonAsync(reply.Incident, request, reply.Changed);
     }
 }

@@ -15,9 +15,9 @@ internal sealed class InventoryImport(string path, StatusFeed feed, InventoryWri
 
     public async Task RunAsync(CancellationToken stop)
     {
-        while (!await TryImportAsync(stop).ConfigureAwait(false))
+        while (!await TryImportAsync(stop))
         {
-            await Task.Delay(RetryAfter, stop).ConfigureAwait(false);
+            await Task.Delay(RetryAfter, stop);
         }
 
         (pending, failure) = ([], null);
@@ -53,11 +53,9 @@ internal sealed class InventoryImport(string path, StatusFeed feed, InventoryWri
         {
             var nodes = pending = Read();
             failure = null;
-            var status = await feed.WatchAsync(stop)
-                .FirstAsync(static one => one.IsBootRegistered, stop)
-                .ConfigureAwait(false);
+            var status = await feed.WatchAsync(stop).FirstAsync(static one => one.IsBootRegistered, stop);
             var warrant = new Warrant(status.OwnName(), "inventory file", ClusterTime.UnixMs);
-            await writer.WriteAsync(nodes, isImport: true, warrant, stop).ConfigureAwait(false);
+            await writer.WriteAsync(nodes, isImport: true, warrant, stop);
             return true;
         }
         catch (RpcException error)

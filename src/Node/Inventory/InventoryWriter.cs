@@ -26,14 +26,14 @@ internal sealed class InventoryWriter(StatusFeed feed, ClusterClient cluster, No
         CancellationToken stop
     )
     {
-        var status = await feed.ReadCurrentAsync(cluster, stop).ConfigureAwait(false);
+        var status = await feed.ReadCurrentAsync(cluster, stop);
         var nodes = Select(status.Nodes);
         var declarations = InventoryPlan.Declarations(status.Nodes, nodes, warrant);
 
         // Labels that cannot be set are refused before anything is committed.
         if (Checked(() => InventoryPlan.Labels(status.Nodes, nodes, warrant)).Count > 0 && !isImport)
         {
-            await orders.ReadyAsync(stop).ConfigureAwait(false);
+            await orders.ReadyAsync(stop);
         }
 
         var added = declarations.SelectMany(static entry => entry.Nodes).Select(static node => node.Name).ToList();
@@ -51,23 +51,22 @@ internal sealed class InventoryWriter(StatusFeed feed, ClusterClient cluster, No
         var corrections = isImport ? [] : InventoryPlan.Corrections(status.Nodes, nodes, warrant);
         foreach (var batch in corrections.Chunk(EntriesAtOnce))
         {
-            await Task.WhenAll(batch.Select(entry => cluster.CommitOrThrowAsync(entry, stop))).ConfigureAwait(false);
+            await Task.WhenAll(batch.Select(entry => cluster.CommitOrThrowAsync(entry, stop)));
         }
 
         foreach (var entry in declarations)
         {
-            await cluster.CommitOrThrowAsync(entry with { KeepsRemovals = isImport }, stop).ConfigureAwait(false);
+            await cluster.CommitOrThrowAsync(entry with { KeepsRemovals = isImport }, stop);
         }
 
         // An agent that has joined meanwhile was not declared, and lacks its labels.
-        var site = (await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false)).Nodes;
+        var site = (await feed.ReadAsync().WaitAsync(stop)).Nodes;
         var labels = Checked(() => InventoryPlan.Labels(site, Select(site), warrant));
         var changed = new List<NodeId>();
         foreach (var batch in labels.Chunk(EntriesAtOnce))
         {
-            var ready = await orders.ReadyAsync(stop).ConfigureAwait(false);
-            var decided = await Task.WhenAll(batch.Select(order => orders.DecideAsync(ready, order, stop)))
-                .ConfigureAwait(false);
+            var ready = await orders.ReadyAsync(stop);
+            var decided = await Task.WhenAll(batch.Select(order => orders.DecideAsync(ready, order, stop)));
             changed.AddRange(decided.SelectMany(static one => one.Decision.Order.Nodes));
         }
 

@@ -58,8 +58,7 @@ internal sealed class PeerChannels(CurrentMap map, ILinkSecurity? security = nul
             var channel = shared.GetOrAdd((node, die), key => Open(key.Node, key.Die, SharedFor));
             try
             {
-                return await call(channel, new(deadline: DateTime.UtcNow + timeout, cancellationToken: stop))
-                    .ConfigureAwait(false);
+                return await call(channel, new(deadline: DateTime.UtcNow + timeout, cancellationToken: stop));
             }
             catch (RpcException error) when (IsOfTheRail(error))
             {
@@ -91,11 +90,11 @@ internal sealed class PeerChannels(CurrentMap map, ILinkSecurity? security = nul
             {
                 using var call = start(channel, new(cancellationToken: stalled.Token));
                 stalled.CancelAfter(timeout);
-                while (await call.ResponseStream.MoveNext(stalled.Token).ConfigureAwait(false))
+                while (await call.ResponseStream.MoveNext(stalled.Token))
                 {
                     hasBegun = true;
                     stalled.CancelAfter(Timeout.InfiniteTimeSpan);
-                    await take(call.ResponseStream.Current).ConfigureAwait(false);
+                    await take(call.ResponseStream.Current);
                     stalled.CancelAfter(timeout);
                 }
 

@@ -27,17 +27,13 @@ internal sealed class DiskHandover(ProblemBoard board)
         var (feed, handover) = (provider.GetRequiredService<StatusFeed>(), provider.GetRequiredService<Handover>());
         var policy = new DiskHandover(provider.GetRequiredService<ProblemBoard>());
         using var timer = new PeriodicTimer(Interval);
-        while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
+        while (await timer.WaitForNextTickAsync(stop))
         {
-            var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+            var status = await feed.ReadAsync().WaitAsync(stop);
             foreach (var successor in policy.Check(status))
             {
                 var warrant = new Warrant($"rasd on {status.OwnName()}", TroubleOf(status)!, ClusterTime.UnixMs);
-                if (
-                    await handover
-                        .TryMoveAsync(status.Term, successor, warrant, AttemptTimeout, stop)
-                        .ConfigureAwait(false)
-                )
+                if (await handover.TryMoveAsync(status.Term, successor, warrant, AttemptTimeout, stop))
                 {
                     break;
                 }

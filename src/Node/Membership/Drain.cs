@@ -18,15 +18,15 @@ internal sealed class Drain(StatusFeed feed, ClusterClient cluster, Func<NodeId,
         CancellationToken stop
     )
     {
-        var before = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var before = await feed.ReadAsync().WaitAsync(stop);
         if (!before.Book.Lives.TryGetValue(node, out var lives))
         {
             return ($"{nameOf(node)} has never joined this cluster, so there is nothing to drain", before);
         }
 
         var request = new EntryPayload.StopPlanned(node, lives.Current, isOff, warrant);
-        var result = await cluster.CommitAsync(request, CommitPolicy.Once.Within(within), stop).ConfigureAwait(false);
-        var after = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var result = await cluster.CommitAsync(request, CommitPolicy.Once.Within(within), stop);
+        var after = await feed.ReadAsync().WaitAsync(stop);
         return (result.IsTimedOut ? WhyNotYet(after, node, isOff) : result.Reason, after);
     }
 

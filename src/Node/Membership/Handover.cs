@@ -19,10 +19,10 @@ internal sealed class Handover(StatusFeed feed, ClusterClient cluster)
     )
     {
         var policy = CommitPolicy.Once with { AttemptTimeout = within, OnlyIn = term };
-        var (refusal, after) = await AskAsync(new(null, warrant), policy, stop).ConfigureAwait(false);
+        var (refusal, after) = await AskAsync(new(null, warrant), policy, stop);
         if (refusal.Length > 0 && (after.Term != term || after.Book.OpenFatal(after.Node) is not null))
         {
-            after = await AwaitTransferAsync(term, after, within, stop).ConfigureAwait(false);
+            after = await AwaitTransferAsync(term, after, within, stop);
         }
 
         return (IsFollowed(term, after) ? "" : refusal, after);
@@ -55,7 +55,7 @@ internal sealed class Handover(StatusFeed feed, ClusterClient cluster)
                 CatchUpWithin = CatchUpWithin,
                 OnlyIn = term,
             };
-            var (refusal, after) = await AskAsync(new(to, warrant), policy, stop).ConfigureAwait(false);
+            var (refusal, after) = await AskAsync(new(to, warrant), policy, stop);
             return refusal.Length == 0 || after.Term != term;
         }
         catch (CoreRestartedException)
@@ -71,8 +71,8 @@ internal sealed class Handover(StatusFeed feed, ClusterClient cluster)
         CancellationToken stop
     )
     {
-        var result = await cluster.CommitAsync(wish, policy, stop).ConfigureAwait(false);
-        var after = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var result = await cluster.CommitAsync(wish, policy, stop);
+        var after = await feed.ReadAsync().WaitAsync(stop);
         if (!result.IsTimedOut)
         {
             return (result.Reason, after);
@@ -103,13 +103,11 @@ internal sealed class Handover(StatusFeed feed, ClusterClient cluster)
         over.CancelAfter(transfer < within ? transfer : within);
         try
         {
-            return await feed.WatchAsync(over.Token)
-                .FirstAsync(now => IsFollowed(term, now), over.Token)
-                .ConfigureAwait(false);
+            return await feed.WatchAsync(over.Token).FirstAsync(now => IsFollowed(term, now), over.Token);
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
-            return await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+            return await feed.ReadAsync().WaitAsync(stop);
         }
     }
 }

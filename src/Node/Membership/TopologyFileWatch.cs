@@ -32,9 +32,9 @@ internal sealed class TopologyFileWatch(NodeOptions options)
     {
         using var timer = new PeriodicTimer(ReadEvery);
         byte[] last = [];
-        while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
+        while (await timer.WaitForNextTickAsync(stop))
         {
-            if (await TryReadAsync(stop).ConfigureAwait(false) is not { } bytes || bytes.SequenceEqual(last))
+            if (await TryReadAsync(stop) is not { } bytes || bytes.SequenceEqual(last))
             {
                 continue;
             }
@@ -52,7 +52,7 @@ internal sealed class TopologyFileWatch(NodeOptions options)
             // A pipe has no length, and reading it would wait for a writer.
             var info = new FileInfo(options.TopologyPath);
             var target = info.ResolveLinkTarget(returnFinalTarget: true) as FileInfo ?? info;
-            return target.Length > 0 ? await File.ReadAllBytesAsync(target.FullName, stop).ConfigureAwait(false) : null;
+            return target.Length > 0 ? await File.ReadAllBytesAsync(target.FullName, stop) : null;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

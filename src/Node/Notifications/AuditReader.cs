@@ -18,10 +18,10 @@ internal sealed class AuditReader(
     /// <returns>None while the archive may yet get an entry that it lacks.</returns>
     public async Task<IReadOnlyList<AuditNotice>> ReadAsync(LogIndex after, CancellationToken stop)
     {
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(stop);
         var needed = AuditBacklog.NeededOfArchive(status.Book.Audit, after);
         var lag = status.CommitIndex.Value - needed;
-        var ((notices, waitsFor), warning) = await archive.TryReadAsync(status, lag, Read, stop).ConfigureAwait(false);
+        var ((notices, waitsFor), warning) = await archive.TryReadAsync(status, lag, Read, stop);
         if ((needed > 0 ? warning ?? waitsFor : null) is { } reason)
         {
             health.NoteAuditWait(after, reason);

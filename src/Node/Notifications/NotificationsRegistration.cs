@@ -32,7 +32,7 @@ internal static class NotificationsRegistration
                     provider.GetRequiredService<StatusFeed>().ReadAsync,
                     (entry, stop) => RecordAsync(cluster, entry, stop),
                     async (digest, stop) =>
-                        await texts.ReadAsync(digest, stop).ConfigureAwait(false) is { } trace
+                        await texts.ReadAsync(digest, stop) is { } trace
                             ? classifier.Analyze(Encoding.UTF8.GetString(trace)).Frames
                             : null,
                     provider.GetRequiredService<AuditReader>().ReadAsync,
@@ -77,7 +77,7 @@ internal static class NotificationsRegistration
     private static async Task RunAsync(Notifier notifier, LiveOptions live, CancellationToken stop)
     {
         using var following = live.Follow(options => notifier.Use(ChannelsOf((NodeOptions)options)));
-        await notifier.RunAsync(stop).ConfigureAwait(false);
+        await notifier.RunAsync(stop);
     }
 
     /// <returns>Why the entry is not known to be committed; empty: it is.</returns>
@@ -85,7 +85,7 @@ internal static class NotificationsRegistration
     {
         try
         {
-            return (await cluster.CommitAsync(entry, CommitPolicy.Once, stop).ConfigureAwait(false)).Reason;
+            return (await cluster.CommitAsync(entry, CommitPolicy.Once, stop)).Reason;
         }
         catch (CoreRestartedException error)
         {

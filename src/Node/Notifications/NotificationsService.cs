@@ -28,17 +28,16 @@ internal sealed class NotificationsService(LiveOptions live, StatusFeed feed, Ti
                 );
             }
 
-            var status = await feed.ReadAsync().WaitAsync(context.CancellationToken).ConfigureAwait(false);
+            var status = await feed.ReadAsync().WaitAsync(context.CancellationToken);
             using var deliveries = new DeliveryFactory();
             var once = new DeliveryRetries(deliveries.Create(WithTimeLimit(channel), time), TimeSpan.Zero, time);
             var outcome = await once.DeliverAsync(
-                    Message(channel, status),
-                    static () => false,
-                    static () => true,
-                    static _ => { },
-                    context.CancellationToken
-                )
-                .ConfigureAwait(false);
+                Message(channel, status),
+                static () => false,
+                static () => true,
+                static _ => { },
+                context.CancellationToken
+            );
             log.ChannelTested(channel.Name, outcome!.Detail);
             return new V1.TestChannelReply
             {

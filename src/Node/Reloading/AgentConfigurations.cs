@@ -63,7 +63,7 @@ internal sealed class AgentConfigurations(ConfigurationBoard board, DigestKey ke
         var answer = awaited.GetOrAdd(node, static _ => new(TaskCreationOptions.RunContinuationsAsynchronously));
         try
         {
-            return await answer.Task.WaitAsync(timeout, time, stop).ConfigureAwait(false);
+            return await answer.Task.WaitAsync(timeout, time, stop);
         }
         catch (TimeoutException)
         {

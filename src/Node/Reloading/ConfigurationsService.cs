@@ -25,7 +25,7 @@ internal sealed class ConfigurationsService(
         var stop = context.CancellationToken;
         var report = await (
             request.Node.Length == 0 ? servers.FetchAsync(options.Node.Id, stop) : FindAsync(request.Node, stop)
-        ).ConfigureAwait(false);
+        );
         return report ?? throw NotFound("the node has not reported its configuration in this boot");
     }
 
@@ -33,13 +33,13 @@ internal sealed class ConfigurationsService(
 
     private async Task<V1.NodeConfiguration?> FindAsync(string name, CancellationToken stop)
     {
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(stop);
         var node = status.Nodes.FindNode(name)?.Id ?? throw NotFound($"no node {Spelling.Shown(name)} has joined");
         V1.NodeConfiguration? report = null;
         if (node == status.Node || status.HealthOf(node) is NodeHealth.Up or NodeHealth.Degraded)
         {
             var asking = node.IsAgent ? agents.FetchAsync(node, AgentTimeout, stop) : servers.FetchAsync(node, stop);
-            report = await asking.ConfigureAwait(false);
+            report = await asking;
         }
 
         return report

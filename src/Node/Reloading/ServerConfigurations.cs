@@ -42,15 +42,13 @@ internal sealed class ServerConfigurations(
 
         try
         {
-            var report = await peers
-                .CallAsync(
-                    node,
-                    (channel, call) =>
-                        new V1.Configurations.ConfigurationsClient(channel).GetConfigurationAsync(new(), call),
-                    RailTimeout,
-                    stop
-                )
-                .ConfigureAwait(false);
+            var report = await peers.CallAsync(
+                node,
+                (channel, call) =>
+                    new V1.Configurations.ConfigurationsClient(channel).GetConfigurationAsync(new(), call),
+                RailTimeout,
+                stop
+            );
             board.Take(node, report);
             return report;
         }
@@ -81,7 +79,7 @@ internal sealed class ServerConfigurations(
             var mayHaveChanged = !channels.IsEmpty && now - read.AtMs > ReadChannelFilesEvery.TotalMilliseconds;
             if (settings != read.Of || mayHaveChanged)
             {
-                await ReadChannelsAsync(settings, stop).ConfigureAwait(false);
+                await ReadChannelsAsync(settings, stop);
                 read = (settings, now);
             }
 
@@ -91,15 +89,14 @@ internal sealed class ServerConfigurations(
                 board.Take(options.Node.Id, report);
                 heartbeats.Announce(report.Revision);
             }
-        } while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
+        } while (await timer.WaitForNextTickAsync(stop));
     }
 
     private async Task ReadChannelsAsync(RasdSettings settings, CancellationToken stop)
     {
         var digests = await BlockingCall
             .StartAsync(() => SettingsDigests.Channels(settings, key.Exists))
-            .WaitAsync(stop)
-            .ConfigureAwait(false);
+            .WaitAsync(stop);
         if (digests.Count != channels.Count || digests.Except(channels).Any())
         {
             channels = digests;
@@ -113,7 +110,7 @@ internal sealed class ServerConfigurations(
     {
         while (true)
         {
-            var status = await feed.ReadSharedAsync().WaitAsync(stop).ConfigureAwait(false);
+            var status = await feed.ReadSharedAsync().WaitAsync(stop);
             List<Task<V1.NodeConfiguration?>> calls = [];
             foreach (var node in status.Reachable().Select(node => node.Id).Where(node => node != status.Node))
             {
@@ -128,9 +125,8 @@ internal sealed class ServerConfigurations(
                 }
             }
 
-            var answers = await Task.WhenAll(calls).ConfigureAwait(false);
-            await Task.Delay(answers.All(answer => answer is not null) ? Interval : RetryAfter, stop)
-                .ConfigureAwait(false);
+            var answers = await Task.WhenAll(calls);
+            await Task.Delay(answers.All(answer => answer is not null) ? Interval : RetryAfter, stop);
         }
     }
 }

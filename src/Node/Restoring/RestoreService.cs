@@ -22,7 +22,7 @@ internal sealed class RestoreService(NodeOptions options, StatusFeed feed, StopS
     public override async Task<V1.InspectServerReply> InspectServer(V1.RestoreTarget request, ServerCallContext context)
     {
         var guard = GuardOf(request);
-        var (cluster, found, _) = await InspectAsync(guard, context.CancellationToken).ConfigureAwait(false);
+        var (cluster, found, _) = await InspectAsync(guard, context.CancellationToken);
         return new()
         {
             TopologyDigest = options.Topology.Digest.ToString(),
@@ -40,19 +40,19 @@ internal sealed class RestoreService(NodeOptions options, StatusFeed feed, StopS
         AloneAsync(async () =>
         {
             uploaded = null;
-            await BlockingCall.StartAsync(replacement.Begin).ConfigureAwait(false);
+            await BlockingCall.StartAsync(replacement.Begin);
             var path = Path.Combine(replacement.Draft, "backup.db");
             using (var file = File.Create(path))
             {
-                await foreach (var part in requestStream.ReadAllAsync(context.CancellationToken).ConfigureAwait(false))
+                await foreach (var part in requestStream.ReadAllAsync(context.CancellationToken))
                 {
-                    await file.WriteAsync(part.Data.Memory).ConfigureAwait(false);
+                    await file.WriteAsync(part.Data.Memory);
                 }
             }
 
-            var (state, _, warning) = await BlockingCall
-                .StartAsync(() => BackupRestore.Run(path, options with { DataFolder = replacement.Draft }))
-                .ConfigureAwait(false);
+            var (state, _, warning) = await BlockingCall.StartAsync(() =>
+                BackupRestore.Run(path, options with { DataFolder = replacement.Draft })
+            );
             Array.ForEach(Directory.GetFiles(replacement.Draft, "backup.db*"), File.Delete);
             uploaded = state;
             return new V1.UploadBackupReply { Warning = warning ?? "" };
@@ -62,14 +62,14 @@ internal sealed class RestoreService(NodeOptions options, StatusFeed feed, StopS
         AloneAsync(async () =>
         {
             var guard = GuardOf(request.Target);
-            await RequireNoDataAsync(guard, context.CancellationToken).ConfigureAwait(false);
+            await RequireNoDataAsync(guard, context.CancellationToken);
 
             // With the first entry it can neither bootstrap nor rejoin the cluster that it leaves.
             var first = FirstEntryOf(request.Target);
             var write = DiskWrite.Nothing with { HardState = new(guard.Cluster, first.Term, null), Append = [first] };
             uploaded = null;
-            await BlockingCall.StartAsync(replacement.Begin).ConfigureAwait(false);
-            await CommitAsync(write, isCommitted: false, context).ConfigureAwait(false);
+            await BlockingCall.StartAsync(replacement.Begin);
+            await CommitAsync(write, isCommitted: false, context);
             return new V1.RestartReply();
         });
 
@@ -78,7 +78,7 @@ internal sealed class RestoreService(NodeOptions options, StatusFeed feed, StopS
         {
             var guard = GuardOf(request.Target);
             var state = uploaded ?? throw Refused("it has no uploaded backup");
-            var backup = await BlockingCall.StartAsync(() => new BackupLog(state)).ConfigureAwait(false);
+            var backup = await BlockingCall.StartAsync(() => new BackupLog(state));
             if ((state.HardState.Cluster, backup.Last) != (guard.Cluster, guard.Last))
             {
                 throw Refused("another backup was uploaded meanwhile");
@@ -89,10 +89,10 @@ internal sealed class RestoreService(NodeOptions options, StatusFeed feed, StopS
                 throw Refused($"cannot restore the backup: {reason}");
             }
 
-            var replaced = await RequireNoDataAsync(guard, context.CancellationToken).ConfigureAwait(false);
+            var replaced = await RequireNoDataAsync(guard, context.CancellationToken);
             var warrant = ClusterService.Signed(request.By, request.Why is "" ? "restored a backup" : request.Why);
             var write = backup.Continuation(new(options.Node.Id, state.Disk), options.Topology, warrant);
-            await CommitAsync(write, isCommitted: true, context).ConfigureAwait(false);
+            await CommitAsync(write, isCommitted: true, context);
 
             // etcd comes last: once it has the log the restore counts as done, and is not repeated.
             if (options.Etcd is { } settings)
@@ -101,7 +101,7 @@ internal sealed class RestoreService(NodeOptions options, StatusFeed feed, StopS
                 var whole = backup.Whole(write);
                 var import = LogIn(etcd)
                     .ImportAsync(guard.Cluster, whole.LastTerm, whole, replaced, CancellationToken.None);
-                if (!await import.ConfigureAwait(false))
+                if (!await import)
                 {
                     throw Refused("the log in etcd has changed meanwhile");
                 }
@@ -136,7 +136,7 @@ internal sealed class RestoreService(NodeOptions options, StatusFeed feed, StopS
         CancellationToken stop
     )
     {
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(stop);
         if (options.Etcd is not { } settings)
         {
             return (status.Cluster, guard.OfServer(status.Cluster, status.LastIndex, status.Book), default);
@@ -146,10 +146,10 @@ internal sealed class RestoreService(NodeOptions options, StatusFeed feed, StopS
         {
             using var etcd = new EtcdConnection(settings);
             var read = new StoreRequest.Read(null, default, WithSignals: false);
-            var loaded = (StoreEvent.Loaded)await LogIn(etcd).ExecuteAsync(read, stop).ConfigureAwait(false);
-            var book = await BlockingCall
-                .StartAsync(() => BackupLog.Replay((loaded.Snapshot?.Entries ?? []).Concat(loaded.Entries)))
-                .ConfigureAwait(false);
+            var loaded = (StoreEvent.Loaded)await LogIn(etcd).ExecuteAsync(read, stop);
+            var book = await BlockingCall.StartAsync(() =>
+                BackupLog.Replay((loaded.Snapshot?.Entries ?? []).Concat(loaded.Entries))
+            );
             var inStore = loaded.Head is { } head ? (head, book) : default((StoreHead, IncidentBook)?);
             var found = guard.OfServerOnStore(status.Cluster, status.LastIndex, status.Book, inStore);
             return (status.Cluster, found, loaded.Head?.Cluster ?? default);
@@ -163,7 +163,7 @@ internal sealed class RestoreService(NodeOptions options, StatusFeed feed, StopS
     /// <returns>The cluster whose log etcd has.</returns>
     private async Task<ClusterId> RequireNoDataAsync(RestoreGuard guard, CancellationToken stop)
     {
-        var (own, found, inEtcd) = await InspectAsync(guard, stop).ConfigureAwait(false);
+        var (own, found, inEtcd) = await InspectAsync(guard, stop);
         var refusal = found.IsRestored && own == guard.Cluster ? "has been restored already" : found.Refusal;
 
         // The log of the backup's own cluster is never replaced.
@@ -173,7 +173,7 @@ internal sealed class RestoreService(NodeOptions options, StatusFeed feed, StopS
     /// <summary>Has the process restart with the draft once the call has ended, in whichever way.</summary>
     private async Task CommitAsync(DiskWrite write, bool isCommitted, ServerCallContext context)
     {
-        await BlockingCall.StartAsync(() => replacement.Commit(write, isCommitted)).ConfigureAwait(false);
+        await BlockingCall.StartAsync(() => replacement.Commit(write, isCommitted));
         isRestarting = true;
         context.GetHttpContext().Response.OnCompleted(() => Task.FromResult(signal.Raise(restarts: true)));
     }
@@ -187,12 +187,12 @@ internal sealed class RestoreService(NodeOptions options, StatusFeed feed, StopS
 
         try
         {
-            return await step().ConfigureAwait(false);
+            return await step();
         }
         catch (Exception error)
         {
             uploaded = null;
-            await BlockingCall.StartAsync(replacement.Abandon).ConfigureAwait(false);
+            await BlockingCall.StartAsync(replacement.Abandon);
             if (error is LedgerException or EtcdException or IOException or UnauthorizedAccessException)
             {
                 throw Refused(error.Message);

@@ -62,12 +62,12 @@ internal sealed class JobRecorder(IWorkloads workloads, IEvidenceSink sink)
     )
     {
         var now = ClusterTime.UnixMs;
-        var (byNode, problem) = await ListAsync().ConfigureAwait(false);
+        var (byNode, problem) = await ListAsync();
         var isComplete = byNode is not null;
         foreach (var batch in due.Where(one => byNode is not null || !HasNote(one)).Chunk(WritesAtOnce))
         {
             var writes = batch.Select(incident => sink.AttachAsync(incident.Id, AttachmentOf(incident), null, stop));
-            isComplete &= (await Task.WhenAll(writes).ConfigureAwait(false)).All(static refusal => refusal is null);
+            isComplete &= (await Task.WhenAll(writes)).All(static refusal => refusal is null);
         }
 
         return isComplete;
@@ -78,7 +78,7 @@ internal sealed class JobRecorder(IWorkloads workloads, IEvidenceSink sink)
             {
                 return names is null
                     ? (null, "the scheduler has not listed its nodes")
-                    : (await workloads.ListAsync(due.Select(NameOf).ToHashSet(), stop).ConfigureAwait(false), "");
+                    : (await workloads.ListAsync(due.Select(NameOf).ToHashSet(), stop), "");
             }
             catch (SchedulerException error)
             {

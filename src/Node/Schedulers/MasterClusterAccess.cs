@@ -31,12 +31,12 @@ internal sealed class MasterClusterAccess(
         CancellationToken stop
     )
     {
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-        var archived = await FindArchivedAsync(status, listed, stop).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(stop);
+        var archived = await FindArchivedAsync(status, listed, stop);
         if (archived is not null)
         {
             // The disk may have been slow, and a decision needs the newest state.
-            status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+            status = await feed.ReadAsync().WaitAsync(stop);
         }
 
         return status.IsReady ? SchedulerView.Of(status, reports, node, Now, archived) : null;
@@ -45,7 +45,7 @@ internal sealed class MasterClusterAccess(
     public async Task RecordMarkAsync(ulong incident, string summary, Casualties? lost, CancellationToken stop)
     {
         var attachment = Action(SchedulerView.MarkAction, summary) with { Casualties = lost };
-        if (await sink.AttachAsync(IdOf(incident), attachment, null, stop).ConfigureAwait(false) is { } refusal)
+        if (await sink.AttachAsync(IdOf(incident), attachment, null, stop) is { } refusal)
         {
             throw new SchedulerException($"it is marked, but that cannot be recorded: {refusal}");
         }
@@ -53,7 +53,7 @@ internal sealed class MasterClusterAccess(
 
     public async Task NoteUnmarkedAsync(ulong incident, string reason, CancellationToken stop)
     {
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(stop);
         if (
             status.Book.Incidents.GetValueOrDefault(IdOf(incident)) is { } found
             && SchedulerView.ActionOf(found, SchedulerView.MarkAction) is null
@@ -61,13 +61,13 @@ internal sealed class MasterClusterAccess(
         )
         {
             var note = Action(SchedulerView.UnmarkedAction, $"not marked, so {CasualtyFinder.Unknown}: {reason}");
-            await sink.AttachAsync(found.Id, note, null, stop).ConfigureAwait(false);
+            await sink.AttachAsync(found.Id, note, null, stop);
         }
     }
 
     public async Task<bool> NameRunningAsync(ulong incident, IReadOnlyList<Workload> unlisted, CancellationToken stop)
     {
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(stop);
         if (
             status.Book.Incidents.GetValueOrDefault(IdOf(incident)) is not { } found
             || RunningTask.Of(found) is not { } task
@@ -83,12 +83,12 @@ internal sealed class MasterClusterAccess(
         }
 
         var named = mark with { Casualties = lost with { Running = running.Clipped() } };
-        return await sink.AttachAsync(found.Id, named, null, stop).ConfigureAwait(false) is null;
+        return await sink.AttachAsync(found.Id, named, null, stop) is null;
     }
 
     public async Task BeginHoldAsync(Step hold, CancellationToken stop)
     {
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(stop);
         var incident = status.Book.Incidents.GetValueOrDefault(IdOf(hold.Incident))
             ?? throw new SchedulerException($"incident {hold.Incident} has expired");
         if (SchedulerView.ActionOf(incident, SchedulerView.HoldAction) is not null)
@@ -102,8 +102,7 @@ internal sealed class MasterClusterAccess(
             State = AttachmentStates.Incomplete,
         };
         var refusal = await sink.AuditAsync("hold", incident.Victim, $"job {hold.Job}", warrant, stop)
-            .ConfigureAwait(false)
-            ?? await sink.AttachAsync(incident.Id, begun, null, stop).ConfigureAwait(false);
+            ?? await sink.AttachAsync(incident.Id, begun, null, stop);
         if (refusal is not null)
         {
             throw new SchedulerException($"it cannot be audited: {refusal}");
@@ -113,7 +112,7 @@ internal sealed class MasterClusterAccess(
     public async Task EndHoldAsync(Step hold, string summary, CancellationToken stop)
     {
         var ended = Action(SchedulerView.HoldAction, summary) with { State = AttachmentStates.Complete };
-        if (await sink.AttachAsync(IdOf(hold.Incident), ended, null, stop).ConfigureAwait(false) is { } refusal)
+        if (await sink.AttachAsync(IdOf(hold.Incident), ended, null, stop) is { } refusal)
         {
             throw new SchedulerException($"its outcome cannot be recorded: {refusal}");
         }
@@ -121,7 +120,7 @@ internal sealed class MasterClusterAccess(
 
     public async Task<bool> ClaimRebootAsync(string node, CancellationToken stop)
     {
-        var snapshot = await ObserveAsync(node, [], stop).ConfigureAwait(false);
+        var snapshot = await ObserveAsync(node, [], stop);
         var faults = snapshot
             ?.Nodes.SelectMany(static one => one.Conditions)
             .Where(static one => one.IsCritical)
@@ -129,7 +128,7 @@ internal sealed class MasterClusterAccess(
         var claim = Action(SchedulerView.RebootAction, $"ordering a reboot of {node} through Slurm");
         foreach (var fault in faults ?? [])
         {
-            if (!await sink.ClaimAsync(IdOf(fault.Incident), claim, stop).ConfigureAwait(false))
+            if (!await sink.ClaimAsync(IdOf(fault.Incident), claim, stop))
             {
                 throw new SchedulerException($"the order cannot be recorded in incident {fault.Incident}");
             }
@@ -140,7 +139,7 @@ internal sealed class MasterClusterAccess(
 
     public async Task<V1.Incident> ReadIncidentAsync(ulong incident, CancellationToken stop)
     {
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(stop);
         return view.Of(
             status.Book.Incidents.GetValueOrDefault(IdOf(incident))
                 ?? throw new SchedulerException($"incident {incident} has expired"),
@@ -150,9 +149,9 @@ internal sealed class MasterClusterAccess(
 
     public async Task<V1.ConfirmDeathReply> ConfirmDeathAsync(string node, TimeSpan maxAge, CancellationToken stop)
     {
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(stop);
         return status.Nodes.FindNode(node) is { } found
-            ? await deaths.AskAsync(found.Id, (ulong)maxAge.TotalMilliseconds, stop).ConfigureAwait(false)
+            ? await deaths.AskAsync(found.Id, (ulong)maxAge.TotalMilliseconds, stop)
             : new() { Reason = "it has been removed" };
     }
 
@@ -160,7 +159,7 @@ internal sealed class MasterClusterAccess(
     {
         try
         {
-            return await consoles.ReadPowerAsync(new() { NodeName = node }, stop).ConfigureAwait(false);
+            return await consoles.ReadPowerAsync(new() { NodeName = node }, stop);
         }
         catch (RpcException error)
         {
@@ -182,9 +181,7 @@ internal sealed class MasterClusterAccess(
         }
 
         // What an unreadable archive hides stays marked, and is looked for again in the next pass.
-        var (found, _) = await archive
-            .TryReadAsync(status, ArchiveAccess.OverlapEntries, Find, stop)
-            .ConfigureAwait(false);
+        var (found, _) = await archive.TryReadAsync(status, ArchiveAccess.OverlapEntries, Find, stop);
         return found;
 
         Dictionary<ulong, NodeId> Find(Storage.Archive.ArchiveReader? reader)

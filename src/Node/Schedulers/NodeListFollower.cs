@@ -63,7 +63,7 @@ internal sealed class NodeListFollower(StatusFeed feed, NodeOrders orders, Sched
 
     public async Task FollowAsync(Plan plan, CancellationToken stop)
     {
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(stop);
         if (!status.IsReady)
         {
             Forget();
@@ -76,19 +76,19 @@ internal sealed class NodeListFollower(StatusFeed feed, NodeOrders orders, Sched
         limit.CancelAfter(OrdersWithin);
 
         var remove = NewOrder(OrderKind.Remove, "its Kubernetes Node was deleted");
-        foreach (var name in await SendAsync(remove, changes.Remove).ConfigureAwait(false))
+        foreach (var name in await SendAsync(remove, changes.Remove))
         {
             board.NoteRemoved(name);
         }
 
         var track = NewOrder(OrderKind.Label, "it is a Kubernetes Node") with { SetLabels = [Tracked] };
-        await SendAsync(track, changes.Track).ConfigureAwait(false);
+        await SendAsync(track, changes.Track);
 
         var untrack = NewOrder(OrderKind.Label, "it runs without a Kubernetes Node") with
         {
             RemoveKeys = [Tracked.Key],
         };
-        await SendAsync(untrack, changes.Untrack).ConfigureAwait(false);
+        await SendAsync(untrack, changes.Untrack);
 
         // Returns the nodes that have changed. The next pass repeats an order that has failed.
         async Task<List<string>> SendAsync(Order order, IReadOnlyList<string> names)
@@ -104,9 +104,7 @@ internal sealed class NodeListFollower(StatusFeed feed, NodeOrders orders, Sched
                 [
                     .. names.Take(NodesPerOrder).Select(name => status.Nodes.IdOf(name)!.Value),
                 ];
-                var (decision, _) = await orders
-                    .DecideAsync(status, order with { Nodes = nodes }, limit.Token)
-                    .ConfigureAwait(false);
+                var (decision, _) = await orders.DecideAsync(status, order with { Nodes = nodes }, limit.Token);
                 return [.. decision.Order.Nodes.Select(status.Nodes.NameOf)];
             }
             catch (Exception error)

@@ -52,7 +52,7 @@ internal sealed class SchedulerController : IDisposable
         var (lastAt, pause) = (0L, TimeSpan.Zero);
         while (true)
         {
-            var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+            var status = await feed.ReadAsync().WaitAsync(stop);
             var inputs = status.IsReady ? Inputs.Of(status, reconciler.Plan, reports) : null;
             if (inputs is null)
             {
@@ -63,13 +63,13 @@ internal sealed class SchedulerController : IDisposable
             if (inputs != seen || (inputs is not null && reconciler.IsDue) || time.GetElapsedTime(lastAt) >= pause)
             {
                 seen = inputs;
-                var hasWorked = await PassAsync(status, stop).ConfigureAwait(false);
+                var hasWorked = await PassAsync(status, stop);
                 var interval = settings.Interval * (status.IsReady ? 1 : IntervalsPerProbe);
                 var retry = status.IsReady ? RetryAfter : settings.Interval;
                 (lastAt, pause) = (time.GetTimestamp(), hasWorked || interval < retry ? interval : retry);
             }
 
-            await Task.Delay(Tick, stop).ConfigureAwait(false);
+            await Task.Delay(Tick, stop);
         }
     }
 
@@ -77,7 +77,7 @@ internal sealed class SchedulerController : IDisposable
     public async Task MarkFailuresAsync(CancellationToken stop)
     {
         HashSet<IncidentId> started = [];
-        await foreach (var status in feed.WatchAsync(stop).ConfigureAwait(false))
+        await foreach (var status in feed.WatchAsync(stop))
         {
             var current = settings;
             var due = DueMarks(status, current).ToList();
@@ -98,17 +98,17 @@ internal sealed class SchedulerController : IDisposable
     /// <summary>Lists the jobs of a node that is not marked as soon as its incident is committed, before they end.</summary>
     public async Task RecordJobsAsync(JobRecorder recorder, CancellationToken stop)
     {
-        await foreach (var status in feed.WatchAsync(stop).ConfigureAwait(false))
+        await foreach (var status in feed.WatchAsync(stop))
         {
             var names = reconciler.Plan?.Names;
             if (JobRecorder.Due(status, settings.Mark, names, ClusterTime.UnixMs) is [_, ..] due)
             {
                 var startedAt = time.GetTimestamp();
-                var isDone = await recorder.RecordAsync(status, due, names, stop).ConfigureAwait(false);
+                var isDone = await recorder.RecordAsync(status, due, names, stop);
 
                 // As in a pass, the scheduler is being listed at most half of the time.
                 var rest = time.GetElapsedTime(startedAt) + (isDone ? TimeSpan.Zero : RetryAfter);
-                await Task.Delay(rest, stop).ConfigureAwait(false);
+                await Task.Delay(rest, stop);
                 if (!isDone)
                 {
                     // Try again even if nothing changes.
@@ -130,41 +130,41 @@ internal sealed class SchedulerController : IDisposable
     /// <returns>The settings were valid, and the scheduler has answered.</returns>
     private async Task<bool> PassAsync(NodeStatus status, CancellationToken stop)
     {
-        var areSettingsValid = await ReadSettingsAsync(stop).ConfigureAwait(false);
+        var areSettingsValid = await ReadSettingsAsync(stop);
         try
         {
             if (!status.IsReady)
             {
                 // So that a server that could not take over is found before it has to.
-                await scheduler.ListAsync(stop).ConfigureAwait(false);
+                await scheduler.ListAsync(stop);
                 board.NoteScheduler(null);
                 return areSettingsValid;
             }
 
             var startedAt = time.GetTimestamp();
-            var plan = await reconciler.PlanAsync(settings, stop).ConfigureAwait(false);
+            var plan = await reconciler.PlanAsync(settings, stop);
             var rest = time.GetElapsedTime(startedAt);
             board.NoteScheduler(null);
             board.NotePlan(plan);
             if (plan is not null && !options.IsDryRun)
             {
                 var steps = plan.Steps.Where(step => areSettingsValid || step.Kind == StepKind.Mark);
-                await reconciler.ApplyAsync(steps, settings, stop).ConfigureAwait(false);
+                await reconciler.ApplyAsync(steps, settings, stop);
             }
 
             if (plan is not null && follower is not null && areSettingsValid)
             {
-                await follower.FollowAsync(plan, stop).ConfigureAwait(false);
+                await follower.FollowAsync(plan, stop);
             }
             else
             {
                 follower?.Forget();
             }
 
-            await LookForHiddenNodesAsync(plan, stop).ConfigureAwait(false);
+            await LookForHiddenNodesAsync(plan, stop);
 
             // While changes keep coming, a large or busy scheduler is being listed at most half of the time.
-            await Task.Delay(rest, stop).ConfigureAwait(false);
+            await Task.Delay(rest, stop);
             return areSettingsValid;
         }
         catch (SchedulerException error)
@@ -178,9 +178,8 @@ internal sealed class SchedulerController : IDisposable
                     !options.IsDryRun && reconciler.Plan?.Names.ContainsKey(status.Nodes.NameOf(one.Victim)) != false
                 );
             await Task.WhenAll(
-                    unmarked.Select(one => cluster.NoteUnmarkedAsync((ulong)one.Id.Index.Value, error.Message, stop))
-                )
-                .ConfigureAwait(false);
+                unmarked.Select(one => cluster.NoteUnmarkedAsync((ulong)one.Id.Index.Value, error.Message, stop))
+            );
             return false;
         }
     }
@@ -195,9 +194,7 @@ internal sealed class SchedulerController : IDisposable
         configurationReadAt = time.GetTimestamp();
         try
         {
-            board.HidesCloudNodes = await scheduler
-                .HidesCloudNodesAsync([.. plan.Names.Keys, .. plan.Unknown], stop)
-                .ConfigureAwait(false);
+            board.HidesCloudNodes = await scheduler.HidesCloudNodesAsync([.. plan.Names.Keys, .. plan.Unknown], stop);
         }
         catch (SchedulerException)
         {
@@ -212,8 +209,7 @@ internal sealed class SchedulerController : IDisposable
         {
             settings = await BlockingCall
                 .StartAsync(() => SchedulerSettings.Read(options.SettingsPath))
-                .WaitAsync(stop)
-                .ConfigureAwait(false);
+                .WaitAsync(stop);
             board.NoteSettings(null);
             return true;
         }

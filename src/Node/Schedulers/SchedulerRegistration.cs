@@ -53,11 +53,11 @@ internal static class SchedulerRegistration
         var service = provider.GetRequiredService<SchedulerService>();
         var board = provider.GetRequiredService<SchedulerBoard>();
         using var timer = new PeriodicTimer(CompareEvery);
-        while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
+        while (await timer.WaitForNextTickAsync(stop))
         {
             try
             {
-                board.NoteMaster(await service.AskMasterAsync(isForwarded: false, stop).ConfigureAwait(false));
+                board.NoteMaster(await service.AskMasterAsync(isForwarded: false, stop));
             }
             catch (RpcException)
             {

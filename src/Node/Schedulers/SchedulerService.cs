@@ -17,7 +17,7 @@ internal sealed class SchedulerService(StatusFeed feed, PeerChannels peers, Sche
     /// <exception cref="RpcException">There is no master, or it does not answer.</exception>
     public async Task<V1.SchedulerStatus> AskMasterAsync(bool isForwarded, CancellationToken stop)
     {
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(stop);
         if (status.Master == status.Node)
         {
             return board?.Status() ?? new() { NodeName = status.OwnName() };
@@ -28,14 +28,12 @@ internal sealed class SchedulerService(StatusFeed feed, PeerChannels peers, Sche
             throw new RpcException(new(StatusCode.FailedPrecondition, "this node knows of no master"));
         }
 
-        return await peers
-            .CallAsync(
-                master,
-                static (channel, call) =>
-                    new V1.Scheduler.SchedulerClient(channel).GetSchedulerAsync(new() { Forwarded = true }, call),
-                Timeout,
-                stop
-            )
-            .ConfigureAwait(false);
+        return await peers.CallAsync(
+            master,
+            static (channel, call) =>
+                new V1.Scheduler.SchedulerClient(channel).GetSchedulerAsync(new() { Forwarded = true }, call),
+            Timeout,
+            stop
+        );
     }
 }

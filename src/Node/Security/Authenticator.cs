@@ -28,11 +28,9 @@ internal sealed class Authenticator(
 
         // Before the trust store is read, so that it has the revocations which catching up brings.
         var isInDoubt =
-            !isAgent
-            && (token ?? ticket) is not null
-            && !await catchUp.IsDoneSoonAsync(context.RequestAborted).ConfigureAwait(false);
+            !isAgent && (token ?? ticket) is not null && !await catchUp.IsDoneSoonAsync(context.RequestAborted);
         var trust = certificates.Current.Trust;
-        var caller = await IdentifyAsync().ConfigureAwait(false);
+        var caller = await IdentifyAsync();
         if (isInDoubt && caller.HasToken)
         {
             caller = caller with
@@ -51,14 +49,14 @@ internal sealed class Authenticator(
             var isWithinLimit = AccessRules.IsPageFile(context)
                 ? limits.TryPageFile(connection)
                 : limits.TryAttempt(connection);
-            await (isWithinLimit ? next(context) : Task.CompletedTask).ConfigureAwait(false);
+            await (isWithinLimit ? next(context) : Task.CompletedTask);
             return;
         }
 
         if (limits.CountRequest(connection, caller) is { } reason)
         {
             DrainIfAgent();
-            await Refusals.WriteAsync(context, StatusCode.ResourceExhausted, reason).ConfigureAwait(false);
+            await Refusals.WriteAsync(context, StatusCode.ResourceExhausted, reason);
             return;
         }
 
@@ -67,7 +65,7 @@ internal sealed class Authenticator(
             caller is { Credential: { } held, Agent: null } && !HttpMethods.IsDelete(context.Request.Method)
                 ? certificates.Watch(held, trust, VerifyAsync, connection.Close)
                 : null;
-        await next(context).ConfigureAwait(false);
+        await next(context);
 
         // Thousands of refused agents must not hold their places until they time out.
         void DrainIfAgent()
@@ -97,7 +95,7 @@ internal sealed class Authenticator(
                     return agents.Identify(token!);
                 }
 
-                var verified = await VerifyAsync(trust).ConfigureAwait(false);
+                var verified = await VerifyAsync(trust);
                 return IsOutsider(verified.Credential!, context)
                     ? new(null, $"{verified.Name} is not a member of this cluster, so its certificate is not accepted")
                     : verified;
@@ -109,7 +107,7 @@ internal sealed class Authenticator(
             catch (CredentialException error)
             {
                 var isJoin = token is not null && context.Request.Path == "/clusterras.v1.Agents/Join";
-                var lapsed = isJoin ? await trust.ReadLapsedJoinTokenAsync(token!).ConfigureAwait(false) : null;
+                var lapsed = isJoin ? await trust.ReadLapsedJoinTokenAsync(token!) : null;
                 return new(null, error.Message)
                 {
                     LapsedToken = lapsed,

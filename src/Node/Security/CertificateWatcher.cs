@@ -52,8 +52,8 @@ internal sealed class CertificateWatcher(NodeCertificate first, ILogger log)
         {
             Reload();
             Warn();
-            await RecheckAsync().ConfigureAwait(false);
-        } while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
+            await RecheckAsync();
+        } while (await timer.WaitForNextTickAsync(stop));
     }
 
     // By content: copies often keep their times, and secret volumes swap a symbolic link.
@@ -132,7 +132,7 @@ internal sealed class CertificateWatcher(NodeCertificate first, ILogger log)
         {
             try
             {
-                await lease.Verify(trust).ConfigureAwait(false);
+                await lease.Verify(trust);
                 leases.TryUpdate(lease, trust, verifiedBy);
             }
             catch (CredentialException error)

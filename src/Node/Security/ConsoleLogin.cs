@@ -109,13 +109,11 @@ internal sealed class ConsoleLogin(
     {
         if (Caller.Of(context) is not { Session: { } session, Name: { } name })
         {
-            await Refusals
-                .WriteAsync(context, StatusCode.PermissionDenied, "this request has no session to end")
-                .ConfigureAwait(false);
+            await Refusals.WriteAsync(context, StatusCode.PermissionDenied, "this request has no session to end");
             return;
         }
 
-        var result = await signOuts.EndAsync(session, name, context.RequestAborted).ConfigureAwait(false);
+        var result = await signOuts.EndAsync(session, name, context.RequestAborted);
         if (result.Problem is not { } reason)
         {
             context.Response.StatusCode = StatusCodes.Status204NoContent;
@@ -126,6 +124,6 @@ internal sealed class ConsoleLogin(
             ? StatusCodes.Status202Accepted
             : StatusCodes.Status429TooManyRequests;
         context.Response.ContentType = "text/plain; charset=utf-8";
-        await context.Response.WriteAsync(reason + "\n").ConfigureAwait(false);
+        await context.Response.WriteAsync(reason + "\n");
     }
 }

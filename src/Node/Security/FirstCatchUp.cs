@@ -28,17 +28,15 @@ internal sealed class FirstCatchUp(StatusFeed feed, ClusterClient cluster, Curre
         while (!Done.IsCompleted)
         {
             // Matching a heartbeat is not enough: a new master's commit index can be behind until its first entry commits.
-            await feed.ReadInSyncAsync(TimeSpan.MaxValue, stop).ConfigureAwait(false);
-            var read = await cluster
-                .CommitAsync(new EntryPayload.NoOp(), CommitPolicy.Repeatable, stop)
-                .ConfigureAwait(false);
+            await feed.ReadInSyncAsync(TimeSpan.MaxValue, stop);
+            var read = await cluster.CommitAsync(new EntryPayload.NoOp(), CommitPolicy.Repeatable, stop);
             if (read.IsCommitted)
             {
                 done.SetResult();
             }
             else
             {
-                await Task.Delay(Patience, stop).ConfigureAwait(false);
+                await Task.Delay(Patience, stop);
             }
         }
     }

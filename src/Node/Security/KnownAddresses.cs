@@ -62,7 +62,7 @@ internal sealed class KnownAddresses(CurrentMap map)
     {
         try
         {
-            foreach (var address in await Dns.GetHostAddressesAsync(host).ConfigureAwait(false))
+            foreach (var address in await Dns.GetHostAddressesAsync(host))
             {
                 peers[address] = true;
             }

@@ -44,8 +44,8 @@ internal sealed class OidcKeys(string issuer, HttpMessageHandler handler, TimePr
     {
         while (true)
         {
-            await RefreshAsync().WaitAsync(stop).ConfigureAwait(false);
-            await Task.Delay(failure is null ? FetchEvery : RetryEvery, time, stop).ConfigureAwait(false);
+            await RefreshAsync().WaitAsync(stop);
+            await Task.Delay(failure is null ? FetchEvery : RetryEvery, time, stop);
         }
     }
 
@@ -66,7 +66,7 @@ internal sealed class OidcKeys(string issuer, HttpMessageHandler handler, TimePr
 
     private async Task FetchAsync()
     {
-        var reason = await TryFetchAsync().ConfigureAwait(false) is { } text ? Spelling.Plain(text, 300) : null;
+        var reason = await TryFetchAsync() is { } text ? Spelling.Plain(text, 300) : null;
         if (reason is not null && reason != failure)
         {
             log.OidcKeysFailed(issuer, reason);
@@ -85,9 +85,11 @@ internal sealed class OidcKeys(string issuer, HttpMessageHandler handler, TimePr
             {
                 RequireHttps = new Uri(issuer).Scheme == Uri.UriSchemeHttps,
             };
-            var found = await OpenIdConnectConfigurationRetriever
-                .GetAsync($"{issuer.TrimEnd('/')}/.well-known/openid-configuration", documents, deadline.Token)
-                .ConfigureAwait(false);
+            var found = await OpenIdConnectConfigurationRetriever.GetAsync(
+                $"{issuer.TrimEnd('/')}/.well-known/openid-configuration",
+                documents,
+                deadline.Token
+            );
             if (found.Issuer != issuer)
             {
                 return $"the provider calls itself \"{found.Issuer}\"";

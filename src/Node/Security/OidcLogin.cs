@@ -62,14 +62,12 @@ internal sealed class OidcLogin : IDisposable
             throw new CredentialException($"the token was issued neither for this cluster nor by {settings.Issuer}");
         }
 
-        var (user, failure) = await AuthenticateAsync(token).ConfigureAwait(false);
+        var (user, failure) = await AuthenticateAsync(token);
         if (keys.Current.Count == 0 || failure is SecurityTokenInvalidSignatureException)
         {
-            await keys.RefreshAsync().ConfigureAwait(false);
+            await keys.RefreshAsync();
             (user, failure) =
-                keys.Current.Count > 0
-                    ? await AuthenticateAsync(token).ConfigureAwait(false)
-                    : throw new OidcUnavailableException();
+                keys.Current.Count > 0 ? await AuthenticateAsync(token) : throw new OidcUnavailableException();
         }
 
         if (user is null)
@@ -136,8 +134,8 @@ internal sealed class OidcLogin : IDisposable
         var context = new DefaultHttpContext();
         context.Request.Headers.Authorization = $"Bearer {token}";
         var handler = new JwtBearerHandler(bearer, NullLoggerFactory.Instance, UrlEncoder.Default);
-        await handler.InitializeAsync(new(Scheme, null, typeof(JwtBearerHandler)), context).ConfigureAwait(false);
-        var result = await handler.AuthenticateAsync().ConfigureAwait(false);
+        await handler.InitializeAsync(new(Scheme, null, typeof(JwtBearerHandler)), context);
+        var result = await handler.AuthenticateAsync();
         return (result.Principal, result.Failure);
     }
 

@@ -13,15 +13,12 @@ internal sealed class PeerSecurity(CertificateWatcher certificates, CurrentMap m
     public async Task<Stream> ConnectAsync(NodeId peer, Func<Task<Stream>> connect, CancellationToken cancel)
     {
         var own = certificates.Current;
-        var tcp = await connect().ConfigureAwait(false);
+        var tcp = await connect();
         var tls = new WatchedStream(tcp);
-        if (
-            await TlsClient.HandshakeAsync(tls, own.Trust, own.Context, map.Name(peer), cancel).ConfigureAwait(false)
-            is not { } server
-        )
+        if (await TlsClient.HandshakeAsync(tls, own.Trust, own.Context, map.Name(peer), cancel) is not { } server)
         {
             return options.IsInsecure
-                ? await connect().ConfigureAwait(false)
+                ? await connect()
                 : throw new IOException("the TLS handshake failed; check that rasd runs with --tls there");
         }
 

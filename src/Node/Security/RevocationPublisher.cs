@@ -68,11 +68,11 @@ internal sealed class RevocationPublisher(
     public async Task RunAsync(CancellationToken stop)
     {
         // Before that, the log may have what this server's copy lacks.
-        await catchUp.Done.WaitAsync(stop).ConfigureAwait(false);
+        await catchUp.Done.WaitAsync(stop);
         while (true)
         {
-            var wasRefused = await PublishAsync(stop).ConfigureAwait(false);
-            await Task.Delay(wasRefused ? IntervalAfterRefusal : Interval, stop).ConfigureAwait(false);
+            var wasRefused = await PublishAsync(stop);
+            await Task.Delay(wasRefused ? IntervalAfterRefusal : Interval, stop);
         }
     }
 
@@ -104,7 +104,7 @@ internal sealed class RevocationPublisher(
         }
 
         // Unlike the shared copy of the book, the status cannot be a step behind what the keeper has from the log.
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(stop);
         if (!status.IsBootRegistered)
         {
             return false;
@@ -116,7 +116,7 @@ internal sealed class RevocationPublisher(
         var wasRefused = false;
         foreach (var request in Requests(missing, room, $"rasd@{status.OwnName()}", status.CommitIndex, now))
         {
-            var result = await cluster.CommitAsync(request, CommitPolicy.Repeatable, stop).ConfigureAwait(false);
+            var result = await cluster.CommitAsync(request, CommitPolicy.Repeatable, stop);
             wasRefused |= !result.IsCommitted;
             if (result.IsCommitted && request is EntryPayload.Revoked revoked)
             {

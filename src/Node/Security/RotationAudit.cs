@@ -24,14 +24,11 @@ internal sealed class RotationAudit(CertificateWatcher certificates, ClusterClie
         do
         {
             var current = Describe();
-            if (
-                recorded?.SequenceEqual(current) != true
-                && await TryRecordAsync(recorded, current, stop).ConfigureAwait(false)
-            )
+            if (recorded?.SequenceEqual(current) != true && await TryRecordAsync(recorded, current, stop))
             {
                 Save(recorded = current);
             }
-        } while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
+        } while (await timer.WaitForNextTickAsync(stop));
     }
 
     private string[] Describe()
@@ -57,7 +54,7 @@ internal sealed class RotationAudit(CertificateWatcher certificates, ClusterClie
 
         var warrant = new Warrant($"rasd@{options.Node.Name}", "", ClusterTime.UnixMs);
         var entry = new EntryPayload.Audited("rotate", options.Node.Id, FreeText.Clip(changes), warrant);
-        return (await cluster.CommitAsync(entry, CommitPolicy.Repeatable, stop).ConfigureAwait(false)).IsCommitted;
+        return (await cluster.CommitAsync(entry, CommitPolicy.Repeatable, stop)).IsCommitted;
     }
 
     private void Save(string[] lines)

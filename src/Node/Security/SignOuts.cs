@@ -33,9 +33,7 @@ internal sealed class SignOuts(RevocationKeeper revocations, ClusterClient clust
         var until = session.Expires.ToUnixTimeMilliseconds();
         var isKept = revocations.TryEnd(session.Id, new(holder, until));
         var end = new EntryPayload.SessionEnded(session.Id, holder, until, ClusterTime.UnixMs);
-        var result = await cluster
-            .CommitAsync(end, CommitPolicy.Repeatable.Within(Patience), stop)
-            .ConfigureAwait(false);
+        var result = await cluster.CommitAsync(end, CommitPolicy.Repeatable.Within(Patience), stop);
         if (result.IsCommitted || isKept)
         {
             return new(IsEndedHere: true, result.IsCommitted ? null : result.Reason);

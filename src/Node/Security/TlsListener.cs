@@ -64,14 +64,14 @@ internal sealed class TlsListener(CertificateWatcher certificates, CallerLimits 
         );
         try
         {
-            var first = await PeekAsync(connection).ConfigureAwait(false);
+            var first = await PeekAsync(connection);
             if (first is not null && (first != HandshakeRecord || limits.TryAttempt(caller)))
             {
                 var serve =
                     first != HandshakeRecord ? plaintext(connection)
                     : caller.Group == CallerGroup.Known ? tls(connection)
                     : HandshakeInTurnAsync(connection, caller, tls);
-                await serve.ConfigureAwait(false);
+                await serve;
             }
         }
         finally
@@ -87,7 +87,7 @@ internal sealed class TlsListener(CertificateWatcher certificates, CallerLimits 
     )
     {
         var turns = caller.Group == CallerGroup.Agent ? agentTurns : unknownTurns;
-        await turns.WaitAsync().ConfigureAwait(false);
+        await turns.WaitAsync();
         Task serving;
         try
         {
@@ -100,7 +100,7 @@ internal sealed class TlsListener(CertificateWatcher certificates, CallerLimits 
             turns.Release();
         }
 
-        await serving.ConfigureAwait(false);
+        await serving;
     }
 
     private static void CloseIfAnonymous(CallerConnection caller)
@@ -115,7 +115,7 @@ internal sealed class TlsListener(CertificateWatcher certificates, CallerLimits 
     {
         try
         {
-            var buffer = (await connection.Transport.Input.ReadAsync().ConfigureAwait(false)).Buffer;
+            var buffer = (await connection.Transport.Input.ReadAsync()).Buffer;
             byte? first = buffer.IsEmpty ? null : buffer.FirstSpan[0];
             connection.Transport.Input.AdvanceTo(buffer.Start);
             return first;

@@ -12,10 +12,10 @@ internal sealed class TokenLogin(SessionTickets tickets, SignOuts signOuts, Oidc
     {
         if (!IsFromProvider(token))
         {
-            return new(await trust.VerifyAsync(token).ConfigureAwait(false)) { Token = token };
+            return new(await trust.VerifyAsync(token)) { Token = token };
         }
 
-        var credential = await provider!.VerifyAsync(token, trust).ConfigureAwait(false);
+        var credential = await provider!.VerifyAsync(token, trust);
         var session = ConsoleSession.OfToken(token, credential.Expires);
         signOuts.RequireLive(session);
         return new(credential)
@@ -31,7 +31,7 @@ internal sealed class TokenLogin(SessionTickets tickets, SignOuts signOuts, Oidc
         var (token, session) = tickets.Open(ticket)
             ?? throw new CredentialException("the session is not one of this cluster");
         signOuts.RequireLive(session);
-        var credential = (await ByTokenAsync(token, trust).ConfigureAwait(false)).Credential!;
+        var credential = (await ByTokenAsync(token, trust)).Credential!;
         return new(credential with { Expires = session.Expires }) { Session = session, HasTicket = true };
     }
 }

@@ -21,9 +21,9 @@ internal sealed class TokensService(NodeOrders orders, NodeOptions options) : V1
             throw new RpcException(new(StatusCode.FailedPrecondition, "this server has no TLS, so it uses no tokens"));
         }
 
-        var status = await orders.ReadyAsync(context.CancellationToken).ConfigureAwait(false);
+        var status = await orders.ReadyAsync(context.CancellationToken);
         var order = NodeOrders.New(kind, ClusterService.Signed(request.By, request.Why)) with { Subject = subject };
-        var (_, index) = await orders.DecideAsync(status, order, context.CancellationToken).ConfigureAwait(false);
+        var (_, index) = await orders.DecideAsync(status, order, context.CancellationToken);
         return new() { Order = index };
     }
 

@@ -33,7 +33,7 @@ internal sealed class ClusterService(
     public override async Task<V1.Status> GetStatus(V1.GetStatusRequest request, ServerCallContext context) =>
         Security.LimitedStatus.For(
             context.GetHttpContext().Features.Get<Security.Caller>(),
-            view.Of(await feed.ReadAsync().ConfigureAwait(false))
+            view.Of(await feed.ReadAsync())
         );
 
     /// <inheritdoc />
@@ -62,12 +62,14 @@ internal sealed class ClusterService(
         ServerCallContext context
     )
     {
-        var (incident, isChange) = await new IncidentClosing(feed, cluster)
-            .CloseAsync(request.Id, Signed(request.By, request.Why), context.CancellationToken)
-            .ConfigureAwait(false);
+        var (incident, isChange) = await new IncidentClosing(feed, cluster).CloseAsync(
+            request.Id,
+            Signed(request.By, request.Why),
+            context.CancellationToken
+        );
         var shown = incident is null
-            ? await record.GetIncidentAsync(request.Id, context.CancellationToken).ConfigureAwait(false)
-            : view.Of(incident, (await feed.ReadAsync().ConfigureAwait(false)).Book.KnownIssues);
+            ? await record.GetIncidentAsync(request.Id, context.CancellationToken)
+            : view.Of(incident, (await feed.ReadAsync()).Book.KnownIssues);
         return new V1.CloseIncidentReply { Incident = shown, Unchanged = !isChange };
     }
 
@@ -77,19 +79,17 @@ internal sealed class ClusterService(
         var victim = map.Nodes.Monitored(request.VictimNodeName);
         var kind = EventsService.Kind(request.Kind);
         var windowMs = EventsService.Window(request.HasWindowMs, request.WindowMs);
-        var ending = await words
-            .SayAsync(
-                kind,
-                ReportDoor.Drill,
-                victim.Id,
-                null,
-                null,
-                windowMs,
-                null,
-                DetailView.Text(request.Text),
-                context.CancellationToken
-            )
-            .ConfigureAwait(false);
+        var ending = await words.SayAsync(
+            kind,
+            ReportDoor.Drill,
+            victim.Id,
+            null,
+            null,
+            windowMs,
+            null,
+            DetailView.Text(request.Text),
+            context.CancellationToken
+        );
         var reply = new V1.DrillReply();
         if (ending.Answer is { } answer)
         {
@@ -114,9 +114,12 @@ internal sealed class ClusterService(
     {
         var to =
             request.ToNodeName.Length == 0 ? null : map.Nodes.Server(request.ToNodeName, "only a server can be master");
-        var (refusal, after) = await handover
-            .MoveAsync(to?.Id, Signed(request.By, request.Why), HandoverWithin, context.CancellationToken)
-            .ConfigureAwait(false);
+        var (refusal, after) = await handover.MoveAsync(
+            to?.Id,
+            Signed(request.By, request.Why),
+            HandoverWithin,
+            context.CancellationToken
+        );
         if (refusal.Length > 0)
         {
             throw new RpcException(new Status(StatusCode.FailedPrecondition, refusal));
@@ -136,9 +139,13 @@ internal sealed class ClusterService(
             request.NodeName,
             "only servers are drained; for planned work use rasctl maintenance"
         );
-        var (refusal, after) = await drain
-            .AskAsync(node.Id, request.Off, Signed(request.By, request.Why), DrainWithin, context.CancellationToken)
-            .ConfigureAwait(false);
+        var (refusal, after) = await drain.AskAsync(
+            node.Id,
+            request.Off,
+            Signed(request.By, request.Why),
+            DrainWithin,
+            context.CancellationToken
+        );
         if (refusal.Length > 0)
         {
             throw new RpcException(new Status(StatusCode.FailedPrecondition, refusal));
@@ -188,14 +195,14 @@ internal sealed class ClusterService(
         ServerCallContext context
     )
     {
-        var status = await feed.ReadAsync().ConfigureAwait(false);
+        var status = await feed.ReadAsync();
         if (!status.Book.Handlers.ContainsKey(request.Name))
         {
             throw new RpcException(new Status(StatusCode.NotFound, $"no handler \"{request.Name}\" on this node"));
         }
 
         var drop = new EntryPayload.HandlerDropped(request.Name) { Warrant = Signed(request.By, request.Why) };
-        await cluster.CommitOrThrowAsync(drop, context.CancellationToken).ConfigureAwait(false);
+        await cluster.CommitOrThrowAsync(drop, context.CancellationToken);
 
         return new V1.DropHandlerReply();
     }
@@ -258,7 +265,7 @@ internal sealed class ClusterService(
     {
         var watcher = new Watcher(view, (int)Math.Min(request.ClosedIncidents, Archive.RecordRpcs.CountMax));
         var restarts = feed.Restarts;
-        await foreach (var status in feed.WatchAsync(context.CancellationToken).ConfigureAwait(false))
+        await foreach (var status in feed.WatchAsync(context.CancellationToken))
         {
             if (feed.Restarts != restarts)
             {
@@ -268,7 +275,7 @@ internal sealed class ClusterService(
 
             foreach (var update in watcher.Changes(status))
             {
-                await responseStream.WriteAsync(update).ConfigureAwait(false);
+                await responseStream.WriteAsync(update);
             }
         }
     }
@@ -281,7 +288,7 @@ internal sealed class ClusterService(
 
     private async Task<Incident> FindAsync(ulong id)
     {
-        var status = await feed.ReadAsync().ConfigureAwait(false);
+        var status = await feed.ReadAsync();
         return status.Book.Incidents.GetValueOrDefault(new IncidentId(new LogIndex((long)id)))
             ?? throw new RpcException(new Status(StatusCode.NotFound, $"this server has no incident {id}"));
     }

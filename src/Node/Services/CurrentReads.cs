@@ -15,9 +15,9 @@ internal static class CurrentReads
         CancellationToken stop
     )
     {
-        var admitted = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-        await cluster.CommitAsync(new EntryPayload.NoOp(), CommitPolicy.Repeatable, stop).ConfigureAwait(false);
-        return StillAdmitted(admitted, await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false));
+        var admitted = await feed.ReadAsync().WaitAsync(stop);
+        await cluster.CommitAsync(new EntryPayload.NoOp(), CommitPolicy.Repeatable, stop);
+        return StillAdmitted(admitted, await feed.ReadAsync().WaitAsync(stop));
     }
 
     /// <summary>For an action that has waited for this server to catch up: its caller may be among the revocations that came meanwhile.</summary>
@@ -39,14 +39,14 @@ internal static class CurrentReads
         CancellationToken stop
     )
     {
-        var own = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var own = await feed.ReadAsync().WaitAsync(stop);
         if (own.Master is null)
         {
             return (own, false);
         }
 
         var policy = CommitPolicy.Repeatable.Within(QueryWithin);
-        var result = await cluster.CommitAsync(new EntryPayload.NoOp(), policy, stop).ConfigureAwait(false);
-        return (await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false), result.IsCommitted);
+        var result = await cluster.CommitAsync(new EntryPayload.NoOp(), policy, stop);
+        return (await feed.ReadAsync().WaitAsync(stop), result.IsCommitted);
     }
 }

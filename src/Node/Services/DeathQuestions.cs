@@ -19,7 +19,7 @@ internal sealed class DeathQuestions(StatusFeed feed, ClusterClient cluster)
             );
         }
 
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(stop);
         if (status.Book.OpenFatal(node) is not { } incident)
         {
             var isHeard =
@@ -34,7 +34,7 @@ internal sealed class DeathQuestions(StatusFeed feed, ClusterClient cluster)
             };
         }
 
-        var objection = await AskMasterAsync(incident.Id, (long)maxAgeMs, stop).ConfigureAwait(false);
+        var objection = await AskMasterAsync(incident.Id, (long)maxAgeMs, stop);
         return new()
         {
             Dead = objection.Length == 0,
@@ -46,6 +46,6 @@ internal sealed class DeathQuestions(StatusFeed feed, ClusterClient cluster)
     private async Task<string> AskMasterAsync(IncidentId incident, long maxAgeMs, CancellationToken stop)
     {
         Input Question(ulong nonce) => new Input.DeathAsked(new(nonce, incident, maxAgeMs));
-        return (await cluster.AskAsync(Question, AnswerWithin, stop).ConfigureAwait(false)).Reason;
+        return (await cluster.AskAsync(Question, AnswerWithin, stop)).Reason;
     }
 }

@@ -70,22 +70,20 @@ internal sealed class EventsService(
             request.Nonce.Length == 0
                 ? null
                 : System.Buffers.Binary.BinaryPrimitives.ReadUInt128BigEndian(request.Nonce.Span);
-        var ending = await words
-            .SayAsync(
-                kind,
-                request.Drill ? ReportDoor.Drill : ReportDoor.Said,
-                // By whichever address: a word of this node on itself names its boot.
-                victim == self
-                    ? self
-                    : node,
-                eid,
-                cna,
-                windowMs,
-                nonce,
-                detail,
-                context.CancellationToken
-            )
-            .ConfigureAwait(false);
+        var ending = await words.SayAsync(
+            kind,
+            request.Drill ? ReportDoor.Drill : ReportDoor.Said,
+            // By whichever address: a word of this node on itself names its boot.
+            victim == self
+                ? self
+                : node,
+            eid,
+            cna,
+            windowMs,
+            nonce,
+            detail,
+            context.CancellationToken
+        );
         return Reply(ending);
     }
 
@@ -97,18 +95,16 @@ internal sealed class EventsService(
     )
     {
         var declaration = Declaration(request);
-        await cluster
-            .CommitOrThrowAsync(new EntryPayload.HandlerDeclared(declaration), context.CancellationToken)
-            .ConfigureAwait(false);
+        await cluster.CommitOrThrowAsync(new EntryPayload.HandlerDeclared(declaration), context.CancellationToken);
 
         var handler = new SubscribedHandler(declaration, subscribed);
         using var presence = roster.Add(handler);
 
         // Headers tell the subscriber that it is connected: from here on no call is missed.
-        await context.WriteResponseHeadersAsync([]).ConfigureAwait(false);
-        await foreach (var call in handler.Calls.ReadAllAsync(context.CancellationToken).ConfigureAwait(false))
+        await context.WriteResponseHeadersAsync([]);
+        await foreach (var call in handler.Calls.ReadAllAsync(context.CancellationToken))
         {
-            await responseStream.WriteAsync(View(call)).ConfigureAwait(false);
+            await responseStream.WriteAsync(View(call));
         }
     }
 

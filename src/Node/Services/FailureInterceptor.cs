@@ -16,7 +16,7 @@ internal sealed partial class FailureInterceptor(ILoggerFactory logs) : Intercep
     {
         try
         {
-            return await continuation(request, context).ConfigureAwait(false);
+            return await continuation(request, context);
         }
         catch (Exception error) when (error is not RpcException)
         {
@@ -33,7 +33,7 @@ internal sealed partial class FailureInterceptor(ILoggerFactory logs) : Intercep
     {
         try
         {
-            await continuation(request, responseStream, context).ConfigureAwait(false);
+            await continuation(request, responseStream, context);
         }
         catch (Exception error) when (error is not RpcException)
         {
@@ -50,7 +50,7 @@ internal sealed partial class FailureInterceptor(ILoggerFactory logs) : Intercep
     {
         try
         {
-            await continuation(requestStream, responseStream, context).ConfigureAwait(false);
+            await continuation(requestStream, responseStream, context);
         }
         catch (Exception error) when (error is not RpcException)
         {

@@ -19,8 +19,8 @@ internal sealed class HealthService(CoreGateway core, StatusFeed feed) : HealthS
     /// <inheritdoc />
     public override async Task<HealthCheckResponse> Check(HealthCheckRequest request, ServerCallContext context)
     {
-        await RefreshAsync().ConfigureAwait(false);
-        return await base.Check(request, context).ConfigureAwait(false);
+        await RefreshAsync();
+        return await base.Check(request, context);
     }
 
     /// <inheritdoc />
@@ -30,16 +30,15 @@ internal sealed class HealthService(CoreGateway core, StatusFeed feed) : HealthS
         ServerCallContext context
     )
     {
-        await RefreshAsync().ConfigureAwait(false);
-        await Task.WhenAll(base.Watch(request, responseStream, context), FollowAsync(context.CancellationToken))
-            .ConfigureAwait(false);
+        await RefreshAsync();
+        await Task.WhenAll(base.Watch(request, responseStream, context), FollowAsync(context.CancellationToken));
     }
 
     private async Task FollowAsync(CancellationToken stop)
     {
-        await foreach (var _ in feed.WatchAsync(stop).ConfigureAwait(false))
+        await foreach (var _ in feed.WatchAsync(stop))
         {
-            await RefreshAsync().ConfigureAwait(false);
+            await RefreshAsync();
         }
     }
 

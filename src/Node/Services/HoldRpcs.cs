@@ -18,7 +18,7 @@ internal sealed class HoldRpcs(StatusFeed feed, ClusterClient cluster)
             throw Refused(StatusCode.InvalidArgument, "set either incidents or all");
         }
 
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(stop);
         if (status.Master is null)
         {
             throw Refused(StatusCode.FailedPrecondition, "this node knows no master; try again, or ask another node");
@@ -30,10 +30,10 @@ internal sealed class HoldRpcs(StatusFeed feed, ClusterClient cluster)
         foreach (var part in ids.Chunk(EntryPayload.HoldDecided.IncidentsMax))
         {
             var release = new EntryPayload.HoldDecided([.. part], IsHeld: false, warrant);
-            await cluster.CommitOrThrowAsync(release, stop).ConfigureAwait(false);
+            await cluster.CommitOrThrowAsync(release, stop);
         }
 
-        var after = (await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false)).Book;
+        var after = (await feed.ReadAsync().WaitAsync(stop)).Book;
         var released = ids.Where(id => after.Incidents.GetValueOrDefault(id)?.Hold.LiftedAt is not null);
         return new() { Incidents = { released.Select(static id => (ulong)id.Index.Value) } };
     }

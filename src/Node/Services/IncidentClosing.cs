@@ -11,7 +11,7 @@ internal sealed class IncidentClosing(StatusFeed feed, ClusterClient cluster)
     /// <exception cref="RpcException">The master refuses.</exception>
     public async Task<(Incident? Incident, bool IsChange)> CloseAsync(ulong id, Warrant warrant, CancellationToken stop)
     {
-        var book = (await feed.ReadCurrentAsync(cluster, stop).ConfigureAwait(false)).Book;
+        var book = (await feed.ReadCurrentAsync(cluster, stop)).Book;
         var incident = Find(book, id);
         if (incident is not { IsOpen: true })
         {
@@ -23,9 +23,9 @@ internal sealed class IncidentClosing(StatusFeed feed, ClusterClient cluster)
             Why = warrant.Why,
             Request = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)),
         };
-        await cluster.CommitOrThrowAsync(entry, stop).ConfigureAwait(false);
+        await cluster.CommitOrThrowAsync(entry, stop);
 
-        book = (await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false)).Book;
+        book = (await feed.ReadAsync().WaitAsync(stop)).Book;
         return (Find(book, id), book.Audit.Find(entry) is not null);
     }
 

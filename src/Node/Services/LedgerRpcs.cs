@@ -22,7 +22,7 @@ internal sealed class LedgerRpcs(string directory, CoreService core)
         Enter();
         try
         {
-            return await OnOwnThreadAsync(Verify).ConfigureAwait(false);
+            return await OnOwnThreadAsync(Verify);
         }
         finally
         {
@@ -35,17 +35,18 @@ internal sealed class LedgerRpcs(string directory, CoreService core)
         Enter();
         try
         {
-            await OnOwnThreadAsync(Verify).ConfigureAwait(false);
-            await FlushAsync(stop).ConfigureAwait(false);
-            using var backup = await OnOwnThreadAsync(() => LedgerBackup.Create(directory)).ConfigureAwait(false);
+            await OnOwnThreadAsync(Verify);
+            await FlushAsync(stop);
+            using var backup = await OnOwnThreadAsync(() => LedgerBackup.Create(directory));
             using var stalled = CancellationTokenSource.CreateLinkedTokenSource(stop);
             var buffer = new byte[ChunkBytes];
-            while (await backup.ReadAsync(buffer, stop).ConfigureAwait(false) is > 0 and var count)
+            while (await backup.ReadAsync(buffer, stop) is > 0 and var count)
             {
                 stalled.CancelAfter(ChunkTimeout);
-                await client
-                    .WriteAsync(new V1.BackupChunk { Data = ByteString.CopyFrom(buffer, 0, count) }, stalled.Token)
-                    .ConfigureAwait(false);
+                await client.WriteAsync(
+                    new V1.BackupChunk { Data = ByteString.CopyFrom(buffer, 0, count) },
+                    stalled.Token
+                );
             }
         }
         finally
@@ -59,9 +60,12 @@ internal sealed class LedgerRpcs(string directory, CoreService core)
     {
         try
         {
-            return await Task
-                .Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
-                .ConfigureAwait(false);
+            return await Task.Factory.StartNew(
+                work,
+                CancellationToken.None,
+                TaskCreationOptions.LongRunning,
+                TaskScheduler.Default
+            );
         }
         catch (LedgerException error)
         {
@@ -74,7 +78,7 @@ internal sealed class LedgerRpcs(string directory, CoreService core)
     {
         try
         {
-            if (!await core.FlushLedgerAsync(stop).WaitAsync(FlushTimeout, stop).ConfigureAwait(false))
+            if (!await core.FlushLedgerAsync(stop).WaitAsync(FlushTimeout, stop))
             {
                 throw new RpcException(new Status(StatusCode.Unavailable, "the ledger is closing; try again"));
             }

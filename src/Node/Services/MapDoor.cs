@@ -19,7 +19,7 @@ internal sealed class MapDoor(NodeOptions options, StatusFeed feed, ClusterClien
     /// <summary>The map that this node runs with.</summary>
     public async Task<V1.GetTopologyReply> ReadAsync()
     {
-        var (status, isCurrent) = await feed.TryReadCurrentAsync(cluster, CancellationToken.None).ConfigureAwait(false);
+        var (status, isCurrent) = await feed.TryReadCurrentAsync(cluster, CancellationToken.None);
         var change = status.Book.Map.Change;
         return new V1.GetTopologyReply
         {
@@ -49,16 +49,16 @@ internal sealed class MapDoor(NodeOptions options, StatusFeed feed, ClusterClien
             [],
             warrant
         );
-        var present = (await feed.ReadAsync().ConfigureAwait(false)).Map.Topology;
+        var present = (await feed.ReadAsync()).Map.Topology;
         if (WhyNot(present, next, wish.Text) is { } why)
         {
             throw Refused(why);
         }
 
-        var result = await cluster.CommitAsync(wish, CommitPolicy.Once.Within(Within), stop).ConfigureAwait(false);
+        var result = await cluster.CommitAsync(wish, CommitPolicy.Once.Within(Within), stop);
         if (result.IsTimedOut)
         {
-            var here = await feed.ReadAsync().ConfigureAwait(false);
+            var here = await feed.ReadAsync();
             throw Refused(
                 here.Master is null
                     ? "no master is known and this node has seen no change; check rasctl status and try again"
@@ -74,7 +74,7 @@ internal sealed class MapDoor(NodeOptions options, StatusFeed feed, ClusterClien
             throw Refused(result.Reason);
         }
 
-        var after = (await feed.ReadAsync().ConfigureAwait(false)).Map;
+        var after = (await feed.ReadAsync()).Map;
         return new V1.ApplyTopologyReply { MapVersion = (ulong)after.Version, TopologyDigest = next.Digest.ToString() };
     }
 

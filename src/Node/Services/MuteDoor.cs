@@ -24,7 +24,7 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, ClusterClient c
             );
         }
 
-        var status = await feed.ReadCurrentAsync(cluster, stop).ConfigureAwait(false);
+        var status = await feed.ReadCurrentAsync(cluster, stop);
         var nodes = wish.NodeName.Length == 0 ? [] : status.Nodes.All(wish.NodeName);
         var entry = new EntryPayload.Muted(
             nodes.Count == 0 ? null : nodes[0],
@@ -36,14 +36,14 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, ClusterClient c
         {
             MoreNodes = [.. nodes.Skip(1)],
         };
-        return await CommitAsync(entry, stop).ConfigureAwait(false);
+        return await CommitAsync(entry, stop);
     }
 
     /// <param name="hosts">The nodes for which it ends; empty: all.</param>
     public async Task<V1.UnmuteReply> UnmuteAsync(ulong id, string hosts, Warrant warrant, CancellationToken stop)
     {
         var index = new LogIndex((long)Math.Min(id, long.MaxValue));
-        var status = await feed.ReadCurrentAsync(cluster, stop).ConfigureAwait(false);
+        var status = await feed.ReadCurrentAsync(cluster, stop);
         if (!status.Book.NoticeRules.Mutes.ContainsKey(index))
         {
             throw NotActive(id);
@@ -53,10 +53,10 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, ClusterClient c
         {
             Nodes = hosts.Length == 0 ? [] : status.Nodes.All(hosts),
         };
-        await cluster.CommitOrThrowAsync(entry, stop).ConfigureAwait(false);
+        await cluster.CommitOrThrowAsync(entry, stop);
 
         // The master appends nothing if another operator was first.
-        var book = (await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false)).Book;
+        var book = (await feed.ReadAsync().WaitAsync(stop)).Book;
         var rest = book.NoticeRules.Mutes.GetValueOrDefault(index);
         if (MuteRules.EntryOf(book, entry) is not { } ended)
         {
@@ -77,7 +77,7 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, ClusterClient c
 
     public async Task<V1.ListMutesReply> ListAsync(CancellationToken stop)
     {
-        var (status, isCurrent) = await feed.TryReadCurrentAsync(cluster, stop).ConfigureAwait(false);
+        var (status, isCurrent) = await feed.TryReadCurrentAsync(cluster, stop);
         var now = ClusterTime.UnixMs;
         var reply = new V1.ListMutesReply
         {
@@ -97,13 +97,12 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, ClusterClient c
 
     private async Task<V1.MuteReply> CommitAsync(EntryPayload.Muted entry, CancellationToken stop)
     {
-        await cluster.CommitOrThrowAsync(entry, stop).ConfigureAwait(false);
+        await cluster.CommitOrThrowAsync(entry, stop);
 
         // If the caller had this mute already, the master's answer can arrive before the mute does.
         var book = await feed.WatchAsync(stop)
             .Select(static status => status.Book)
-            .FirstAsync(book => Find(book) is not null || book.Audit.Find(entry) is not null, stop)
-            .ConfigureAwait(false);
+            .FirstAsync(book => Find(book) is not null || book.Audit.Find(entry) is not null, stop);
         return Find(book) is { } index
             ? new V1.MuteReply { Mute = Of(index, book.NoticeRules.Mutes[index]) }
             : throw Refused(StatusCode.FailedPrecondition, "another operator has already removed the mute");

@@ -49,13 +49,13 @@ internal sealed class NodeOrders(StatusFeed feed, ClusterClient cluster, Conditi
 
     public async Task<V1.RemoveNodesReply> RemoveAsync(V1.RemoveNodesRequest request, CancellationToken stop)
     {
-        var status = await ReadyAsync(stop).ConfigureAwait(false);
+        var status = await ReadyAsync(stop);
         var order = New(OrderKind.Remove, request.By, request.Why) with
         {
             Nodes = Removable(status, request),
             IsForced = request.Force,
         };
-        var (decision, _) = await DecideAsync(status, order, stop).ConfigureAwait(false);
+        var (decision, _) = await DecideAsync(status, order, stop);
         return new()
         {
             Hosts = HostList.Compress(decision.Order.Nodes.Select(status.Nodes.NameOf)),
@@ -67,17 +67,15 @@ internal sealed class NodeOrders(StatusFeed feed, ClusterClient cluster, Conditi
     /// <summary>The current state, once the cluster can take orders.</summary>
     public async Task<NodeStatus> ReadyAsync(CancellationToken stop)
     {
-        if ((await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false)).Master is null)
+        if ((await feed.ReadAsync().WaitAsync(stop)).Master is null)
         {
             throw Refused("this node knows of no master; see rasctl status");
         }
 
-        await feed.ReadCurrentAsync(cluster, stop).ConfigureAwait(false);
+        await feed.ReadCurrentAsync(cluster, stop);
 
         // Right after an election or a start, the entry with the cluster's level may still be on its way.
-        return await feed.WatchAsync(stop)
-            .FirstAsync(static one => one.Book.Lives.ContainsKey(one.Node), stop)
-            .ConfigureAwait(false);
+        return await feed.WatchAsync(stop).FirstAsync(static one => one.Book.Lives.ContainsKey(one.Node), stop);
     }
 
     /// <param name="status">From which the order was made.</param>
@@ -88,11 +86,9 @@ internal sealed class NodeOrders(StatusFeed feed, ClusterClient cluster, Conditi
         CancellationToken stop
     )
     {
-        await cluster
-            .CommitOrThrowAsync(new EntryPayload.OrderRequested(order, status.CommitIndex), stop)
-            .ConfigureAwait(false);
+        await cluster.CommitOrThrowAsync(new EntryPayload.OrderRequested(order, status.CommitIndex), stop);
 
-        var book = (await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false)).Book;
+        var book = (await feed.ReadAsync().WaitAsync(stop)).Book;
         if (book.Orders.Find(order.Id) is not { Payload: EntryPayload.Ordered decision } entry)
         {
             throw new RpcException(
@@ -217,9 +213,8 @@ internal sealed class NodeOrders(StatusFeed feed, ClusterClient cluster, Conditi
 
     private async Task<V1.ChangedNodes> SendAsync(string hosts, Order order, CancellationToken stop)
     {
-        var status = await ReadyAsync(stop).ConfigureAwait(false);
-        var (decision, index) = await DecideAsync(status, order with { Nodes = status.Nodes.All(hosts) }, stop)
-            .ConfigureAwait(false);
+        var status = await ReadyAsync(stop);
+        var (decision, index) = await DecideAsync(status, order with { Nodes = status.Nodes.All(hosts) }, stop);
         var names = decision.Order.Nodes.Select(status.Nodes.NameOf).ToList();
         return new()
         {

@@ -25,7 +25,7 @@ internal sealed class NodesService(
         }
 
         var hosts = request.Hosts.Length == 0 ? null : NodeResolver.Parse(request.Hosts);
-        var status = await feed.ReadAsync().WaitAsync(context.CancellationToken).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(context.CancellationToken);
         if (request.Strict)
         {
             RequireKnown(status.Nodes, request, hosts);
@@ -37,7 +37,7 @@ internal sealed class NodesService(
 
     public override async Task<V1.GetHeatMapReply> GetHeatMap(V1.GetHeatMapRequest request, ServerCallContext context)
     {
-        var status = await feed.ReadAsync().WaitAsync(context.CancellationToken).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(context.CancellationToken);
         return Filtered(() => HeatMap.Of(status, request, RasdHost.Version));
     }
 
@@ -47,18 +47,16 @@ internal sealed class NodesService(
     )
     {
         var stop = context.CancellationToken;
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(stop);
         var node = status.Nodes.FindEver(request.Name)
             ?? throw Refused(StatusCode.NotFound, $"no server or agent {Spelling.Shown(request.Name)}");
-        var (reply, warning) = await archive
-            .TryReadAsync(
-                status,
-                lag: 0,
-                reader =>
-                    Stats.NodeHistoryMessages.Of(status, node, reader?.History.Of(node) ?? new(), new(status, reader)),
-                stop
-            )
-            .ConfigureAwait(false);
+        var (reply, warning) = await archive.TryReadAsync(
+            status,
+            lag: 0,
+            reader =>
+                Stats.NodeHistoryMessages.Of(status, node, reader?.History.Of(node) ?? new(), new(status, reader)),
+            stop
+        );
         if (warning is not null)
         {
             reply.Warnings.Add(warning);
@@ -72,7 +70,7 @@ internal sealed class NodesService(
 
     public override async Task<V1.LabelNodesReply> LabelNodes(V1.LabelNodesRequest request, ServerCallContext context)
     {
-        var changed = await orders.LabelAsync(request, context.CancellationToken).ConfigureAwait(false);
+        var changed = await orders.LabelAsync(request, context.CancellationToken);
         return new() { Hosts = changed.Hosts, Count = changed.Count };
     }
 

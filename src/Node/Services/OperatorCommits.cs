@@ -9,7 +9,7 @@ internal static class OperatorCommits
     /// <exception cref="RpcException">FAILED_PRECONDITION, with the master's reason.</exception>
     public static async Task CommitOrThrowAsync(this ClusterClient cluster, EntryPayload entry, CancellationToken stop)
     {
-        var result = await cluster.CommitAsync(entry, CommitPolicy.Once, stop).ConfigureAwait(false);
+        var result = await cluster.CommitAsync(entry, CommitPolicy.Once, stop);
         if (!result.IsCommitted)
         {
             throw new RpcException(new Status(StatusCode.FailedPrecondition, result.Reason));

@@ -16,12 +16,12 @@ internal sealed class RecoveryDoor(StatusFeed feed, StatusView view, CurrentMap 
     /// <summary>What this node has left.</summary>
     public async Task<V1.Survivor> SurvivorAsync()
     {
-        if ((await feed.ReadAsync().ConfigureAwait(false)).Store is not null)
+        if ((await feed.ReadAsync()).Store is not null)
         {
             throw Refused(StoreStatus.NoRecovery);
         }
 
-        var state = await feed.ReadSurvivorAsync().ConfigureAwait(false);
+        var state = await feed.ReadSurvivorAsync();
         return SurvivorView.Of(state, view.Name(state.Node));
     }
 
@@ -54,12 +54,11 @@ internal sealed class RecoveryDoor(StatusFeed feed, StatusView view, CurrentMap 
         var (said, lost) = Read(request.Plan ?? new V1.PlanRecoveryRequest());
         var order = new RecoveryOrder(said, lost, request.Confirmation, warrant);
         var after = await OrderAsync(
-                nonce => new Input.RecoveryOrdered(nonce, order),
-                "written to disk",
-                "it is cancelled unless the write has just completed",
-                stop
-            )
-            .ConfigureAwait(false);
+            nonce => new Input.RecoveryOrdered(nonce, order),
+            "written to disk",
+            "it is cancelled unless the write has just completed",
+            stop
+        );
         return new V1.RecoverReply
         {
             MasterNodeName = after.Master is { } master ? view.Name(master) : "",
@@ -79,18 +78,17 @@ internal sealed class RecoveryDoor(StatusFeed feed, StatusView view, CurrentMap 
         if (startsEmpty && map.Book.LostHistory.IsUnconfirmed)
         {
             // Emptied servers have bootstrapped before they noticed the loss, so only the admin's decision is missing.
-            await cluster.CommitOrThrowAsync(new EntryPayload.LedgerLossAccepted(warrant), stop).ConfigureAwait(false);
-            after = await feed.ReadAsync().ConfigureAwait(false);
+            await cluster.CommitOrThrowAsync(new EntryPayload.LedgerLossAccepted(warrant), stop);
+            after = await feed.ReadAsync();
         }
         else
         {
             after = await OrderAsync(
-                    nonce => new Input.FoundingOrdered(nonce, without, warrant) { StartsEmpty = startsEmpty },
-                    "committed",
-                    "it may still complete",
-                    stop
-                )
-                .ConfigureAwait(false);
+                nonce => new Input.FoundingOrdered(nonce, without, warrant) { StartsEmpty = startsEmpty },
+                "committed",
+                "it may still complete",
+                stop
+            );
         }
 
         var shown = view.Of(after);
@@ -108,7 +106,7 @@ internal sealed class RecoveryDoor(StatusFeed feed, StatusView view, CurrentMap 
         CancellationToken stop
     )
     {
-        var result = await cluster.AskAsync(order, Within, stop).ConfigureAwait(false);
+        var result = await cluster.AskAsync(order, Within, stop);
         if (result.IsTimedOut)
         {
             throw Refused(
@@ -119,7 +117,7 @@ internal sealed class RecoveryDoor(StatusFeed feed, StatusView view, CurrentMap 
             );
         }
 
-        return result.IsCommitted ? await feed.ReadAsync().ConfigureAwait(false) : throw Refused(result.Reason);
+        return result.IsCommitted ? await feed.ReadAsync() : throw Refused(result.Reason);
     }
 
     private (EquatableArray<SurvivorState> Said, EquatableArray<NodeId> Lost) Read(V1.PlanRecoveryRequest request)

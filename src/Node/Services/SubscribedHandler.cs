@@ -19,7 +19,7 @@ internal sealed class SubscribedHandlers(TimeProvider time)
         open[name] = waiting;
         try
         {
-            return await waiting.Answer.Task.WaitAsync(stop).ConfigureAwait(false);
+            return await waiting.Answer.Task.WaitAsync(stop);
         }
         finally
         {
@@ -78,6 +78,6 @@ internal sealed class SubscribedHandler(HandlerDeclaration declaration, Subscrib
             return new HandlerResult(call.Handler, HandlerOutcome.Failed, 0, "the subscriber does not take its calls");
         }
 
-        return await answer.ConfigureAwait(false);
+        return await answer;
     }
 }

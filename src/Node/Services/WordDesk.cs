@@ -56,7 +56,7 @@ internal sealed class WordDesk(NodeId self, Life life, CallerDesk callers, Actio
         post(new Input.Raised(new Report(words, start, ends), null));
         try
         {
-            var ending = await caller.Answer.WaitAsync(patience.Token).ConfigureAwait(false);
+            var ending = await caller.Answer.WaitAsync(patience.Token);
             return new WordEnding(ending.Verdict == Verdict.None ? null : ending, LeftMs(ends));
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)

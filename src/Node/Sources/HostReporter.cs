@@ -11,20 +11,18 @@ internal sealed class HostReporter(NodeOptions options, WordDesk reports) : IHos
     /// <inheritdoc />
     public async Task<bool> ReportAsync(HostReport report, CancellationToken stop)
     {
-        var ending = await reports
-            .SayAsync(
-                report.Kind,
-                report.Origin,
-                options.Node.Id,
-                eid: null,
-                cna: null,
-                report.WindowMs,
-                report.Nonce,
-                DetailView.Text(report.Text),
-                stop,
-                new Instant(report.RaisedAtNs)
-            )
-            .ConfigureAwait(false);
+        var ending = await reports.SayAsync(
+            report.Kind,
+            report.Origin,
+            options.Node.Id,
+            eid: null,
+            cna: null,
+            report.WindowMs,
+            report.Nonce,
+            DetailView.Text(report.Text),
+            stop,
+            new Instant(report.RaisedAtNs)
+        );
         return ending.Answer is { IsLate: false };
     }
 }

@@ -43,7 +43,7 @@ internal sealed class MemberNode(
 
     public async Task<IArmingView> ReadArmingAsync(CancellationToken stop) =>
         new MemberArmingView(
-            await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false),
+            await feed.ReadAsync().WaitAsync(stop),
             listening,
             options.ClusterKeys[0],
             tracker,
@@ -55,17 +55,13 @@ internal sealed class MemberNode(
 
     public async Task<(NodeId Node, BootId Boot, BootDetails? Recorded)> ReadBootAsync(CancellationToken stop)
     {
-        var status = await feed.WatchAsync(stop)
-            .FirstAsync(static status => status.IsBootRegistered, stop)
-            .ConfigureAwait(false);
+        var status = await feed.WatchAsync(stop).FirstAsync(static status => status.IsBootRegistered, stop);
         return (status.Node, status.Life.Boot, status.Book.Boots.Of(status.Node, status.Life.Boot)?.Details);
     }
 
     public async Task<string> RequestAsync(Func<EntryPayload> create, CancellationToken stop)
     {
-        var result = await cluster
-            .CommitAsync(_ => Task.FromResult(Proposal.Of(create())), Refreshed, stop)
-            .ConfigureAwait(false);
+        var result = await cluster.CommitAsync(_ => Task.FromResult(Proposal.Of(create())), Refreshed, stop);
         return result.Reason;
     }
 }

@@ -28,29 +28,28 @@ internal sealed class StatsService(
     )
     {
         var stop = context.CancellationToken;
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(stop);
         var index = request.Term == 0 ? status.CommitIndex.Value : request.LogIndex;
-        var hasIndex = await keeper.SyncAsync(index, stop).ConfigureAwait(false);
+        var hasIndex = await keeper.SyncAsync(index, stop);
         var followsMaster = status.Master is not null && (ulong)status.Term.Value == request.Term;
         if (request.Term != 0 && !(followsMaster && hasIndex && !keeper.IsAheadOfLog))
         {
             throw new RpcException(new(StatusCode.FailedPrecondition, "this server's archive is not current"));
         }
 
-        using var reader = await ReadAsync(() => archive.Open(status)).ConfigureAwait(false);
+        using var reader = await ReadAsync(() => archive.Open(status));
         using var parts = await ReadAsync(() =>
-                (
-                    request.Rows.Count > 0
-                        ? reader.Export(request.Rows)
-                        : reader.Export(request.AfterIndex, request.LogIndex)
-                ).GetEnumerator()
-            )
-            .ConfigureAwait(false);
-        while (await ReadAsync(parts.MoveNext).ConfigureAwait(false))
+            (
+                request.Rows.Count > 0
+                    ? reader.Export(request.Rows)
+                    : reader.Export(request.AfterIndex, request.LogIndex)
+            ).GetEnumerator()
+        );
+        while (await ReadAsync(parts.MoveNext))
         {
             keeper.NoteDamaged(reader.Damaged);
             parts.Current.Summary?.Problem = keeper.Problem ?? "";
-            await responseStream.WriteAsync(parts.Current, stop).ConfigureAwait(false);
+            await responseStream.WriteAsync(parts.Current, stop);
             if (request.SummaryOnly)
             {
                 return;
@@ -61,7 +60,7 @@ internal sealed class StatsService(
         {
             try
             {
-                return await BlockingCall.StartAsync(read).ConfigureAwait(false);
+                return await BlockingCall.StartAsync(read);
             }
             catch (Exception error) when (ArchiveKeeper.IsFileError(error))
             {
@@ -73,7 +72,7 @@ internal sealed class StatsService(
     /// <exception cref="RpcException">The request is invalid, or names an unknown node.</exception>
     private async Task<V1.StatsReport> GetAsync(V1.GetStatsRequest request, CancellationToken stop)
     {
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(stop);
         var (site, now) = (status.Nodes, ClusterTime.UnixMs);
         var until = request.HasUntilUnixMs ? Math.Min(request.UntilUnixMs, now) : now;
         var since = request.HasSinceUnixMs ? request.SinceUnixMs : until - (30 * Tally.DayMs);
@@ -90,10 +89,8 @@ internal sealed class StatsService(
         var includes = request.Hosts.Length > 0 ? site.Matcher(request.Hosts) : static _ => true;
         var top = request.Top > 0 ? request.Top : TopDefault;
         var newest = new List<(V1.SignatureStats Row, Protocol.Incident Incident)>();
-        var (report, warning) = await archive.ReadAsync(status, Build, stop).ConfigureAwait(false);
-        var (noted, isComplete) = await siteRules
-            .SearchAsync(newest.Select(static one => one.Incident), stop)
-            .ConfigureAwait(false);
+        var (report, warning) = await archive.ReadAsync(status, Build, stop);
+        var (noted, isComplete) = await siteRules.SearchAsync(newest.Select(static one => one.Incident), stop);
         foreach (var ((row, _), incident) in newest.Zip(noted))
         {
             row.KnownIssue = Protocol.Diagnosis.Of(incident).Note;

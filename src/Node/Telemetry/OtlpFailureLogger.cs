@@ -18,7 +18,7 @@ internal sealed class OtlpFailureLogger(string signal, ILogger log) : Delegating
     {
         try
         {
-            var response = await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
+            var response = await base.SendAsync(request, cancellationToken);
             Report(request, FailureOf(response));
             return response;
         }

@@ -50,7 +50,7 @@ internal sealed class SiteRuleNotes(LiveOptions live, KernelLogClassifier classi
         {
             for (var at = 0; at < all.Count; at++)
             {
-                all[at] = await SearchAsync(all[at], cache, deadline.Token).ConfigureAwait(false);
+                all[at] = await SearchAsync(all[at], cache, deadline.Token);
             }
 
             return (all, true);
@@ -65,7 +65,7 @@ internal sealed class SiteRuleNotes(LiveOptions live, KernelLogClassifier classi
     public async Task<Views.IncidentContext> SearchAsync(Views.IncidentContext context, CancellationToken stop) =>
         context with
         {
-            Incident = (await SearchAsync([context.Incident], stop).ConfigureAwait(false)).Incidents[0],
+            Incident = (await SearchAsync([context.Incident], stop)).Incidents[0],
         };
 
     /// <summary>For a list whose search is not complete.</summary>
@@ -114,7 +114,7 @@ internal sealed class SiteRuleNotes(LiveOptions live, KernelLogClassifier classi
         {
             if (
                 !cache.NoteByDigest.TryGetValue(log.Sha256, out var note)
-                && await texts.ReadAsync(log.Sha256, stop).ConfigureAwait(false) is { } text
+                && await texts.ReadAsync(log.Sha256, stop) is { } text
             )
             {
                 note = cache.NoteByDigest[log.Sha256] = classifier.Analyze(Encoding.UTF8.GetString(text)).Note;

@@ -30,9 +30,9 @@ internal sealed class TriageService(StatusFeed feed, NodeOrders orders, ArchiveA
         ServerCallContext context
     )
     {
-        var status = await feed.ReadAsync().WaitAsync(context.CancellationToken).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(context.CancellationToken);
         var issues = status.Book.KnownIssues.BySignature.Values.OrderByDescending(static one => one.Index.Value);
-        var (listed, warning) = await ListAsync(status, issues, context.CancellationToken).ConfigureAwait(false);
+        var (listed, warning) = await ListAsync(status, issues, context.CancellationToken);
         string?[] warnings =
         [
             warning,
@@ -61,21 +61,21 @@ internal sealed class TriageService(StatusFeed feed, NodeOrders orders, ArchiveA
 
     private async Task<V1.IncidentChangeReply> ChangeAsync(ulong id, Order order, CancellationToken stop)
     {
-        var status = await orders.ReadyAsync(stop).ConfigureAwait(false);
-        var incident = await FindAsync(status, (long)Math.Min(id, long.MaxValue), stop).ConfigureAwait(false);
+        var status = await orders.ReadyAsync(stop);
+        var incident = await FindAsync(status, (long)Math.Min(id, long.MaxValue), stop);
 
         // The archive may be ahead of the status, and the master adds what follows that.
         var notes = incident.Notes.Where(note => note.Index.Value <= status.CommitIndex.Value).ToList();
         order = order with { Incident = incident.Id, NoteCount = notes.Count, Owner = IncidentNote.OwnerAfter(notes) };
-        var (decision, _) = await orders.DecideAsync(status, order, stop).ConfigureAwait(false);
+        var (decision, _) = await orders.DecideAsync(status, order, stop);
 
-        var after = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var after = await feed.ReadAsync().WaitAsync(stop);
         if (!after.Book.Incidents.ContainsKey(incident.Id))
         {
-            await archive.SyncAsync(after, 0, stop).ConfigureAwait(false);
+            await archive.SyncAsync(after, 0, stop);
         }
 
-        var shown = await record.GetIncidentAsync(id, stop).ConfigureAwait(false);
+        var shown = await record.GetIncidentAsync(id, stop);
         return new() { Incident = shown, Changed = decision.IsChange };
     }
 
@@ -87,9 +87,11 @@ internal sealed class TriageService(StatusFeed feed, NodeOrders orders, ArchiveA
             return current;
         }
 
-        var (archived, warning) = await archive
-            .ReadAsync(status, reader => new ClusterRecord(status, reader).Find(id), stop)
-            .ConfigureAwait(false);
+        var (archived, warning) = await archive.ReadAsync(
+            status,
+            reader => new ClusterRecord(status, reader).Find(id),
+            stop
+        );
         return warning is not null
             ? throw new RpcException(new(StatusCode.FailedPrecondition, $"nothing was changed. {warning}"))
             : archived ?? throw new RpcException(new(StatusCode.NotFound, $"no incident {id}; nothing was changed"));
@@ -113,15 +115,15 @@ internal sealed class TriageService(StatusFeed feed, NodeOrders orders, ArchiveA
             Issue = details,
             Only = NodeOrders.IndexOf(request.Order),
         };
-        var before = await orders.ReadyAsync(stop).ConfigureAwait(false);
-        var (decision, index) = await orders.DecideAsync(before, order, stop).ConfigureAwait(false);
-        var after = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var before = await orders.ReadyAsync(stop);
+        var (decision, index) = await orders.DecideAsync(before, order, stop);
+        var after = await feed.ReadAsync().WaitAsync(stop);
         var issue = (kind == OrderKind.ForgetIssue ? before : after).Book.KnownIssues.BySignature.GetValueOrDefault(
             details.Signature
         )
             // Another operator has changed it in the same moment.
             ?? new(new((long)index), decision.Order.Issue ?? details, kind == OrderKind.MarkFixed, order.Warrant);
-        var (listed, _) = await ListAsync(after, [issue], stop).ConfigureAwait(false);
+        var (listed, _) = await ListAsync(after, [issue], stop);
         return new() { Issue = listed[0], Changed = decision.IsChange };
     }
 

@@ -13,15 +13,15 @@ internal static class FramesEndpoint
     {
         var (response, stop) = (context.Response, context.RequestAborted);
         var digest = context.Request.RouteValues["sha256"] as string ?? "";
-        if (await texts.ReadAsync(digest, stop).ConfigureAwait(false) is not { } text)
+        if (await texts.ReadAsync(digest, stop) is not { } text)
         {
             response.StatusCode = StatusCodes.Status404NotFound;
-            await response.WriteAsync(AttachmentsService.NotFound + "\n", stop).ConfigureAwait(false);
+            await response.WriteAsync(AttachmentsService.NotFound + "\n", stop);
             return;
         }
 
         var frames = TopFrames.Of(Encoding.UTF8.GetString(text)).Select(static frame => (JsonNode?)frame);
         response.ContentType = "application/json; charset=utf-8";
-        await response.WriteAsync(new JsonArray(frames.ToArray()).ToJsonString(), stop).ConfigureAwait(false);
+        await response.WriteAsync(new JsonArray(frames.ToArray()).ToJsonString(), stop);
     }
 }

@@ -27,9 +27,11 @@ internal static class Kubectl
         string[] cache = Environment.GetEnvironmentVariable("RUNTIME_DIRECTORY") is [_, ..] directory
             ? [$"--cache-dir={directory}/kubectl"]
             : [];
-        return await new Tool("kubectl")
-            .RunAsync([$"--kubeconfig={kubeconfig}", "--request-timeout=10s", .. cache, .. arguments], input, stop)
-            .ConfigureAwait(false);
+        return await new Tool("kubectl").RunAsync(
+            [$"--kubeconfig={kubeconfig}", "--request-timeout=10s", .. cache, .. arguments],
+            input,
+            stop
+        );
     }
 
     private static bool HasContent(string path)

@@ -17,7 +17,7 @@ public sealed class KubernetesCleanup
     /// <summary>The Nodes that have something of ours, and what that is.</summary>
     /// <exception cref="SchedulerException">The Nodes cannot be listed.</exception>
     public async Task<IReadOnlyList<(string Node, string Traces)>> FindAsync(CancellationToken stop) =>
-        [.. (await ListAsync(stop).ConfigureAwait(false)).Select(static node => (node.Name, Describe(node)))];
+        [.. (await ListAsync(stop)).Select(static node => (node.Name, Describe(node)))];
 
     /// <summary>Returns once a list of the Nodes shows nothing of ours.</summary>
     /// <param name="cleaned">Gets each Node and what it had, one call at a time.</param>
@@ -25,7 +25,7 @@ public sealed class KubernetesCleanup
     public async Task RunAsync(Action<string, string> cleaned, CancellationToken stop)
     {
         var problem = "they keep changing; stop the controller first";
-        for (var round = 0; await ListAsync(stop).ConfigureAwait(false) is [var first, ..] nodes; round++)
+        for (var round = 0; await ListAsync(stop) is [var first, ..] nodes; round++)
         {
             if (round == RoundsMax)
             {
@@ -36,7 +36,7 @@ public sealed class KubernetesCleanup
 
             foreach (var batch in nodes.Chunk(NodesAtOnce))
             {
-                var errors = await Task.WhenAll(batch.Select(node => TryCleanAsync(node, stop))).ConfigureAwait(false);
+                var errors = await Task.WhenAll(batch.Select(node => TryCleanAsync(node, stop)));
                 foreach (var (node, error) in batch.Zip(errors))
                 {
                     if (error is null)
@@ -65,7 +65,7 @@ public sealed class KubernetesCleanup
     }
 
     private async Task<List<KubernetesNode>> ListAsync(CancellationToken stop) =>
-        [.. (await scheduler.ListInFullAsync(stop).ConfigureAwait(false)).Where(static node => Describe(node) != "")];
+        [.. (await scheduler.ListInFullAsync(stop)).Where(static node => Describe(node) != "")];
 
     private async Task<SchedulerException?> TryCleanAsync(KubernetesNode node, CancellationToken stop)
     {
@@ -74,12 +74,12 @@ public sealed class KubernetesCleanup
             if (node.IsOutOfService || node.HasOurCordon || node.HasOurMetadata)
             {
                 var patch = KubernetesPatches.Release(node);
-                node = node with { Version = await scheduler.PatchAsync(node, patch, stop).ConfigureAwait(false) };
+                node = node with { Version = await scheduler.PatchAsync(node, patch, stop) };
             }
 
             if (node.Published is { IsEmpty: false })
             {
-                await scheduler.PatchAsync(node, KubernetesPatches.Unpublish(node), stop).ConfigureAwait(false);
+                await scheduler.PatchAsync(node, KubernetesPatches.Unpublish(node), stop);
             }
 
             return null;

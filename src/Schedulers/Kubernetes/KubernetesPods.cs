@@ -35,7 +35,7 @@ internal sealed class KubernetesPods(Client kubectl) : IWorkloads
     {
         var selectors =
             nodes.Count > SingleListsMax ? ["spec.nodeName!="] : nodes.Select(static node => $"spec.nodeName={node}");
-        var lists = await Task.WhenAll(selectors.Select(selector => GetAsync(selector, stop))).ConfigureAwait(false);
+        var lists = await Task.WhenAll(selectors.Select(selector => GetAsync(selector, stop)));
         return lists
             .SelectMany(static pods => pods)
             .Where(pod => nodes.Contains(pod.Node))
@@ -48,14 +48,13 @@ internal sealed class KubernetesPods(Client kubectl) : IWorkloads
         limit.CancelAfter(EvictionLimit);
         try
         {
-            var pods = await InTurnAsync(() => GetAsync($"spec.nodeName={step.Name}", limit.Token), limit.Token)
-                .ConfigureAwait(false);
+            var pods = await InTurnAsync(() => GetAsync($"spec.nodeName={step.Name}", limit.Token), limit.Token);
 
             // A ReplicaSet has replaced its terminating pods already.
             var ends = pods.Where(static pod => !pod.BelongsToNode && !pod.ToleratesEviction)
                 .OrderBy(static pod => pod.Workload.Owner.StartsWith("ReplicaSet/", StringComparison.Ordinal))
                 .Select(pod => InTurnAsync(() => EndAsync(pod, step, limit.Token), limit.Token));
-            var count = (await Task.WhenAll(ends).ConfigureAwait(false)).Count(static isDeleted => isDeleted);
+            var count = (await Task.WhenAll(ends)).Count(static isDeleted => isDeleted);
             return count == 0 ? null : $"deleted {count} of its pods";
         }
         catch (Exception error)
@@ -100,10 +99,10 @@ internal sealed class KubernetesPods(Client kubectl) : IWorkloads
 
     private async Task<T> InTurnAsync<T>(Func<Task<T>> call, CancellationToken stop)
     {
-        await calls.WaitAsync(stop).ConfigureAwait(false);
+        await calls.WaitAsync(stop);
         try
         {
-            return await call().ConfigureAwait(false);
+            return await call();
         }
         finally
         {
@@ -123,7 +122,7 @@ internal sealed class KubernetesPods(Client kubectl) : IWorkloads
             $"--field-selector={selector},status.phase!=Succeeded,status.phase!=Failed",
             $"--output=jsonpath={{range .items[*]}}{string.Join(separator, Fields)}{separator}{{end}}",
         ];
-        var output = await kubectl(arguments, "", stop).ConfigureAwait(false);
+        var output = await kubectl(arguments, "", stop);
         try
         {
             return [.. output.Split(separator).SkipLast(1).Chunk(Fields.Length).Select(Parse)];
@@ -151,13 +150,11 @@ internal sealed class KubernetesPods(Client kubectl) : IWorkloads
                     "--subresource=status",
                     "--patch-file=/dev/stdin",
                 ];
-                await kubectl(patch, KubernetesPatches.FailPod(pod.Workload.Id, step).ToJsonString(), stop)
-                    .ConfigureAwait(false);
+                await kubectl(patch, KubernetesPatches.FailPod(pod.Workload.Id, step).ToJsonString(), stop);
             }
 
             string[] delete = ["delete", $"--raw=/api/v1/namespaces/{pod.Namespace}/pods/{pod.Name}", "--filename=-"];
-            await kubectl(delete, KubernetesPatches.ForceDelete(pod.Workload.Id).ToJsonString(), stop)
-                .ConfigureAwait(false);
+            await kubectl(delete, KubernetesPatches.ForceDelete(pod.Workload.Id).ToJsonString(), stop);
             return true;
         }
         catch (SchedulerException error)

@@ -9,15 +9,13 @@ internal sealed class KubernetesScheduler(Client kubectl) : IScheduler
     private static readonly string[] OfStatus = ["--type=strategic", "--subresource=status"];
 
     public async Task<IReadOnlyList<SchedulerNode>> ListAsync(CancellationToken stop) =>
-        await GetAsync([], false, stop).ConfigureAwait(false);
+        await GetAsync([], false, stop);
 
     /// <summary>With the managed fields, which show whose a cordon is.</summary>
     public Task<IReadOnlyList<KubernetesNode>> ListInFullAsync(CancellationToken stop) => GetAsync([], true, stop);
 
     public async Task<SchedulerNode?> ReadAsync(string name, CancellationToken stop) =>
-        await GetAsync([$"--field-selector=metadata.name={name}"], true, stop).ConfigureAwait(false) is [var node]
-            ? node
-            : null;
+        await GetAsync([$"--field-selector=metadata.name={name}"], true, stop) is [var node] ? node : null;
 
     public Task<string?> ApplyAsync(Step step, SchedulerNode target, SchedulerSettings settings, CancellationToken stop)
     {
@@ -44,14 +42,14 @@ internal sealed class KubernetesScheduler(Client kubectl) : IScheduler
 
         async Task<string?> Patch(JsonObject patch, string done)
         {
-            await PatchAsync(node, patch, stop).ConfigureAwait(false);
+            await PatchAsync(node, patch, stop);
             return done;
         }
     }
 
     private async Task<string?> EvictAsync(KubernetesNode node, Step step, CancellationToken stop)
     {
-        var version = await PatchAsync(node, KubernetesPatches.Evict(node, step), stop).ConfigureAwait(false);
+        var version = await PatchAsync(node, KubernetesPatches.Evict(node, step), stop);
         var done = $"set node/{node.Name} out of service";
         if (!node.IsReady)
         {
@@ -62,7 +60,7 @@ internal sealed class KubernetesScheduler(Client kubectl) : IScheduler
         {
             // The taint takes effect only on a node that is not ready, which Kubernetes needs most of a minute to notice.
             var patch = KubernetesPatches.NotReady(node with { Version = version }, step);
-            await PatchAsync(node, patch, stop).ConfigureAwait(false);
+            await PatchAsync(node, patch, stop);
             return $"{done} and not ready";
         }
         catch (SchedulerException error)
@@ -76,7 +74,7 @@ internal sealed class KubernetesScheduler(Client kubectl) : IScheduler
         try
         {
             var json = KubernetesPatches.CrashEvents(node, step).ToJsonString();
-            await kubectl(["create", "--validate=false", "--filename=-"], json, stop).ConfigureAwait(false);
+            await kubectl(["create", "--validate=false", "--filename=-"], json, stop);
             var pods = step.Lost is { Listed.Count: > 0 and var count } ? $" and on {count} of its pods" : "";
             return $"created an Event on node/{node.Name}{pods} for incident {step.Incident}";
         }
@@ -102,7 +100,7 @@ internal sealed class KubernetesScheduler(Client kubectl) : IScheduler
         ];
         try
         {
-            return await kubectl(arguments, patch.ToJsonString(), stop).ConfigureAwait(false);
+            return await kubectl(arguments, patch.ToJsonString(), stop);
         }
         catch (SchedulerException error) when (error.Message.Contains("(Conflict)", StringComparison.Ordinal))
         {
@@ -113,6 +111,6 @@ internal sealed class KubernetesScheduler(Client kubectl) : IScheduler
     private async Task<IReadOnlyList<KubernetesNode>> GetAsync(string[] filter, bool isFull, CancellationToken stop)
     {
         string[] arguments = ["get", "nodes", .. filter, $"--output={KubernetesNode.Template(isFull)}"];
-        return KubernetesNode.Parse(await kubectl(arguments, "", stop).ConfigureAwait(false));
+        return KubernetesNode.Parse(await kubectl(arguments, "", stop));
     }
 }

@@ -31,8 +31,7 @@ internal sealed partial class SlurmJobs(Client squeue, Client scontrol) : IWorkl
     public async Task<ILookup<string, Tenant>> ListAsync(IReadOnlySet<string> nodes, CancellationToken stop)
     {
         // squeue fetches all jobs even when asked for one node.
-        var jobs = await QueryAsync("--states=RUNNING,SUSPENDED,CONFIGURING,STOPPED,COMPLETING", stop)
-            .ConfigureAwait(false);
+        var jobs = await QueryAsync("--states=RUNNING,SUSPENDED,CONFIGURING,STOPPED,COMPLETING", stop);
         var found = new List<(string Node, Tenant Job)>();
         var byLowerCase = nodes.ToLookup(static node => node.ToLowerInvariant());
 
@@ -48,7 +47,7 @@ internal sealed partial class SlurmJobs(Client squeue, Client scontrol) : IWorkl
 
     public async Task<IReadOnlySet<string>> ListRunsAsync(CancellationToken stop)
     {
-        var jobs = await QueryAsync("--states=RUNNING,SUSPENDED,STOPPED", stop).ConfigureAwait(false);
+        var jobs = await QueryAsync("--states=RUNNING,SUSPENDED,STOPPED", stop);
         return jobs.Where(static job => !job.IsEnding).Select(static job => job.Run).ToHashSet();
     }
 
@@ -66,7 +65,7 @@ internal sealed partial class SlurmJobs(Client squeue, Client scontrol) : IWorkl
             updates[false].Select(static one => $"update JobId={one.Address} AdminComment={one.Ours}\n")
         );
         var batch = script.Length > 0 ? scontrol([], script, stop) : Task.CompletedTask;
-        await Task.WhenAll(batch, AppendAsync()).ConfigureAwait(false);
+        await Task.WhenAll(batch, AppendAsync());
 
         // A script cannot hold every text, and the site's own comment must stay as it is.
         async Task AppendAsync()
@@ -76,7 +75,7 @@ internal sealed partial class SlurmJobs(Client squeue, Client scontrol) : IWorkl
             )
             {
                 string[] arguments = ["update", $"JobId={string.Join(',', same)}", $"AdminComment={same.Key}"];
-                await scontrol(arguments, "", stop).ConfigureAwait(false);
+                await scontrol(arguments, "", stop);
             }
         }
     }
@@ -86,7 +85,7 @@ internal sealed partial class SlurmJobs(Client squeue, Client scontrol) : IWorkl
         var job = run.Family()!.Id;
         try
         {
-            var now = await QueryAsync($"--jobs={job}", stop).ConfigureAwait(false);
+            var now = await QueryAsync($"--jobs={job}", stop);
             if (!now.Exists(one => one.Workload.Family()!.Id == job && one.Workload.Clipped().Continues(run)))
             {
                 return false;
@@ -99,13 +98,13 @@ internal sealed partial class SlurmJobs(Client squeue, Client scontrol) : IWorkl
 
         try
         {
-            await scontrol(["hold", job], "", stop).ConfigureAwait(false);
+            await scontrol(["hold", job], "", stop);
             return true;
         }
         catch (SchedulerException error) when (IsGone(error))
         {
             // Some tasks of an array have finished, and the others are held all the same.
-            var priorities = await PrioritiesAsync(job, stop).ConfigureAwait(false);
+            var priorities = await PrioritiesAsync(job, stop);
             if (priorities.Any(static priority => priority != "0"))
             {
                 throw;
@@ -204,7 +203,7 @@ internal sealed partial class SlurmJobs(Client squeue, Client scontrol) : IWorkl
         // A job's name may hold any text, such as a line that looks like another job's.
         var separator = $"@{RandomNumberGenerator.GetHexString(16)}@";
         var format = string.Join(',', Fields.Select(field => $"{field}:0{separator}"));
-        var output = await squeue([.. Scope, filter, $"--Format={format}"], "", stop).ConfigureAwait(false);
+        var output = await squeue([.. Scope, filter, $"--Format={format}"], "", stop);
         return [.. output.Split(separator).SkipLast(1).Chunk(Fields.Length).Select(Parse)];
     }
 
@@ -213,7 +212,7 @@ internal sealed partial class SlurmJobs(Client squeue, Client scontrol) : IWorkl
         try
         {
             string[] arguments = [.. Scope, "--states=PENDING", $"--jobs={job}", "--format=%Q"];
-            var output = await squeue(arguments, "", stop).ConfigureAwait(false);
+            var output = await squeue(arguments, "", stop);
             return output.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         }
         catch (SchedulerException error) when (IsGone(error))

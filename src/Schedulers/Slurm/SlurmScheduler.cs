@@ -4,13 +4,13 @@ namespace ClusterRas.Schedulers;
 internal sealed class SlurmScheduler(Client scontrol) : IScheduler
 {
     public async Task<IReadOnlyList<SchedulerNode>> ListAsync(CancellationToken stop) =>
-        SlurmNode.Parse(await RunAsync(["--all", "show", "nodes"], stop).ConfigureAwait(false));
+        SlurmNode.Parse(await RunAsync(["--all", "show", "nodes"], stop));
 
     public async Task<SchedulerNode?> ReadAsync(string name, CancellationToken stop)
     {
         try
         {
-            var output = await RunAsync(["--all", "show", "node", name], stop).ConfigureAwait(false);
+            var output = await RunAsync(["--all", "show", "node", name], stop);
             return SlurmNode.Parse(output).FirstOrDefault(node => node.Name == name);
         }
         catch (SchedulerException error) when (error.Message.EndsWith($"{name} not found", StringComparison.Ordinal))
@@ -32,21 +32,21 @@ internal sealed class SlurmScheduler(Client scontrol) : IScheduler
             case StepKind.Mark when node.IsDown && step.IsMarkedIn(node):
                 return null;
             case StepKind.Mark when node.HeldFor is not null || step.KeepsLostMark:
-                await UpdateAsync(node, ["State=DOWN", $"Reason=\"{node.Reason}\""], stop).ConfigureAwait(false);
+                await UpdateAsync(node, ["State=DOWN", $"Reason=\"{node.Reason}\""], stop);
                 return $"set {node.Name} down for incident {step.Incident}, and kept its reason";
             case StepKind.Mark:
-                await UpdateAsync(node, ["State=DOWN", Reason(step, node)], stop).ConfigureAwait(false);
+                await UpdateAsync(node, ["State=DOWN", Reason(step, node)], stop);
                 return $"set {node.Name} down for incident {step.Incident}";
             case StepKind.Drain:
-                await UpdateAsync(node, ["State=DRAIN", Reason(step, node)], stop).ConfigureAwait(false);
+                await UpdateAsync(node, ["State=DRAIN", Reason(step, node)], stop);
                 return $"drained {node.Name} for {step.Text}";
             case StepKind.Release:
                 // Unlike RESUME, UNDRAIN does not cancel a reboot that was ordered a moment ago.
-                await UpdateAsync(node, [node.IsDown ? "State=RESUME" : "State=UNDRAIN"], stop).ConfigureAwait(false);
+                await UpdateAsync(node, [node.IsDown ? "State=RESUME" : "State=UNDRAIN"], stop);
                 return $"resumed {node.Name} after {node.Mark}";
             case StepKind.Reboot:
                 // Without ASAP or nextstate, the node stays drained after the boot, until it has passed its check.
-                await RunAsync(["reboot", node.Name], stop).ConfigureAwait(false);
+                await RunAsync(["reboot", node.Name], stop);
                 return $"ordered a reboot of {node.Name} for {step.Text}";
             default:
                 throw new ArgumentException($"Slurm has no step {step.Kind}.", nameof(step));
@@ -55,14 +55,14 @@ internal sealed class SlurmScheduler(Client scontrol) : IScheduler
 
     public async Task<bool> HidesCloudNodesAsync(IReadOnlyList<string> nodes, CancellationToken stop)
     {
-        if (!SlurmConfiguration.HidesCloudNodes(await RunAsync(["show", "config"], stop).ConfigureAwait(false)))
+        if (!SlurmConfiguration.HidesCloudNodes(await RunAsync(["show", "config"], stop)))
         {
             return false;
         }
 
         // A hidden node still appears in its partitions.
-        var listed = await ListAsync(stop).ConfigureAwait(false);
-        var partitions = await RunAsync(["--all", "show", "partitions"], stop).ConfigureAwait(false);
+        var listed = await ListAsync(stop);
+        var partitions = await RunAsync(["--all", "show", "partitions"], stop);
         var ours = nodes.ToHashSet(StringComparer.OrdinalIgnoreCase);
         return listed.Any(node => node is SlurmNode { IsCloud: true } && ours.Contains(node.Name))
             || SlurmConfiguration
@@ -82,7 +82,7 @@ internal sealed class SlurmScheduler(Client scontrol) : IScheduler
     {
         try
         {
-            await RunAsync(["update", $"NodeName={node.Name}", .. changes], stop).ConfigureAwait(false);
+            await RunAsync(["update", $"NodeName={node.Name}", .. changes], stop);
         }
         catch (SchedulerException error) when (error.Message.Contains("Invalid node state", StringComparison.Ordinal))
         {

@@ -43,7 +43,7 @@ public sealed class CasualtyFinder
         telling = new(
             async (lists, stop) =>
             {
-                await workloads.TellAsync([.. lists.SelectMany(static list => list)], stop).ConfigureAwait(false);
+                await workloads.TellAsync([.. lists.SelectMany(static list => list)], stop);
                 return true;
             }
         );
@@ -63,7 +63,7 @@ public sealed class CasualtyFinder
         try
         {
             var left = TimeSpan.FromTicks(Math.Max(0, (Patience - time.GetElapsedTime(survey.At)).Ticks));
-            var byNode = await survey.Tenants.WaitAsync(left, time, stop).ConfigureAwait(false);
+            var byNode = await survey.Tenants.WaitAsync(left, time, stop);
             var tenants = byNode[mark.Name]
                 .Where(static one => !one.IsEnding)
                 .OrderBy(static one => one.BelongsToNode)
@@ -85,10 +85,7 @@ public sealed class CasualtyFinder
             var due = tells ? fresh : [];
             if (due.FindAll(static one => one.CommentObstacle is null) is [_, ..] told)
             {
-                await telling
-                    .JoinAsync(told.Select(one => (mark, one)), stop)
-                    .WaitAsync(Patience, time, stop)
-                    .ConfigureAwait(false);
+                await telling.JoinAsync(told.Select(one => (mark, one)), stop).WaitAsync(Patience, time, stop);
             }
 
             var untold = due.Where(static one => one.CommentObstacle is not null)
@@ -111,7 +108,7 @@ public sealed class CasualtyFinder
             return (null, "");
         }
 
-        var (survivors, note) = await FindSurvivorsAsync(found.Tenants, stop).ConfigureAwait(false);
+        var (survivors, note) = await FindSurvivorsAsync(found.Tenants, stop);
         foreach (var survivor in survivors)
         {
             // It may still be lost with another node.
@@ -139,11 +136,11 @@ public sealed class CasualtyFinder
     public async Task NameRunningAsync(IClusterState cluster, CancellationToken stop)
     {
         Expire(unlisted);
-        await Task.WhenAll(unlisted.Select(OfferAsync)).ConfigureAwait(false);
+        await Task.WhenAll(unlisted.Select(OfferAsync));
 
         async Task OfferAsync(KeyValuePair<ulong, (Workload[] Workloads, long At)> entry)
         {
-            if (await cluster.NameRunningAsync(entry.Key, entry.Value.Workloads, stop).ConfigureAwait(false))
+            if (await cluster.NameRunningAsync(entry.Key, entry.Value.Workloads, stop))
             {
                 unlisted.TryRemove(entry);
             }
@@ -170,7 +167,7 @@ public sealed class CasualtyFinder
 
         try
         {
-            var runs = await listingRuns.JoinAsync(true, stop).WaitAsync(Patience, time, stop).ConfigureAwait(false);
+            var runs = await listingRuns.JoinAsync(true, stop).WaitAsync(Patience, time, stop);
             var survivors = tenants.FindAll(one => one.SharedRun is { } run && runs.Contains(run));
             var note = survivors switch
             {

@@ -29,6 +29,6 @@ internal sealed class SharedCall<TItem, TResult>(Func<IReadOnlyList<TItem>, Canc
             (items, waiting) = (waiting, []);
         }
 
-        return await call(items, stop).ConfigureAwait(false);
+        return await call(items, stop);
     }
 }

@@ -45,7 +45,7 @@ public sealed class BackupExtras
         using (var database = SqliteConnection.Open(path, create: false, LedgerWriter.BusyTimeout))
         {
             database.Execute($"PRAGMA journal_mode=OFF; PRAGMA synchronous=OFF; BEGIN; {CreateTables}");
-            await add(new(database)).ConfigureAwait(false);
+            await add(new(database));
             database.Execute("COMMIT");
         }
 

@@ -81,13 +81,13 @@ public static class LedgerBackup
             FileIdentity.RefuseSpecial(path);
             using (var file = new FileStream(draft, options))
             {
-                await write(file).ConfigureAwait(false);
+                await write(file);
             }
 
             var result = Verify(draft);
             if (addExtras is not null)
             {
-                await BackupExtras.AddAsync(draft, addExtras).ConfigureAwait(false);
+                await BackupExtras.AddAsync(draft, addExtras);
                 result = Verify(draft);
             }
 

@@ -128,7 +128,7 @@ public sealed class WireChoice : ITransport
     {
         foreach (var wire in wires)
         {
-            await wire.DisposeAsync().ConfigureAwait(false);
+            await wire.DisposeAsync();
         }
     }
 

@@ -212,7 +212,7 @@ internal sealed class WireRoad(LinkId id, int wireCount, Action<LinkId, int, Mes
     {
         // Two wires may both have frames, and the sink takes one at a time.
         var turn = FrameClasses.Of(frame.Message) == FrameClass.Bulk ? bulkArriving : arriving;
-        await turn.WaitAsync(stop).ConfigureAwait(false);
+        await turn.WaitAsync(stop);
         try
         {
             if (Volatile.Read(ref givenUp[place]))
@@ -228,7 +228,7 @@ internal sealed class WireRoad(LinkId id, int wireCount, Action<LinkId, int, Mes
                     brought?.Invoke(id, place, frame.Message);
                 }
 
-                await sink.ArrivedAsync(id, frame, stop).ConfigureAwait(false);
+                await sink.ArrivedAsync(id, frame, stop);
             }
         }
         finally

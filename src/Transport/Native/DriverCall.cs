@@ -32,21 +32,21 @@ public static class DriverCall
             return null;
         }
 
-        await Task.WhenAny(made.WaitAsync(DueWithin, CancellationToken.None)).ConfigureAwait(false);
+        await Task.WhenAny(made.WaitAsync(DueWithin, CancellationToken.None));
         if (!made.IsCompleted)
         {
             overdue?.Invoke();
-            await Task.WhenAny(made.WaitAsync(stop)).ConfigureAwait(false);
+            await Task.WhenAny(made.WaitAsync(stop));
         }
 
         if (made.IsCompleted)
         {
-            return await made.ConfigureAwait(false);
+            return await made;
         }
 
         _ = DisposeLateAsync();
         return null;
 
-        async Task DisposeLateAsync() => (await made.ConfigureAwait(false))?.Dispose();
+        async Task DisposeLateAsync() => (await made)?.Dispose();
     }
 }

@@ -69,7 +69,7 @@ public sealed class NativeLinks<TAddress, TLink, TKey, TRail>(
         }
 
         stopping = stop.UnsafeRegister(static ending => ((CancellationTokenSource)ending!).Cancel(), ending);
-        await Task.WhenAll(looked).ConfigureAwait(false);
+        await Task.WhenAll(looked);
     }
 
     /// <summary>Another map: links that are new begin, those with another address end and begin anew, and those that are not
@@ -111,9 +111,9 @@ public sealed class NativeLinks<TAddress, TLink, TKey, TRail>(
     /// <inheritdoc />
     public async ValueTask DisposeAsync()
     {
-        await stopping.DisposeAsync().ConfigureAwait(false);
-        await ending.CancelAsync().ConfigureAwait(false);
-        await running.WhenEndedAsync().ConfigureAwait(false);
+        await stopping.DisposeAsync();
+        await ending.CancelAsync();
+        await running.WhenEndedAsync();
     }
 
     private void ShareOut()

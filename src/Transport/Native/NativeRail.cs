@@ -77,9 +77,11 @@ public abstract class NativeRail<TLink, TPort>(TimeSpan livesFor, TimeSpan lookA
             using var gone = CancellationTokenSource.CreateLinkedTokenSource(stop);
             lost = gone;
             string? reason = null;
-            var port = await DriverCall
-                .RunAsync(() => TryOpen(out reason), () => NoteNoPort(DriverCall.NoAnswer), stop)
-                .ConfigureAwait(false);
+            var port = await DriverCall.RunAsync(
+                () => TryOpen(out reason),
+                () => NoteNoPort(DriverCall.NoAnswer),
+                stop
+            );
             var openedAt = MonotonicClock.Now;
             looked.TrySetResult();
             if (port is not null)
@@ -87,7 +89,7 @@ public abstract class NativeRail<TLink, TPort>(TimeSpan livesFor, TimeSpan lookA
                 lastReason = null;
                 using (port)
                 {
-                    await UseAsync(port, gone.Token).ConfigureAwait(false);
+                    await UseAsync(port, gone.Token);
                 }
 
                 reason = "the device was lost";
@@ -103,7 +105,7 @@ public abstract class NativeRail<TLink, TPort>(TimeSpan livesFor, TimeSpan lookA
             // Nobody is heard meanwhile: a port that has served is tried again at once.
             if (port is null || MonotonicClock.Now - openedAt < livesFor)
             {
-                await Task.WhenAny(Task.Delay(lookAgainAfter, stop)).ConfigureAwait(false);
+                await Task.WhenAny(Task.Delay(lookAgainAfter, stop));
             }
         }
     }
@@ -133,13 +135,13 @@ public abstract class NativeRail<TLink, TPort>(TimeSpan livesFor, TimeSpan lookA
             Begin(links, use);
         }
 
-        await Task.WhenAny(Task.Delay(Timeout.Infinite, stop)).ConfigureAwait(false);
+        await Task.WhenAny(Task.Delay(Timeout.Infinite, stop));
         lock (gate)
         {
             present = null;
         }
 
-        await use.Running.WhenEndedAsync().ConfigureAwait(false);
+        await use.Running.WhenEndedAsync();
     }
 
     /// <summary>The port is to be opened anew; from any thread.</summary>
@@ -196,7 +198,7 @@ public abstract class NativeRail<TLink, TPort>(TimeSpan livesFor, TimeSpan lookA
     {
         try
         {
-            await run.ConfigureAwait(false);
+            await run;
         }
         finally
         {

@@ -134,7 +134,7 @@ public sealed class LinkQueue
                 return frame;
             }
 
-            if (!await signal.WaitToReadAsync(stop).ConfigureAwait(false))
+            if (!await signal.WaitToReadAsync(stop))
             {
                 // What came in between the last look and the end.
                 return TryTake(isBulk);

@@ -110,7 +110,7 @@ public sealed class SyntheticLog
             }
         );
         ledger.Enqueue(new Effect.Committed([.. entries], entries[^1].Index));
-        if (!await ledger.FlushAsync(CancellationToken.None).ConfigureAwait(false))
+        if (!await ledger.FlushAsync(CancellationToken.None))
         {
             throw new IOException($"cannot write the ledger: {failure}");
         }

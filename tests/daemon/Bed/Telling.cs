@@ -52,7 +52,7 @@ internal sealed class Telling(DeviceRecord record, byte[] bytes) : IDisposable
         {
             write(bytes);
             Interlocked.Increment(ref copies);
-            await Task.WhenAny(firstAck.Task, Task.Delay(RoundEvery, stop.Token)).ConfigureAwait(false);
+            await Task.WhenAny(firstAck.Task, Task.Delay(RoundEvery, stop.Token));
         } while (!IsAcked && !stop.IsCancellationRequested && Stopwatch.GetElapsedTime(start) < window);
     }
 }

@@ -19,13 +19,13 @@ internal static partial class BootRegistration
         var host = new HostBoot();
         while (true)
         {
-            var (node, boot, recorded) = await local.ReadBootAsync(stop).ConfigureAwait(false);
+            var (node, boot, recorded) = await local.ReadBootAsync(stop);
             var details = host.Read();
             var isRecorded = recorded == details;
             if (!isRecorded)
             {
                 EntryPayload Request() => new EntryPayload.BootDescribed(node, boot, details, host.UptimeMs);
-                isRecorded = (await local.RequestAsync(Request, stop).ConfigureAwait(false)).Length == 0;
+                isRecorded = (await local.RequestAsync(Request, stop)).Length == 0;
 
                 // A cluster at an older feature level records all but the UUID.
                 if (isRecorded && recorded != details with { SystemUuid = "" })
@@ -34,7 +34,7 @@ internal static partial class BootRegistration
                 }
             }
 
-            await Task.Delay(isRecorded ? CheckEvery : CheckEvery / 10, stop).ConfigureAwait(false);
+            await Task.Delay(isRecorded ? CheckEvery : CheckEvery / 10, stop);
         }
     }
 

@@ -38,16 +38,16 @@ internal sealed partial class UncleanBoots(
     /// <summary>Runs until cancelled, which counts as an orderly stop.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        life = await readLife(stop).ConfigureAwait(false);
+        life = await readLife(stop);
         try
         {
-            await OnDisk(Load).WaitAsync(stop).ConfigureAwait(false);
+            await OnDisk(Load).WaitAsync(stop);
             var recording = RecordAllAsync([.. earlier], stop);
             while (true)
             {
                 var tick = Task.Delay(AliveEvery, stop);
-                var done = await Task.WhenAny(recording, tick).ConfigureAwait(false);
-                await done.ConfigureAwait(false);
+                var done = await Task.WhenAny(recording, tick);
+                await done;
                 var isRecorded = done == recording;
                 recording = isRecorded ? Task.Delay(Timeout.Infinite, stop) : recording;
                 await OnDisk(() =>
@@ -55,8 +55,7 @@ internal sealed partial class UncleanBoots(
                         earlier = isRecorded ? [] : earlier;
                         Save(isRunning: true, sync: hasFailed);
                     })
-                    .WaitAsync(stop)
-                    .ConfigureAwait(false);
+                    .WaitAsync(stop);
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -92,7 +91,7 @@ internal sealed partial class UncleanBoots(
         await previous.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         try
         {
-            await BlockingCall.StartAsync(operation).ConfigureAwait(false);
+            await BlockingCall.StartAsync(operation);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -110,8 +109,7 @@ internal sealed partial class UncleanBoots(
         if (boots.Count > 0)
         {
             var joined = await sink.WatchViewAsync(stop)
-                .FirstAsync(status => status.Book.Lives.GetValueOrDefault(status.Node)?.Current == life, stop)
-                .ConfigureAwait(false);
+                .FirstAsync(status => status.Book.Lives.GetValueOrDefault(status.Node)?.Current == life, stop);
             var lives = joined.Book.Lives[joined.Node];
             var (previous, resumedAt) = (lives.Previous, joined.History.ResumedAt.Value);
 
@@ -144,12 +142,12 @@ internal sealed partial class UncleanBoots(
                     is not { } known
                 )
                 {
-                    await (lateReports ??= Task.Delay(LateReportsWait, stop)).ConfigureAwait(false);
-                    await RecordAsync(joined.Node, boot, ended, stop).ConfigureAwait(false);
+                    await (lateReports ??= Task.Delay(LateReportsWait, stop));
+                    await RecordAsync(joined.Node, boot, ended, stop);
                 }
                 else if (known.IsPresumedShutdown && boot.Life != default)
                 {
-                    await AttachEvidenceAsync(known.Id, boot, boot.AliveUnixMs, stop).ConfigureAwait(false);
+                    await AttachEvidenceAsync(known.Id, boot, boot.AliveUnixMs, stop);
                 }
             }
         }
@@ -163,16 +161,15 @@ internal sealed partial class UncleanBoots(
         EntryPayload Request() =>
             UncleanEnd.Request(node, ended, Math.Max(NowUnixMs - boot.AliveUnixMs, running.ElapsedMilliseconds));
 
-        var refusal = await ask(Request, stop).ConfigureAwait(false);
-        var book = (await sink.ViewAsync(stop).ConfigureAwait(false)).Book;
+        var refusal = await ask(Request, stop);
+        var book = (await sink.ViewAsync(stop)).Book;
         if (refusal.Length > 0)
         {
             LogUnrecorded(log, ended.Boot, refusal);
         }
         else if (UncleanEnd.Find(book, node, ended) is { IsFoundAtBoot: true } incident)
         {
-            await AttachEvidenceAsync(incident.Id, boot, incident.OpenedUnixMs ?? boot.AliveUnixMs, stop)
-                .ConfigureAwait(false);
+            await AttachEvidenceAsync(incident.Id, boot, incident.OpenedUnixMs ?? boot.AliveUnixMs, stop);
         }
     }
 
@@ -191,7 +188,7 @@ internal sealed partial class UncleanBoots(
         {
             Name = UncleanEnd.Evidence,
         };
-        await sink.AttachAsync(incident, attachment, null, stop).ConfigureAwait(false);
+        await sink.AttachAsync(incident, attachment, null, stop);
     }
 
     /// <summary group="Disk and ledger">An earlier boot of this node ended uncleanly, and the master refused to record

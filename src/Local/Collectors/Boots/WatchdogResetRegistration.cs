@@ -23,10 +23,8 @@ internal static partial class WatchdogResetRegistration
 
         if (resets.Count > 0)
         {
-            await provider.GetRequiredService<UncleanBoots>().Recorded.WaitAsync(stop).ConfigureAwait(false);
-            await WatchdogBootStatus
-                .AttachAsync(resets, provider.GetRequiredService<ILocalEvidenceSink>(), stop)
-                .ConfigureAwait(false);
+            await provider.GetRequiredService<UncleanBoots>().Recorded.WaitAsync(stop);
+            await WatchdogBootStatus.AttachAsync(resets, provider.GetRequiredService<ILocalEvidenceSink>(), stop);
         }
     }
 

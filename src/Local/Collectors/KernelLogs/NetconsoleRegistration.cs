@@ -46,16 +46,16 @@ public static class NetconsoleRegistration
             {
                 var isSending =
                     targets() is { } wanted
-                    && await BlockingCall.StartAsync(() => sender.Apply(wanted)).WaitAsync(stop).ConfigureAwait(false);
+                    && await BlockingCall.StartAsync(() => sender.Apply(wanted)).WaitAsync(stop);
                 var nowMs = MonotonicClock.Now.Nanoseconds / 1_000_000;
                 var (isReady, prints) = test.Step(nowMs, isSending, capture.NetconsoleHeardAtMs);
                 capture.Set(CapturePaths.NetconsoleReady, isReady);
                 capture.NetconsoleProblem = isSending ? null : sender.LastFailure;
-                if (prints && await printer.PrintAsync(stop).ConfigureAwait(false) is { } failure)
+                if (prints && await printer.PrintAsync(stop) is { } failure)
                 {
                     KernelLogEvents.SetupFailed(log, failure);
                 }
-            } while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
+            } while (await timer.WaitForNextTickAsync(stop));
         }
         catch (Exception) when (!stop.IsCancellationRequested)
         {

@@ -24,8 +24,7 @@ internal sealed class PreviousBoot(
             .FirstOrDefaultAsync(
                 status => status.Book.Lives.GetValueOrDefault(status.Node)?.Current.Boot == options.Boot,
                 stop
-            )
-            .ConfigureAwait(false);
+            );
         if (joined?.Book.Lives[joined.Node].Previous is not { } previous)
         {
             return;
@@ -48,8 +47,8 @@ internal sealed class PreviousBoot(
         );
         foreach (var seconds in RetrySeconds)
         {
-            await Task.Delay(TimeSpan.FromSeconds(seconds), stop).ConfigureAwait(false);
-            var view = await sink.ViewAsync(stop).ConfigureAwait(false);
+            await Task.Delay(TimeSpan.FromSeconds(seconds), stop);
+            var view = await sink.ViewAsync(stop);
             var book = view.Book;
             if (IncidentMatch.OfBoot(book, joined.Node, previous.Boot) is not { } incident)
             {
@@ -67,15 +66,15 @@ internal sealed class PreviousBoot(
                 Math.Max(bootUnixMs, incident.OpenedUnixMs ?? 0),
                 summary
             );
-            await sink.AttachAsync(incident.Id, boot, null, stop).ConfigureAwait(false);
+            await sink.AttachAsync(incident.Id, boot, null, stop);
             if (options.Sources.Contains(HostSource.Kdump))
             {
-                await dumps.CollectAsync(view, stop).ConfigureAwait(false);
+                await dumps.CollectAsync(view, stop);
             }
 
             if (
                 !options.Sources.Contains(HostSource.Pstore)
-                || await pstore.CollectAsync(book, incident, bootUnixMs, stop).ConfigureAwait(false)
+                || await pstore.CollectAsync(book, incident, bootUnixMs, stop)
             )
             {
                 return;

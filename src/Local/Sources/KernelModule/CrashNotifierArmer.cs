@@ -43,7 +43,7 @@ internal sealed partial class CrashNotifierArmer(string dataFolder, ILocalNode l
         var written = "";
         do
         {
-            var view = await local.ReadArmingAsync(stop).ConfigureAwait(false);
+            var view = await local.ReadArmingAsync(stop);
             var text = CrashNotifierConfig.Format(view, host => hosts.Of(host, view.At));
             if (text == written)
             {
@@ -52,7 +52,7 @@ internal sealed partial class CrashNotifierArmer(string dataFolder, ILocalNode l
 
             try
             {
-                await BlockingCall.StartAsync(() => Write(text)).WaitAsync(stop).ConfigureAwait(false);
+                await BlockingCall.StartAsync(() => Write(text)).WaitAsync(stop);
                 (written, failure) = (text, null);
                 LogArmed(log, path);
             }
@@ -65,7 +65,7 @@ internal sealed partial class CrashNotifierArmer(string dataFolder, ILocalNode l
 
                 (written, failure) = ("", error.Message);
             }
-        } while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
+        } while (await timer.WaitForNextTickAsync(stop));
     }
 
     private void Write(string text)

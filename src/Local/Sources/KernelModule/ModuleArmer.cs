@@ -28,7 +28,7 @@ internal sealed partial class ModuleArmer(LocalOptions options, ILocalNode node,
         {
             do
             {
-                var view = await node.ReadArmingAsync(stop).ConfigureAwait(false);
+                var view = await node.ReadArmingAsync(stop);
                 try
                 {
                     isTesting = false;
@@ -41,7 +41,7 @@ internal sealed partial class ModuleArmer(LocalOptions options, ILocalNode node,
                 }
 
                 timer.Period = isTesting ? CheckTestEvery : CheckEvery;
-            } while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
+            } while (await timer.WaitForNextTickAsync(stop));
         }
         finally
         {

@@ -18,16 +18,16 @@ internal static class NotifierWatch
             do
             {
                 var reading = BlockingCall.StartAsync(() => PanicSafeguards.ReadNotifier(root));
-                if (await Task.WhenAny(reading, Task.Delay(CheckEvery, stop)).ConfigureAwait(false) != reading)
+                if (await Task.WhenAny(reading, Task.Delay(CheckEvery, stop)) != reading)
                 {
                     // The crash kernel could not read this disk either.
                     capture.Set(CapturePaths.NotifierReady, false);
                 }
 
-                var found = await reading.WaitAsync(stop).ConfigureAwait(false);
+                var found = await reading.WaitAsync(stop);
                 capture.Set(CapturePaths.NotifierReady, found.HasFlag(CapturePaths.NotifierReady));
                 capture.Set(CapturePaths.NotifierSetUp, found.HasFlag(CapturePaths.NotifierSetUp));
-            } while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
+            } while (await timer.WaitForNextTickAsync(stop));
         }
         catch (Exception) when (!stop.IsCancellationRequested)
         {

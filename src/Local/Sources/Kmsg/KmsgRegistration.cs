@@ -32,8 +32,6 @@ internal static class KmsgRegistration
             faults,
             provider.GetRequiredService<FeatureSupervisor>(),
             log
-        )
-            .RunAsync(stop)
-            .ConfigureAwait(false);
+        ).RunAsync(stop);
     }
 }

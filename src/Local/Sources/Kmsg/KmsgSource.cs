@@ -39,14 +39,12 @@ internal sealed class KmsgSource(
             Deliver(report, stop);
         }
 
-        await Task
-            .Factory.StartNew(
-                () => Run(stop),
-                CancellationToken.None,
-                TaskCreationOptions.LongRunning,
-                TaskScheduler.Default
-            )
-            .ConfigureAwait(false);
+        await Task.Factory.StartNew(
+            () => Run(stop),
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default
+        );
         await Task.WhenAll(deliveries).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cursor.Save();
     }
@@ -151,10 +149,10 @@ internal sealed class KmsgSource(
 
     private async Task DeliverAsync(HostReport report, CancellationToken stop)
     {
-        while (!await reporter.ReportAsync(report, stop).ConfigureAwait(false))
+        while (!await reporter.ReportAsync(report, stop))
         {
             // Submit it again: a full outbox drops these kinds first.
-            await Task.Delay(RetryInterval, stop).ConfigureAwait(false);
+            await Task.Delay(RetryInterval, stop);
         }
 
         cursor.Complete(report);

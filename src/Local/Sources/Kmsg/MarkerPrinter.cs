@@ -41,7 +41,7 @@ public sealed class MarkerPrinter(LocalOptions options)
 
         try
         {
-            return await shared.WaitAsync(Timeout, stop).ConfigureAwait(false);
+            return await shared.WaitAsync(Timeout, stop);
         }
         catch (TimeoutException)
         {

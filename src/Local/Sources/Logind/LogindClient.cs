@@ -27,16 +27,15 @@ internal sealed class LogindClient(string address) : IDisposable
     /// <summary>Connects and subscribes. The subscriptions end with the connection.</summary>
     public async Task ConnectAsync()
     {
-        await bus.ConnectAsync().ConfigureAwait(false);
+        await bus.ConnectAsync();
         // Any call makes the bus start logind if it is not running yet.
-        await IsShuttingDownAsync().ConfigureAwait(false);
-        var watcher = await bus.WatchNameOwnerAsync(Service).ConfigureAwait(false);
+        await IsShuttingDownAsync();
+        var watcher = await bus.WatchNameOwnerAsync(Service);
         var owner = watcher.GetCurrentOwner() ?? throw new IOException("logind left the bus");
-        await WatchAsync(owner, "PrepareForShutdownWithMetadata", ReadWithMetadata).ConfigureAwait(false);
+        await WatchAsync(owner, "PrepareForShutdownWithMetadata", ReadWithMetadata);
         await WatchAsync(owner, "PrepareForShutdown", static (message, _) =>
-                new(message.GetBodyReader().ReadBool(), null)
-            )
-            .ConfigureAwait(false);
+            new(message.GetBodyReader().ReadBool(), null)
+        );
     }
 
     /// <summary>Takes a delay lock, which lasts until the handle is closed.</summary>
@@ -51,15 +50,12 @@ internal sealed class LogindClient(string address) : IDisposable
         return bus.CallMethodAsync(writer.CreateMessage(), ReadLock);
     }
 
-    public async Task<bool> IsShuttingDownAsync() =>
-        (await GetAsync("PreparingForShutdown").ConfigureAwait(false)).GetBool();
+    public async Task<bool> IsShuttingDownAsync() => (await GetAsync("PreparingForShutdown")).GetBool();
 
-    public async Task<long> DelayLimitMsAsync() =>
-        (long)((await GetAsync("InhibitDelayMaxUSec").ConfigureAwait(false)).GetUInt64() / 1000);
+    public async Task<long> DelayLimitMsAsync() => (long)((await GetAsync("InhibitDelayMaxUSec")).GetUInt64() / 1000);
 
     /// <summary>The type of the pending shutdown, which logind also sets for an immediate one; empty: unknown.</summary>
-    public async Task<string> ShutdownTypeAsync() =>
-        (await GetAsync("ScheduledShutdown").ConfigureAwait(false)).GetItem(0).GetString();
+    public async Task<string> ShutdownTypeAsync() => (await GetAsync("ScheduledShutdown")).GetItem(0).GetString();
 
     public void Dispose() => bus.Dispose();
 

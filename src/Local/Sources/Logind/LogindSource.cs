@@ -35,8 +35,8 @@ internal sealed class LogindSource(
             try
             {
                 using var logind = new LogindClient(busAddress);
-                await logind.ConnectAsync().WaitAsync(CallTimeout, stop).ConfigureAwait(false);
-                await WatchAsync(logind, stop).ConfigureAwait(false);
+                await logind.ConnectAsync().WaitAsync(CallTimeout, stop);
+                await WatchAsync(logind, stop);
             }
             catch (Exception error)
             {
@@ -61,22 +61,22 @@ internal sealed class LogindSource(
 
     private async Task WatchAsync(LogindClient logind, CancellationToken stop)
     {
-        var limitMs = await logind.DelayLimitMsAsync().WaitAsync(CallTimeout, stop).ConfigureAwait(false);
+        var limitMs = await logind.DelayLimitMsAsync().WaitAsync(CallTimeout, stop);
         // Null during a shutdown: the report owns the lock then, and logind grants no new one.
         SafeFileHandle? inhibitor = null;
         try
         {
-            if (await logind.IsShuttingDownAsync().WaitAsync(CallTimeout, stop).ConfigureAwait(false))
+            if (await logind.IsShuttingDownAsync().WaitAsync(CallTimeout, stop))
             {
                 Report(type: null);
             }
             else
             {
-                await InhibitAsync().ConfigureAwait(false);
+                await InhibitAsync();
             }
 
             // From systemd 255 each signal comes twice, first with metadata. The second changes nothing here.
-            await foreach (var signal in logind.Signals.ReadAllAsync(stop).ConfigureAwait(false))
+            await foreach (var signal in logind.Signals.ReadAllAsync(stop))
             {
                 if (signal.Starting && inhibitor is not null)
                 {
@@ -85,7 +85,7 @@ internal sealed class LogindSource(
                 else if (!signal.Starting && inhibitor is null)
                 {
                     LogindLog.Cancelled(log);
-                    await InhibitAsync().ConfigureAwait(false);
+                    await InhibitAsync();
                 }
             }
         }
@@ -96,7 +96,7 @@ internal sealed class LogindSource(
 
         async Task InhibitAsync()
         {
-            inhibitor = await logind.InhibitAsync().WaitAsync(CallTimeout, stop).ConfigureAwait(false);
+            inhibitor = await logind.InhibitAsync().WaitAsync(CallTimeout, stop);
             (lastFailure, shutdown.Delay) = (null, null);
             var window = CappedWindowMs(limitMs);
             LogindLog.Ready(log, window);
@@ -124,9 +124,9 @@ internal sealed class LogindSource(
         var delay = shutdown.Delay = new LogindDelay();
         try
         {
-            type ??= await logind.ShutdownTypeAsync().WaitAsync(DetailTimeout, stop).ConfigureAwait(false);
+            type ??= await logind.ShutdownTypeAsync().WaitAsync(DetailTimeout, stop);
             // logind may have reloaded its configuration, which it does not announce.
-            limitMs = await logind.DelayLimitMsAsync().WaitAsync(DetailTimeout, stop).ConfigureAwait(false);
+            limitMs = await logind.DelayLimitMsAsync().WaitAsync(DetailTimeout, stop);
         }
         catch (Exception error) when (error is DBusExceptionBase or TimeoutException or InvalidOperationException)
         {
@@ -153,8 +153,8 @@ internal sealed class LogindSource(
         var ack = reporter.ReportAsync(report, stop);
         supervisor.Observe(Feature, ack);
         var isAlone = node.WhenNobodyCanAckAsync(ended.Token);
-        await Task.WhenAny(ack, isAlone).ConfigureAwait(false);
-        await ended.CancelAsync().ConfigureAwait(false);
+        await Task.WhenAny(ack, isAlone);
+        await ended.CancelAsync();
         var acked = ack is { IsCompletedSuccessfully: true, Result: true };
         delay.End(acked, MonotonicClock.Now - new Instant(now));
         stop.ThrowIfCancellationRequested();

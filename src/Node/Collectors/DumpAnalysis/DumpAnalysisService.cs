@@ -20,7 +20,7 @@ internal sealed class DumpAnalysisService(DumpAnalyzer analyzer, IEvidenceSink s
     )
     {
         var stop = context.CancellationToken;
-        var status = await sink.ViewAsync(stop).ConfigureAwait(false);
+        var status = await sink.ViewAsync(stop);
         if (!status.Book.Incidents.TryGetValue(IdOf(request.Incident), out var incident))
         {
             throw new RpcException(
@@ -51,7 +51,7 @@ internal sealed class DumpAnalysisService(DumpAnalyzer analyzer, IEvidenceSink s
         }
 
         var warrant = ClusterService.Signed(request.By, $"incident {incident.Id}");
-        if (await sink.AuditAsync("analyze", incident.Victim, name, warrant, stop).ConfigureAwait(false) is { } refusal)
+        if (await sink.AuditAsync("analyze", incident.Victim, name, warrant, stop) is { } refusal)
         {
             throw Refused(refusal);
         }
@@ -60,12 +60,10 @@ internal sealed class DumpAnalysisService(DumpAnalyzer analyzer, IEvidenceSink s
         foreach (var node in nodes)
         {
             var relayed = new V1.RelayAnalysisRequest { Incident = request.Incident, Name = name };
-            var reply = await (
-                node == status.Node ? RelayAnalysis(relayed, context) : AskAsync(node, relayed, stop)
-            ).ConfigureAwait(false);
+            var reply = await (node == status.Node ? RelayAnalysis(relayed, context) : AskAsync(node, relayed, stop));
             if (reply.Refusal.Length == 0)
             {
-                await CatchUpAsync(incident.Id, reply.Index, stop).ConfigureAwait(false);
+                await CatchUpAsync(incident.Id, reply.Index, stop);
                 return new() { NodeName = topology.NameOf(node), Name = name };
             }
 
@@ -84,12 +82,8 @@ internal sealed class DumpAnalysisService(DumpAnalyzer analyzer, IEvidenceSink s
     )
     {
         var (id, stop) = (IdOf(request.Incident), context.CancellationToken);
-        var refusal = await analyzer.RequestAsync(id, request.Name, stop).ConfigureAwait(false);
-        return new()
-        {
-            Refusal = refusal ?? "",
-            Index = NewestIndex(await sink.ViewAsync(stop).ConfigureAwait(false), id),
-        };
+        var refusal = await analyzer.RequestAsync(id, request.Name, stop);
+        return new() { Refusal = refusal ?? "", Index = NewestIndex(await sink.ViewAsync(stop), id) };
     }
 
     private static IncidentId IdOf(ulong number) => new(new((long)number));
@@ -101,9 +95,7 @@ internal sealed class DumpAnalysisService(DumpAnalyzer analyzer, IEvidenceSink s
 
     /// <summary>Otherwise the caller could take the previous result for the new one.</summary>
     private async Task CatchUpAsync(IncidentId id, long index, CancellationToken stop) =>
-        await sink.WatchViewAsync(stop)
-            .AnyAsync(status => NewestIndex(status, id) >= index, stop)
-            .ConfigureAwait(false);
+        await sink.WatchViewAsync(stop).AnyAsync(status => NewestIndex(status, id) >= index, stop);
 
     private async Task<V1.RelayAnalysisReply> AskAsync(
         NodeId node,
@@ -113,15 +105,12 @@ internal sealed class DumpAnalysisService(DumpAnalyzer analyzer, IEvidenceSink s
     {
         try
         {
-            return await peers
-                .CallAsync(
-                    node,
-                    (channel, call) =>
-                        new V1.DumpAnalysis.DumpAnalysisClient(channel).RelayAnalysisAsync(request, call),
-                    CallTimeout,
-                    stop
-                )
-                .ConfigureAwait(false);
+            return await peers.CallAsync(
+                node,
+                (channel, call) => new V1.DumpAnalysis.DumpAnalysisClient(channel).RelayAnalysisAsync(request, call),
+                CallTimeout,
+                stop
+            );
         }
         catch (RpcException)
         {

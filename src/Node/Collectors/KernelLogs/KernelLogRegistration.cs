@@ -69,7 +69,7 @@ internal static class KernelLogRegistration
         var port = settings?.Receivers.GetValueOrDefault(options.Node.Name) ?? 0;
         if (port == 0)
         {
-            await tracker.Markers.WantedByAgent.WaitAsync(stop).ConfigureAwait(false);
+            await tracker.Markers.WantedByAgent.WaitAsync(stop);
         }
 
         var follower = new LogFollower(
@@ -94,15 +94,15 @@ internal static class KernelLogRegistration
             parts.Add(ListenToAgentsAsync());
         }
 
-        var first = await Task.WhenAny(parts).ConfigureAwait(false);
-        await all.CancelAsync().ConfigureAwait(false);
+        var first = await Task.WhenAny(parts);
+        await all.CancelAsync();
         await Task.WhenAll(parts).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await first.ConfigureAwait(false);
+        await first;
 
         async Task ListenToAgentsAsync()
         {
-            await tracker.Markers.WantedByAgent.WaitAsync(all.Token).ConfigureAwait(false);
-            await ListenAsync(NetconsoleSettings.PortDefault, null).ConfigureAwait(false);
+            await tracker.Markers.WantedByAgent.WaitAsync(all.Token);
+            await ListenAsync(NetconsoleSettings.PortDefault, null);
         }
 
         Task ListenAsync(int at, NetconsoleSettings? configured)

@@ -91,7 +91,7 @@ internal static class MachinesRegistration
                 socket.Bind(address);
                 last = SocketError.Success;
                 MachinesLog.FenceKdumpReady(log, address);
-                await listener.RunAsync(socket, stop).ConfigureAwait(false);
+                await listener.RunAsync(socket, stop);
             }
             catch (SocketException error)
             {
@@ -102,7 +102,7 @@ internal static class MachinesRegistration
                 }
             }
 
-            await Task.Delay(TimeSpan.FromSeconds(1), stop).ConfigureAwait(false);
+            await Task.Delay(TimeSpan.FromSeconds(1), stop);
         }
     }
 }

@@ -11,7 +11,7 @@ internal sealed class AccessLedger(ClusterClient cluster, ConditionWriter condit
     public async Task<string> RecordAsync(NodeId node, AccessProof proof, ProofRecord? replaces, CancellationToken stop)
     {
         var entry = new EntryPayload.AccessChecked(node, proof, replaces?.Index ?? default);
-        return (await cluster.CommitAsync(entry, CommitPolicy.Repeatable, stop).ConfigureAwait(false)).Reason;
+        return (await cluster.CommitAsync(entry, CommitPolicy.Repeatable, stop)).Reason;
     }
 
     public Task SetConditionAsync(NodeId node, Condition condition, CancellationToken stop) =>

@@ -25,7 +25,7 @@ internal sealed class ConsoleLocator(LocalConsoles local, StatusFeed feed, PeerC
     )
     {
         var target = local.NodeOf(name);
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(stop);
         List<string> problems = [];
         foreach (var via in ways)
         {
@@ -36,7 +36,7 @@ internal sealed class ConsoleLocator(LocalConsoles local, StatusFeed feed, PeerC
                 AnyBmc = anyBmc,
             };
             Answer? fallback = null;
-            await foreach (var answer in AskAllAsync(status, request, stop).ConfigureAwait(false))
+            await foreach (var answer in AskAllAsync(status, request, stop))
             {
                 if (answer.Reply.Problem.Length > 0)
                 {
@@ -86,8 +86,7 @@ internal sealed class ConsoleLocator(LocalConsoles local, StatusFeed feed, PeerC
             try
             {
                 var reply = await Open(node, die)
-                    .PrintMarkerAsync(new(), deadline: DateTime.UtcNow + Timeout, cancellationToken: stop)
-                    .ConfigureAwait(false);
+                    .PrintMarkerAsync(new(), deadline: DateTime.UtcNow + Timeout, cancellationToken: stop);
                 return reply.Problem == "" ? null : reply.Problem;
             }
             catch (RpcException)
@@ -113,15 +112,15 @@ internal sealed class ConsoleLocator(LocalConsoles local, StatusFeed feed, PeerC
         [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken stop
     )
     {
-        yield return new(status.Node, null, await local.FindAsync(request, stop).ConfigureAwait(false));
+        yield return new(status.Node, null, await local.FindAsync(request, stop));
         var calls = status
             .Map.Topology.Nodes.Where(
                 (node, at) => node.Id != status.Node && status.Health[at] is NodeHealth.Up or NodeHealth.Degraded
             )
             .Select(node => AskAsync(node, request, stop));
-        await foreach (var call in Task.WhenEach(calls).ConfigureAwait(false))
+        await foreach (var call in Task.WhenEach(calls))
         {
-            yield return await call.ConfigureAwait(false);
+            yield return await call;
         }
     }
 
@@ -136,7 +135,6 @@ internal sealed class ConsoleLocator(LocalConsoles local, StatusFeed feed, PeerC
                     node.Id,
                     peer,
                     await peer.FindConsoleAsync(request, deadline: DateTime.UtcNow + Timeout, cancellationToken: stop)
-                        .ConfigureAwait(false)
                 );
             }
             catch (RpcException)

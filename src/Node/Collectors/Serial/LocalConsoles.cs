@@ -58,13 +58,10 @@ internal sealed class LocalConsoles(
         {
             if (request.AnyBmc)
             {
-                return new()
-                {
-                    Found = (await ports.Bmcs.ReadAsync(stop).ConfigureAwait(false)).Find(node) is not null,
-                };
+                return new() { Found = (await ports.Bmcs.ReadAsync(stop)).Find(node) is not null };
             }
 
-            return new() { Found = await ports.FindAsync(node, request.Via, stop).ConfigureAwait(false) is not null };
+            return new() { Found = await ports.FindAsync(node, request.Via, stop) is not null };
         }
         catch (IOException error)
         {
@@ -91,15 +88,15 @@ internal sealed class LocalConsoles(
     public override async Task<V1.SysRqReply> RelaySysRq(V1.SysRqRequest request, ServerCallContext context)
     {
         var (node, key, stop) = (NodeOf(request.NodeName), KeyOf(request), context.CancellationToken);
-        if (!await ports.ReserveAsync(node.Id, stop).ConfigureAwait(false))
+        if (!await ports.ReserveAsync(node.Id, stop))
         {
             throw Refusal($"another operator or the hang policy is sending SysRq to {node.Name}; try again later");
         }
 
         try
         {
-            var port = await ports.FindAsync(node, request.Via, stop).ConfigureAwait(false) ?? throw NotHere(node);
-            var view = await sink.ViewAsync(stop).ConfigureAwait(false);
+            var port = await ports.FindAsync(node, request.Via, stop) ?? throw NotHere(node);
+            var view = await sink.ViewAsync(stop);
             if (ProofRules.WrongBmc(view.Book, node.Id, port) is { } wrong)
             {
                 throw Refusal(
@@ -110,11 +107,11 @@ internal sealed class LocalConsoles(
             port = ProofRules.Marked(view, node.Id, port);
             if (key.IsDestructive)
             {
-                await AuditAsync("sysrq", request.Key, node, request.By, request.Why, stop).ConfigureAwait(false);
+                await AuditAsync("sysrq", request.Key, node, request.By, request.Why, stop);
             }
 
-            var before = await sink.ViewAsync(stop).ConfigureAwait(false);
-            var result = await SysRqSender.SendAsync(port, key, null, stop).ConfigureAwait(false);
+            var before = await sink.ViewAsync(stop);
+            var result = await SysRqSender.SendAsync(port, key, null, stop);
             var reply = new V1.SysRqReply
             {
                 Status = StatusOf(result.Outcome),
@@ -123,10 +120,7 @@ internal sealed class LocalConsoles(
                 Via = port.Source,
             };
             SerialLog.Sent(log, node.Name, reply.Summary, request.By);
-            if (
-                await attacher.AttachAsync(node.Id, before.Book, port, result, stop).ConfigureAwait(false) is
-                { } incident
-            )
+            if (await attacher.AttachAsync(node.Id, before.Book, port, result, stop) is { } incident)
             {
                 reply.Incident = (ulong)incident.Index.Value;
             }
@@ -148,9 +142,7 @@ internal sealed class LocalConsoles(
 
     public async Task<V1.PowerReading> ReadPowerAsync(V1.ReadPowerRequest request, CancellationToken stop)
     {
-        var (bmc, isOn, doubt, isUnverified) = await power
-            .ReadAsync(NodeOf(request.NodeName), stop)
-            .ConfigureAwait(false);
+        var (bmc, isOn, doubt, isUnverified) = await power.ReadAsync(NodeOf(request.NodeName), stop);
         var reply = new V1.PowerReading
         {
             Bmc = bmc,
@@ -173,9 +165,7 @@ internal sealed class LocalConsoles(
         var order = new VouchOrder(kind, warrant, request.Withdraw, request.Force);
         try
         {
-            var target = await vouching
-                .RunAsync(NodeOf(request.NodeName), order, context.CancellationToken)
-                .ConfigureAwait(false);
+            var target = await vouching.RunAsync(NodeOf(request.NodeName), order, context.CancellationToken);
             return new() { Target = target };
         }
         catch (IOException error)
@@ -187,7 +177,7 @@ internal sealed class LocalConsoles(
     public override async Task<V1.PrintMarkerReply> PrintMarker(
         V1.PrintMarkerRequest request,
         ServerCallContext context
-    ) => new() { Problem = await markers.PrintAsync(context.CancellationToken).ConfigureAwait(false) ?? "" };
+    ) => new() { Problem = await markers.PrintAsync(context.CancellationToken) ?? "" };
 
     public override async Task RelayAttach(
         IAsyncStreamReader<V1.ConsoleInput> requestStream,
@@ -195,9 +185,9 @@ internal sealed class LocalConsoles(
         ServerCallContext context
     )
     {
-        if (await requestStream.MoveNext(context.CancellationToken).ConfigureAwait(false))
+        if (await requestStream.MoveNext(context.CancellationToken))
         {
-            await AttachAsync(requestStream, responseStream, context.CancellationToken).ConfigureAwait(false);
+            await AttachAsync(requestStream, responseStream, context.CancellationToken);
         }
     }
 
@@ -211,27 +201,20 @@ internal sealed class LocalConsoles(
         var (node, buffer) = (NodeOf(input.Current.NodeName), new byte[4096]);
         try
         {
-            var port = await ports.FindAsync(node, AttachmentSources.Conman, stop).ConfigureAwait(false)
-                ?? throw NotHere(node);
-            await AuditAsync("console", "attach", node, input.Current.By, input.Current.Why, stop)
-                .ConfigureAwait(false);
-            var session = await port.OpenAsync(stop).ConfigureAwait(false);
-            await using (session.ConfigureAwait(false))
-            {
-                await replies.WriteAsync(new(), stop).ConfigureAwait(false);
-                await TerminalPump
-                    .RunAsync(
-                        input,
-                        (typed, token) => session.WriteAsync(typed.Data.Memory, afterBreak: false, token).AsTask(),
-                        async token =>
-                            await session.ReadAsync(buffer, token).ConfigureAwait(false) is > 0 and var count
-                                ? new V1.ConsoleBytes { Data = ByteString.CopyFrom(buffer, 0, count) }
-                                : throw Refusal($"{port.Location} closed the connection"),
-                        replies,
-                        stop
-                    )
-                    .ConfigureAwait(false);
-            }
+            var port = await ports.FindAsync(node, AttachmentSources.Conman, stop) ?? throw NotHere(node);
+            await AuditAsync("console", "attach", node, input.Current.By, input.Current.Why, stop);
+            await using var session = await port.OpenAsync(stop);
+            await replies.WriteAsync(new(), stop);
+            await TerminalPump.RunAsync(
+                input,
+                (typed, token) => session.WriteAsync(typed.Data.Memory, afterBreak: false, token).AsTask(),
+                async token =>
+                    await session.ReadAsync(buffer, token) is > 0 and var count
+                        ? new V1.ConsoleBytes { Data = ByteString.CopyFrom(buffer, 0, count) }
+                        : throw Refusal($"{port.Location} closed the connection"),
+                replies,
+                stop
+            );
         }
         catch (IOException error)
         {
@@ -268,7 +251,7 @@ internal sealed class LocalConsoles(
         try
         {
             var warrant = new Warrant(by, why, ClusterTime.UnixMs);
-            refusal = await sink.AuditAsync(action, node.Id, detail, warrant, timeout.Token).ConfigureAwait(false);
+            refusal = await sink.AuditAsync(action, node.Id, detail, warrant, timeout.Token);
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {

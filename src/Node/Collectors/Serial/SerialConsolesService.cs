@@ -22,7 +22,7 @@ internal sealed class SerialConsolesService(LocalConsoles local, ConsoleLocator 
     public async Task<V1.ConsoleText> ReadAsync(V1.ReadConsoleRequest request, CancellationToken stop)
     {
         var peer = readFrom.GetValueOrDefault(request.NodeName)
-            ?? (await locator.FindAsync(request.NodeName, [""], stop).ConfigureAwait(false)).Peer;
+            ?? (await locator.FindAsync(request.NodeName, [""], stop)).Peer;
         if (peer is null)
         {
             return local.Read(request);
@@ -32,11 +32,10 @@ internal sealed class SerialConsolesService(LocalConsoles local, ConsoleLocator 
         try
         {
             return reply = await peer.RelayReadAsync(
-                    request,
-                    deadline: DateTime.UtcNow + ReadTimeout,
-                    cancellationToken: stop
-                )
-                .ConfigureAwait(false);
+                request,
+                deadline: DateTime.UtcNow + ReadTimeout,
+                cancellationToken: stop
+            );
         }
         catch (RpcException error) when (error.StatusCode != StatusCode.NotFound)
         {
@@ -67,12 +66,10 @@ internal sealed class SerialConsolesService(LocalConsoles local, ConsoleLocator 
             _ => throw new RpcException(new(StatusCode.InvalidArgument, "via must be conman, ipmi or empty")),
         };
         (request.By, request.Why, _) = ClusterService.Signed(request.By, request.Why);
-        (var peer, request.Via) = await locator
-            .FindAsync(request.NodeName, ways, context.CancellationToken)
-            .ConfigureAwait(false);
+        (var peer, request.Via) = await locator.FindAsync(request.NodeName, ways, context.CancellationToken);
         return peer is null
-            ? await local.RelaySysRq(request, context).ConfigureAwait(false)
-            : await peer.RelaySysRqAsync(request, cancellationToken: context.CancellationToken).ConfigureAwait(false);
+            ? await local.RelaySysRq(request, context)
+            : await peer.RelaySysRqAsync(request, cancellationToken: context.CancellationToken);
     }
 
     public override Task<V1.PowerReading> ReadPower(V1.ReadPowerRequest request, ServerCallContext context) =>
@@ -83,13 +80,14 @@ internal sealed class SerialConsolesService(LocalConsoles local, ConsoleLocator 
         var node = local.NodeOf(request.NodeName);
         try
         {
-            var (peer, _) = await locator
-                .FindAsync(node.Name, [AttachmentSources.Ipmi], stop, anyBmc: true)
-                .ConfigureAwait(false);
+            var (peer, _) = await locator.FindAsync(node.Name, [AttachmentSources.Ipmi], stop, anyBmc: true);
             return peer is null
-                ? await local.ReadPowerAsync(request, stop).ConfigureAwait(false)
-                : await peer.RelayPowerAsync(request, deadline: DateTime.UtcNow + PowerTimeout, cancellationToken: stop)
-                    .ConfigureAwait(false);
+                ? await local.ReadPowerAsync(request, stop)
+                : await peer.RelayPowerAsync(
+                    request,
+                    deadline: DateTime.UtcNow + PowerTimeout,
+                    cancellationToken: stop
+                );
         }
         catch (RpcException error)
         {
@@ -108,12 +106,10 @@ internal sealed class SerialConsolesService(LocalConsoles local, ConsoleLocator 
         var stop = context.CancellationToken;
         string[] ways = request.Console ? [AttachmentSources.Conman, AttachmentSources.Ipmi] : [AttachmentSources.Ipmi];
         (request.By, request.Why, _) = ClusterService.Signed(request.By, request.Why);
-        var (peer, _) = await locator
-            .FindAsync(request.NodeName, ways, stop, anyBmc: !request.Console)
-            .ConfigureAwait(false);
+        var (peer, _) = await locator.FindAsync(request.NodeName, ways, stop, anyBmc: !request.Console);
         return peer is null
-            ? await local.RelayVouch(request, context).ConfigureAwait(false)
-            : await peer.RelayVouchAsync(request, cancellationToken: stop).ConfigureAwait(false);
+            ? await local.RelayVouch(request, context)
+            : await peer.RelayVouchAsync(request, cancellationToken: stop);
     }
 
     public override async Task AttachConsole(
@@ -123,32 +119,27 @@ internal sealed class SerialConsolesService(LocalConsoles local, ConsoleLocator 
     )
     {
         var stop = context.CancellationToken;
-        if (!await requestStream.MoveNext(stop).ConfigureAwait(false))
+        if (!await requestStream.MoveNext(stop))
         {
             return;
         }
 
         var first = requestStream.Current;
         (first.By, first.Why, _) = ClusterService.Signed(first.By, first.Why);
-        var (peer, _) = await locator.FindAsync(first.NodeName, [AttachmentSources.Conman], stop).ConfigureAwait(false);
+        var (peer, _) = await locator.FindAsync(first.NodeName, [AttachmentSources.Conman], stop);
         if (peer is null)
         {
-            await local.AttachAsync(requestStream, responseStream, stop).ConfigureAwait(false);
+            await local.AttachAsync(requestStream, responseStream, stop);
             return;
         }
 
         using var call = peer.RelayAttach(cancellationToken: stop);
-        await TerminalPump
-            .RunAsync(
-                requestStream,
-                call.RequestStream.WriteAsync,
-                async token =>
-                    await call.ResponseStream.MoveNext(token).ConfigureAwait(false)
-                        ? call.ResponseStream.Current
-                        : null,
-                responseStream,
-                stop
-            )
-            .ConfigureAwait(false);
+        await TerminalPump.RunAsync(
+            requestStream,
+            call.RequestStream.WriteAsync,
+            async token => await call.ResponseStream.MoveNext(token) ? call.ResponseStream.Current : null,
+            responseStream,
+            stop
+        );
     }
 }

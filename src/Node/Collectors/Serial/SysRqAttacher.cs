@@ -24,8 +24,8 @@ internal sealed class SysRqAttacher(IEvidenceSink sink, IServiceProvider service
     )
     {
         var attached = WaitAndAttachAsync(node, before, port, result);
-        await Task.WhenAny(attached, Task.Delay(CallerWait, stop)).ConfigureAwait(false);
-        return attached.IsCompletedSuccessfully ? await attached.ConfigureAwait(false) : null;
+        await Task.WhenAny(attached, Task.Delay(CallerWait, stop));
+        return attached.IsCompletedSuccessfully ? await attached : null;
     }
 
     private async Task<IncidentId?> WaitAndAttachAsync(
@@ -37,7 +37,7 @@ internal sealed class SysRqAttacher(IEvidenceSink sink, IServiceProvider service
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(lifetime.ApplicationStopping);
         timeout.CancelAfter(BackgroundWait);
-        await foreach (var status in sink.WatchViewAsync(timeout.Token).ConfigureAwait(false))
+        await foreach (var status in sink.WatchViewAsync(timeout.Token))
         {
             var incident = IncidentMatch.Open(before, node)
                 ?? IncidentMatch
@@ -47,9 +47,7 @@ internal sealed class SysRqAttacher(IEvidenceSink sink, IServiceProvider service
             {
                 // Resolved late, because it compiles its rules.
                 var classifier = services.GetRequiredService<KernelLogClassifier>();
-                return
-                    await result.AttachAsync(sink, classifier, incident.Id, port, timeout.Token).ConfigureAwait(false)
-                        is null
+                return await result.AttachAsync(sink, classifier, incident.Id, port, timeout.Token) is null
                     ? incident.Id
                     : null;
             }

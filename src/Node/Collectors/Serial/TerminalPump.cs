@@ -21,25 +21,25 @@ internal static class TerminalPump
     {
         using var both = CancellationTokenSource.CreateLinkedTokenSource(stop);
         Task[] copies = [CopyOutputAsync(), CopyInputAsync()];
-        var ended = await Task.WhenAny(copies).ConfigureAwait(false);
-        await both.CancelAsync().ConfigureAwait(false);
+        var ended = await Task.WhenAny(copies);
+        await both.CancelAsync();
         await Task.WhenAll(copies).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await ended.ConfigureAwait(false);
+        await ended;
 
         async Task CopyInputAsync()
         {
             do
             {
-                await write(input.Current, both.Token).ConfigureAwait(false);
-            } while (await input.MoveNext(both.Token).ConfigureAwait(false));
-            await Task.Delay(Linger, both.Token).ConfigureAwait(false);
+                await write(input.Current, both.Token);
+            } while (await input.MoveNext(both.Token));
+            await Task.Delay(Linger, both.Token);
         }
 
         async Task CopyOutputAsync()
         {
-            while (await read(both.Token).ConfigureAwait(false) is { } bytes)
+            while (await read(both.Token) is { } bytes)
             {
-                await output.WriteAsync(bytes, stop).ConfigureAwait(false);
+                await output.WriteAsync(bytes, stop);
             }
         }
     }

@@ -75,21 +75,21 @@ internal sealed class KernelEvidence(
     /// <summary>Attaches until cancelled. It has no timer while nothing is pending.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        while (members.Count + agents.Count > 0 || await spool.Pending.WaitToReadAsync(stop).ConfigureAwait(false))
+        while (members.Count + agents.Count > 0 || await spool.Pending.WaitToReadAsync(stop))
         {
             while (spool.Pending.TryRead(out var item))
             {
                 (item.Id.Node.IsAgent ? agents : members).Enqueue(item);
             }
 
-            var status = await readStatus().WaitAsync(stop).ConfigureAwait(false);
+            var status = await readStatus().WaitAsync(stop);
             var due = TakeDue(status);
             var isRecent = MonotonicClock.Now - spool.ChangedAt < 2 * LostAfter;
             await (
                 due.Count > 0
                     ? Task.WhenAll(due.Select(item => FinishAsync(item, status.Book, stop)))
                     : Task.Delay(isRecent ? CheckEvery : CheckOldEvery, stop)
-            ).ConfigureAwait(false);
+            );
         }
     }
 
@@ -207,10 +207,7 @@ internal sealed class KernelEvidence(
         var arrivals = spool.ArrivalsOf(item);
         try
         {
-            if (
-                arrivals != item.AttachedArrivals
-                && !await TryFinishAsync(item, arrivals, book, stop).ConfigureAwait(false)
-            )
+            if (arrivals != item.AttachedArrivals && !await TryFinishAsync(item, arrivals, book, stop))
             {
                 spool.PutBack(item);
                 return;
@@ -233,7 +230,7 @@ internal sealed class KernelEvidence(
             return true;
         }
 
-        if (await AttachAsync(item, incident, stop).ConfigureAwait(false) is null)
+        if (await AttachAsync(item, incident, stop) is null)
         {
             item.AttachedArrivals = arrivals;
             return item is not { Missing: > 0, LossReason: "" } || LogOf(incident) is { State: "" };
@@ -256,7 +253,7 @@ internal sealed class KernelEvidence(
     {
         var refusal =
             item.LogLength > 0 && LogOf(incident) is not { State: "" }
-                ? await AttachLogAsync(item, incident.Id, stop).ConfigureAwait(false)
+                ? await AttachLogAsync(item, incident.Id, stop)
                 : null;
         if (item.Reason == NoWaitReason.None)
         {
@@ -265,7 +262,7 @@ internal sealed class KernelEvidence(
 
         var summary = $"The kernel did not wait for the ack, because {item.Reason.Explain()}";
         var noWait = new Attachment(AttachmentTypes.NoWait, AttachmentSources.KernelModule, item.UnixMs, summary);
-        return await sink.AttachAsync(incident.Id, noWait, null, stop).ConfigureAwait(false) ?? refusal;
+        return await sink.AttachAsync(incident.Id, noWait, null, stop) ?? refusal;
     }
 
     private Task<string?> AttachLogAsync(SpooledEvent item, IncidentId incident, CancellationToken stop)

@@ -101,7 +101,7 @@ internal sealed class KernelWitness(
     /// <inheritdoc />
     public async ValueTask DisposeAsync()
     {
-        await stopping.CancelAsync().ConfigureAwait(false);
+        await stopping.CancelAsync();
         await processing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         lock (gate)
         {
@@ -177,10 +177,10 @@ internal sealed class KernelWitness(
 
     private async Task ProcessAsync(CancellationToken stop)
     {
-        while (await queue.Reader.WaitToReadAsync(stop).ConfigureAwait(false))
+        while (await queue.Reader.WaitToReadAsync(stop))
         {
             // One status for a batch, so that a flood of replays does not keep the core busy.
-            var status = await readStatus().WaitAsync(stop).ConfigureAwait(false);
+            var status = await readStatus().WaitAsync(stop);
             for (var count = 0; count < QueuedMax && queue.Reader.TryRead(out var arrival); count++)
             {
                 Contain(() => TakeFromMember(arrival, status));

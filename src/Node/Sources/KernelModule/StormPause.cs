@@ -26,7 +26,7 @@ internal sealed class StormPause(Func<bool> isAckingStorm)
                 return;
             }
 
-            await Task.Delay(CheckEvery, stop).ConfigureAwait(false);
+            await Task.Delay(CheckEvery, stop);
         }
 
         stormSince = null;

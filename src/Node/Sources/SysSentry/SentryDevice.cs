@@ -87,7 +87,7 @@ internal sealed class SentryDevice : IEventSource
         if (isStarted)
         {
             var patience = Task.Delay(TimeSpan.FromMilliseconds(900));
-            await Task.WhenAny(desk.DisposeAsync().AsTask(), patience).ConfigureAwait(false);
+            await Task.WhenAny(desk.DisposeAsync().AsTask(), patience);
             stop.Set();
             while (!ended.Task.IsCompleted && !patience.IsCompleted)
             {

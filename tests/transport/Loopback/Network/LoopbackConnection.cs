@@ -103,7 +103,7 @@ internal sealed class LoopbackConnection
                 pumps.Add(PumpAsync(from, to, isBulk: true));
             }
 
-            await Task.WhenAll(pumps).ConfigureAwait(false);
+            await Task.WhenAll(pumps);
         }
         finally
         {
@@ -124,7 +124,7 @@ internal sealed class LoopbackConnection
         var queue = queues[from];
         try
         {
-            while (await TakeAsync(queue, isBulk, stop).ConfigureAwait(false) is { } frame)
+            while (await TakeAsync(queue, isBulk, stop) is { } frame)
             {
                 var bytes = FrameCodec.Encode(frame, ends[from].Transport.Now);
                 if (bytes.Length > (isBulk ? CodecLimits.BulkBytesMax : CodecLimits.FrameBytesMax))
@@ -133,8 +133,8 @@ internal sealed class LoopbackConnection
                     continue;
                 }
 
-                await road.WhenHealedAsync(stop).ConfigureAwait(false);
-                await ArriveAsync(ends[to], bytes, isBulk, stop).ConfigureAwait(false);
+                await road.WhenHealedAsync(stop);
+                await ArriveAsync(ends[to], bytes, isBulk, stop);
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -154,7 +154,7 @@ internal sealed class LoopbackConnection
             : FrameCodec.TryDecode(bytes, now, out frame, out reason);
         if (isRead && frame is not null)
         {
-            await end.Transport.NoteArrivedAsync(end.Link, frame, stop).ConfigureAwait(false);
+            await end.Transport.NoteArrivedAsync(end.Link, frame, stop);
         }
         else
         {

@@ -88,16 +88,16 @@ public sealed class LoopbackTransport : ITransport
     /// <inheritdoc />
     public async ValueTask DisposeAsync()
     {
-        await stopping.DisposeAsync().ConfigureAwait(false);
+        await stopping.DisposeAsync();
         Stop();
-        await dialling.ConfigureAwait(false);
+        await dialling;
         Task[] left;
         lock (holding)
         {
             left = [.. held.Select(connection => connection.Ended)];
         }
 
-        await Task.WhenAll(left).ConfigureAwait(false);
+        await Task.WhenAll(left);
     }
 
     /// <summary>Takes part in a connection, and ends it before its own end.</summary>
@@ -220,7 +220,7 @@ public sealed class LoopbackTransport : ITransport
                 road.Dial(here, new LoopbackEnd(peer, new LinkId(self, link.Die, link.Transport))) is { } connection
             )
             {
-                await Task.WhenAny(connection.Ended, connection.Replaced).ConfigureAwait(false);
+                await Task.WhenAny(connection.Ended, connection.Replaced);
                 if (connection.Replaced.IsCompleted)
                 {
                     continue;
@@ -231,7 +231,7 @@ public sealed class LoopbackTransport : ITransport
                 NoteFailed(link, LinkLoss.Unreachable);
             }
 
-            await PauseAsync().ConfigureAwait(false);
+            await PauseAsync();
         }
     }
 
@@ -239,7 +239,7 @@ public sealed class LoopbackTransport : ITransport
     {
         try
         {
-            await Task.Delay(redialEvery, ending.Token).ConfigureAwait(false);
+            await Task.Delay(redialEvery, ending.Token);
         }
         catch (OperationCanceledException)
         {

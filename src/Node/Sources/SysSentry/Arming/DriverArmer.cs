@@ -64,7 +64,7 @@ internal sealed class DriverArmer(
         isStopped = false;
         try
         {
-            await OwnThread.RunAsync(() => Run(stop), stop).ConfigureAwait(false);
+            await OwnThread.RunAsync(() => Run(stop), stop);
         }
         finally
         {

@@ -87,7 +87,7 @@ internal sealed class DriverHost(SentryOptions options) : IDriverHost
             }
 
             before = missing;
-        } while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
+        } while (await timer.WaitForNextTickAsync(stop));
     }
 
     // One plain read: the drivers' files have no seek operation, and FileStream would call it.

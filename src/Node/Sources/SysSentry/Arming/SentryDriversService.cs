@@ -59,10 +59,10 @@ internal sealed class SentryDriversService(DriverArmer? armer, MonitorStatus mon
     {
         var drivers = armer
             ?? throw Refused("this node does not manage the sysSentry drivers; start rasd with --sentry");
-        await turn.WaitAsync(stop).ConfigureAwait(false);
+        await turn.WaitAsync(stop);
         try
         {
-            var status = await OwnThread.RunAsync(() => call(drivers), CancellationToken.None).ConfigureAwait(false);
+            var status = await OwnThread.RunAsync(() => call(drivers), CancellationToken.None);
             var settings =
                 from one in status.Settings
                 from option in one.File.AsOptions(one.Value)

@@ -30,7 +30,7 @@ internal sealed class BmcReporter(SentryOptions options, ILogger log)
     public async Task RunAsync(CancellationToken stop)
     {
         (ReportId Report, bool Delivered) last = default;
-        await foreach (var (release, delivered) in results.Reader.ReadAllAsync(stop).ConfigureAwait(false))
+        await foreach (var (release, delivered) in results.Reader.ReadAllAsync(stop))
         {
             // A repeated ack is news only if it is the first to get through.
             if (
@@ -43,9 +43,7 @@ internal sealed class BmcReporter(SentryOptions options, ILogger log)
 
             last = (release.Report, delivered);
             if (
-                await OwnThread
-                    .RunAsync(() => HostProgram.Run(options.Under("usr/bin/ipmitool"), arguments), stop)
-                    .ConfigureAwait(false) is
+                await OwnThread.RunAsync(() => HostProgram.Run(options.Under("usr/bin/ipmitool"), arguments), stop) is
                 { } error
             )
             {

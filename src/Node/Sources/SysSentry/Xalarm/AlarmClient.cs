@@ -15,8 +15,8 @@ internal sealed class AlarmClient(string directory, AlarmHub hub, ILogger log) :
         using var reports = NewSocket(SocketType.Dgram);
         try
         {
-            await alarms.ConnectAsync(new UnixDomainSocketEndPoint(AlarmPath), stop).ConfigureAwait(false);
-            await reports.ConnectAsync(new UnixDomainSocketEndPoint(ReportPath), stop).ConfigureAwait(false);
+            await alarms.ConnectAsync(new UnixDomainSocketEndPoint(AlarmPath), stop);
+            await reports.ConnectAsync(new UnixDomainSocketEndPoint(ReportPath), stop);
         }
         catch (SocketException error)
             when (error.SocketErrorCode is SocketError.AddressNotAvailable or SocketError.ConnectionRefused)
@@ -24,7 +24,7 @@ internal sealed class AlarmClient(string directory, AlarmHub hub, ILogger log) :
             throw new IOException("xalarmd is not running; start it, or use --xalarm to replace it", error);
         }
 
-        await alarms.SendAsync(Registration, stop).ConfigureAwait(false);
+        await alarms.SendAsync(Registration, stop);
         var peer = new AlarmPeer(PeerIdentity.Of(alarms), Log) { IsRegistered = true };
         foreach (var id in AlarmPeer.Blocking)
         {
@@ -35,8 +35,7 @@ internal sealed class AlarmClient(string directory, AlarmHub hub, ILogger log) :
         try
         {
             Ready("client");
-            await RaceAsync(end => [peer.WriteAsync(reports, end), ReceiveAsync(alarms, peer, end)], stop)
-                .ConfigureAwait(false);
+            await RaceAsync(end => [peer.WriteAsync(reports, end), ReceiveAsync(alarms, peer, end)], stop);
         }
         finally
         {
@@ -48,10 +47,7 @@ internal sealed class AlarmClient(string directory, AlarmHub hub, ILogger log) :
     {
         using var stream = new NetworkStream(alarms);
         var frame = new byte[AlarmFrame.Length];
-        while (
-            await stream.ReadAtLeastAsync(frame, frame.Length, throwOnEndOfStream: false, stop).ConfigureAwait(false)
-            == frame.Length
-        )
+        while (await stream.ReadAtLeastAsync(frame, frame.Length, throwOnEndOfStream: false, stop) == frame.Length)
         {
             hub.Receive(
                 AlarmFrame.Read(frame) ?? throw new IOException("xalarmd sent an invalid frame"),

@@ -23,7 +23,7 @@ internal abstract class AlarmEndpoint(string directory, ILogger log)
         {
             try
             {
-                await RunOnceAsync(stop).ConfigureAwait(false);
+                await RunOnceAsync(stop);
             }
             catch (Exception error) when (error is IOException or SocketException or UnauthorizedAccessException)
             {
@@ -34,7 +34,7 @@ internal abstract class AlarmEndpoint(string directory, ILogger log)
                 }
             }
 
-            await Task.Delay(RetryEvery, stop).ConfigureAwait(false);
+            await Task.Delay(RetryEvery, stop);
         }
     }
 
@@ -45,10 +45,10 @@ internal abstract class AlarmEndpoint(string directory, ILogger log)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var loops = start(end.Token);
-        var first = await Task.WhenAny(loops).ConfigureAwait(false);
-        await end.CancelAsync().ConfigureAwait(false);
+        var first = await Task.WhenAny(loops);
+        await end.CancelAsync();
         await Task.WhenAll(loops).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await first.ConfigureAwait(false);
+        await first;
     }
 
     protected void Ready(string role)

@@ -40,18 +40,16 @@ internal sealed class AlarmHandlers(AlarmHub hub, HandlerRoster roster, ClusterC
     {
         // Connected even without subscribers, because an absent handler would veto a power-off.
         using var presence = roster.Add(local);
-        await Loops
-            .AllAsync([DeclareLocalAsync(local, stop), .. remote.Select(handler => OfferAsync(handler, stop))])
-            .ConfigureAwait(false);
+        await Loops.AllAsync([DeclareLocalAsync(local, stop), .. remote.Select(handler => OfferAsync(handler, stop))]);
     }
 
     private async Task DeclareLocalAsync(LocalAlarmHandler handler, CancellationToken stop)
     {
         while (true)
         {
-            await UntilAsync(() => !hub.Peers.IsEmpty, stop).ConfigureAwait(false);
-            await DeclareAsync(handler.Declaration, stop).ConfigureAwait(false);
-            await UntilAsync(() => hub.Peers.IsEmpty, stop).ConfigureAwait(false);
+            await UntilAsync(() => !hub.Peers.IsEmpty, stop);
+            await DeclareAsync(handler.Declaration, stop);
+            await UntilAsync(() => hub.Peers.IsEmpty, stop);
         }
     }
 
@@ -60,27 +58,26 @@ internal sealed class AlarmHandlers(AlarmHub hub, HandlerRoster roster, ClusterC
     {
         while (true)
         {
-            await UntilAsync(() => handler.HasSubscriber, stop).ConfigureAwait(false);
+            await UntilAsync(() => handler.HasSubscriber, stop);
             using var presence = roster.Add(handler);
             if (!handler.HasRegisteredSubscriber)
             {
-                var isRequired = await handler.IsRequiredAsync(stop).ConfigureAwait(false);
-                await DeclareAsync(handler.Declaration with { Required = isRequired }, stop).ConfigureAwait(false);
-                await UntilAsync(() => !handler.HasSubscriber || handler.HasRegisteredSubscriber, stop)
-                    .ConfigureAwait(false);
+                var isRequired = await handler.IsRequiredAsync(stop);
+                await DeclareAsync(handler.Declaration with { Required = isRequired }, stop);
+                await UntilAsync(() => !handler.HasSubscriber || handler.HasRegisteredSubscriber, stop);
             }
 
             if (handler.HasRegisteredSubscriber)
             {
-                await DeclareAsync(handler.Declaration, stop).ConfigureAwait(false);
-                await UntilAsync(() => !handler.HasSubscriber, stop).ConfigureAwait(false);
+                await DeclareAsync(handler.Declaration, stop);
+                await UntilAsync(() => !handler.HasSubscriber, stop);
             }
         }
     }
 
     private async Task DeclareAsync(HandlerDeclaration declaration, CancellationToken stop)
     {
-        await cluster.DeclareAsync(declaration, log, stop).ConfigureAwait(false);
+        await cluster.DeclareAsync(declaration, log, stop);
         SentryLog.Handler(log, declaration.Name);
     }
 
@@ -88,7 +85,7 @@ internal sealed class AlarmHandlers(AlarmHub hub, HandlerRoster roster, ClusterC
     {
         for (var changed = hub.Changed; !condition(); changed = hub.Changed)
         {
-            await changed.WaitAsync(stop).ConfigureAwait(false);
+            await changed.WaitAsync(stop);
         }
     }
 }

@@ -92,7 +92,7 @@ internal sealed class AlarmHub(TimeProvider time, ILogger log)
                 await round.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 if (request.Ack.Task.IsCompleted)
                 {
-                    return await request.Ack.Task.ConfigureAwait(false);
+                    return await request.Ack.Task;
                 }
 
                 if (stop.IsCancellationRequested)
@@ -131,7 +131,7 @@ internal sealed class AlarmHub(TimeProvider time, ILogger log)
         stop.ThrowIfCancellationRequested();
         if (asked.IsCompleted || unknown.IsEmpty || hadSubscriber || Peers.Exists(peer => peer.Acks(id) == true))
         {
-            return await asked.WaitAsync(stop).ConfigureAwait(false);
+            return await asked.WaitAsync(stop);
         }
 
         // A listener must not stall every reclaim and panic. A veto is always waited for, because a power-off cannot be undone.

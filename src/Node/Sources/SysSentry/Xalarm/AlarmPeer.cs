@@ -60,11 +60,11 @@ internal sealed class AlarmPeer
 
     public async Task WriteAsync(Socket socket, CancellationToken stop)
     {
-        await foreach (var frame in queue.Reader.ReadAllAsync(stop).ConfigureAwait(false))
+        await foreach (var frame in queue.Reader.ReadAllAsync(stop))
         {
             for (var sent = 0; sent < frame.Length; )
             {
-                sent += await socket.SendAsync(frame.AsMemory(sent), stop).ConfigureAwait(false);
+                sent += await socket.SendAsync(frame.AsMemory(sent), stop);
             }
         }
     }
@@ -74,7 +74,7 @@ internal sealed class AlarmPeer
     {
         var buffer = new byte[RegistrationBytesMax];
         var length = 0;
-        while (await socket.ReceiveAsync(buffer.AsMemory(length), stop).ConfigureAwait(false) is > 0 and var count)
+        while (await socket.ReceiveAsync(buffer.AsMemory(length), stop) is > 0 and var count)
         {
             length += count;
             while (Register(buffer.AsSpan(0, length)) is > 0 and var used)

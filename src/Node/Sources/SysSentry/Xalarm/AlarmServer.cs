@@ -32,8 +32,7 @@ internal sealed class AlarmServer(string directory, AlarmHub hub, ILogger log) :
         Bind(reports, ReportPath);
         Bind(listener, AlarmPath);
         Ready("server");
-        await RaceAsync(end => [WatchAsync(end), AcceptAsync(listener, end), ReceiveAsync(reports, end)], stop)
-            .ConfigureAwait(false);
+        await RaceAsync(end => [WatchAsync(end), AcceptAsync(listener, end), ReceiveAsync(reports, end)], stop);
     }
 
     private static void EnsureUnused(string path, SocketType type)
@@ -106,7 +105,7 @@ internal sealed class AlarmServer(string directory, AlarmHub hub, ILogger log) :
         var ours = Identities();
         while (Identities() == ours)
         {
-            await Task.Delay(RetryEvery, stop).ConfigureAwait(false);
+            await Task.Delay(RetryEvery, stop);
         }
 
         throw new IOException("they were removed or replaced");
@@ -119,7 +118,7 @@ internal sealed class AlarmServer(string directory, AlarmHub hub, ILogger log) :
     {
         while (true)
         {
-            var socket = await listener.AcceptAsync(stop).ConfigureAwait(false);
+            var socket = await listener.AcceptAsync(stop);
             var peer = new AlarmPeer(PeerIdentity.Of(socket), Log);
             if (hub.Peers.Count >= ClientsMax)
             {

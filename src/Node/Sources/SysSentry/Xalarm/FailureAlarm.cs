@@ -47,7 +47,7 @@ internal sealed class FailureAlarm(MemberFailure failure, DeviceRecord record, A
         await Task.WhenAny(ack.Task, over).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         while (!over.IsCompleted)
         {
-            send(await ack.Task.ConfigureAwait(false));
+            send(await ack.Task);
             await over.WaitAsync(ForwardEvery).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
@@ -65,7 +65,7 @@ internal sealed class FailureAlarm(MemberFailure failure, DeviceRecord record, A
     {
         var end = new CancellationTokenSource(left);
         window = end;
-        var answer = await hub.AskAsync(record, end.Token).ConfigureAwait(false);
+        var answer = await hub.AskAsync(record, end.Token);
         if (answer.Outcome == HandlerOutcome.Done)
         {
             ack.TrySetResult(answer);

@@ -25,9 +25,8 @@ internal sealed class LocalAlarmHandler(TopologyNode node, BootId boot, AlarmHub
                 ? (AlarmId.PowerOff, AlarmHandlers.Patience(call))
                 : (AlarmId.OutOfMemory, AlarmHandlers.ShortPatience);
         var (outcome, result, message) = await hub.WaitAsync(hub.AskAsync(record, window.Token), id, patience, stop)
-            .ConfigureAwait(false)
             ?? AlarmHandlers.NoAck;
-        await window.CancelAsync().ConfigureAwait(false);
+        await window.CancelAsync();
         stop.ThrowIfCancellationRequested();
 
         // Without a subscriber nobody objects.

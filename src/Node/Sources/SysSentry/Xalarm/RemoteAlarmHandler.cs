@@ -44,9 +44,7 @@ internal sealed class RemoteAlarmHandler(
 
     /// <summary>Whether a registered subscriber on some node has had it declared.</summary>
     public async Task<bool> IsRequiredAsync(CancellationToken stop) =>
-        (await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false))
-            .Book.Handlers.GetValueOrDefault(Declaration.Name)
-            .Handler
+        (await feed.ReadAsync().WaitAsync(stop)).Book.Handlers.GetValueOrDefault(Declaration.Name).Handler
             is { Required: true };
 
     public async Task<HandlerResult> RunAsync(HandlerCall call, CancellationToken stop)
@@ -74,9 +72,9 @@ internal sealed class RemoteAlarmHandler(
         var request = AskAsync(call);
 
         // Absent makes the master try another node, so it must come early if a registered subscriber may be there.
-        var isRequired = await IsRequiredAsync(stop).ConfigureAwait(false);
+        var isRequired = await IsRequiredAsync(stop);
         var patience = isRequired ? AlarmHandlers.ShortPatience : AlarmHandlers.Patience(call);
-        var (outcome, result, message) = await hub.WaitAsync(request, Id, patience, stop).ConfigureAwait(false)
+        var (outcome, result, message) = await hub.WaitAsync(request, Id, patience, stop)
             ?? AlarmHandlers.NoAck with
             {
                 Outcome = isRequired ? HandlerOutcome.Absent : HandlerOutcome.Done,
