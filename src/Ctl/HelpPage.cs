@@ -1,6 +1,9 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
+using ClusterRas.Ctl.Commands.Monitoring;
+using ClusterRas.Ctl.Commands.Nodes;
+using ClusterRas.Ctl.Commands.Recovery;
 
 namespace ClusterRas.Ctl;
 
@@ -81,7 +84,7 @@ internal sealed class HelpPage : SynchronousCommandLineAction
     private static ((string Line, string Says)[] Examples, string Notes) Of(string command) =>
         command switch
         {
-            "rasctl ledger" or "rasctl ledger backup" or "rasctl ledger verify" => Commands.LedgerCommands.Help,
+            "rasctl ledger" or "rasctl ledger backup" or "rasctl ledger verify" => LedgerCommands.Help,
             "rasctl stats" => Stats.StatsCommand.Help,
             "rasctl status" => (
                 [
@@ -95,14 +98,13 @@ internal sealed class HelpPage : SynchronousCommandLineAction
                 each rail. LIFE is the node's boot counter.
                 """
             ),
-            "rasctl fleet status" => Commands.FleetCommands.Help,
-            "rasctl fleet events" => (Commands.FleetCommands.Help.Examples, ""),
-            "rasctl ledger restore" => Commands.LedgerRestoreCommand.Help,
-            "rasctl ledger migrate" => (Commands.LedgerCommands.Help.Examples, ""),
-            "rasctl nodes" or "rasctl nodes list" or "rasctl nodes label" or "rasctl nodes remove" => Commands
-                .NodesCommands
-                .Help,
-            "rasctl nodes refused" or "rasctl nodes approve" => Commands.NodesCommands.Help,
+            "rasctl fleet status" => FleetCommands.Help,
+            "rasctl fleet events" => (FleetCommands.Help.Examples, ""),
+            "rasctl ledger restore" => LedgerRestoreCommand.Help,
+            "rasctl ledger migrate" => (LedgerCommands.Help.Examples, ""),
+            "rasctl nodes" or "rasctl nodes list" or "rasctl nodes label" or "rasctl nodes remove" =>
+                NodesCommands.Help,
+            "rasctl nodes refused" or "rasctl nodes approve" => NodesCommands.Help,
             "rasctl health" => (
                 [
                     ("rasctl health", "as a Nagios or Icinga check"),

@@ -1,7 +1,14 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using ClusterRas.Ctl.Asking;
-using ClusterRas.Ctl.Commands;
+using ClusterRas.Ctl.Commands.Config;
+using ClusterRas.Ctl.Commands.Credentials;
+using ClusterRas.Ctl.Commands.Events;
+using ClusterRas.Ctl.Commands.Monitoring;
+using ClusterRas.Ctl.Commands.Nodes;
+using ClusterRas.Ctl.Commands.Notifications;
+using ClusterRas.Ctl.Commands.Recovery;
+using ClusterRas.Ctl.Commands.Topologies;
 using ClusterRas.Ctl.Reference;
 using ClusterRas.Ctl.Setup;
 

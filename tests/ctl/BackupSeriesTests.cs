@@ -1,4 +1,4 @@
-using ClusterRas.Ctl.Commands;
+using ClusterRas.Ctl.Backups;
 using ClusterRas.Storage;
 
 namespace ClusterRas.Ctl.Tests;

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ClusterRas.Ctl.Commands.Events;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Tests;
@@ -71,7 +72,7 @@ public sealed class EventFilterTests
     [InlineData("15_2.extern", "15_2")]
     [InlineData("11+0.3", "11+0")]
     [InlineData("12.service", "12.service")]
-    public void Step_StandsForItsJob(string text, string job) => Commands.JobArgument.Parse(text).ShouldBe(job);
+    public void Step_StandsForItsJob(string text, string job) => JobArgument.Parse(text).ShouldBe(job);
 
     /// <summary>One incident per hour until now. Every hundredth is a panic, and the first has no time.</summary>
     private static async Task<Run> ListAsync(string options)

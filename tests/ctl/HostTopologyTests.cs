@@ -1,5 +1,5 @@
 using System.Text;
-using ClusterRas.Ctl.Maps;
+using ClusterRas.Ctl.Inventory;
 using ClusterRas.Fabric;
 
 namespace ClusterRas.Ctl.Tests;
@@ -201,7 +201,7 @@ public sealed class HostTopologyTests
     private static TopologyReading Plan(string text, Encoding? encoding = null)
     {
         encoding ??= Encoding.UTF8;
-        return Inventory.Read(
+        return HostInventory.Read(
             SourceText.Decode("t", [.. encoding.Preamble, .. encoding.GetBytes(text)]),
             new(null, [], null),
             null

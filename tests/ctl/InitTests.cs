@@ -1,6 +1,8 @@
 using System.Runtime.Versioning;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using ClusterRas.Ctl.Inventory;
+using ClusterRas.Ctl.TopologyFiles;
 using ClusterRas.Security;
 
 namespace ClusterRas.Ctl.Tests;
@@ -74,10 +76,7 @@ public sealed class InitTests : IDisposable
 
         (await DoAsync($"init --cluster lab --out @/c {arguments}")).Out.ShouldContain("enable --now rasd-agent");
 
-        var (topology, bundle) = (
-            Maps.MapFiles.LoadToAsk($"{folder}/c/ca/topology.json", ""),
-            $"{folder}/c/agent.bundle"
-        );
+        var (topology, bundle) = (MapFiles.LoadToAsk($"{folder}/c/ca/topology.json", ""), $"{folder}/c/agent.bundle");
         topology.Nodes.Select(node => node.Name).ShouldBe(servers.Split(' '));
         topology.Tuning[Fabric.ClusterOption.AgentPort].ShouldBe(7401);
         Directory
@@ -167,7 +166,8 @@ public sealed class InitTests : IDisposable
 
         // The servers' file is also a host list.
         var inventory = $"{folder}/c/ca/inventory.txt";
-        Maps.HostTopology.ReadAgents([], inventory, Assert.Fail)
+        HostTopology
+            .ReadAgents([], inventory, Assert.Fail)
             .ShouldBe(Protocol.InventoryFile.Read(File.ReadAllText(inventory)));
     }
 

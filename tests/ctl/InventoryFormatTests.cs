@@ -1,4 +1,4 @@
-using ClusterRas.Ctl.Maps;
+using ClusterRas.Ctl.Inventory;
 using ClusterRas.Fabric;
 
 namespace ClusterRas.Ctl.Tests;

@@ -1,4 +1,4 @@
-using ClusterRas.Ctl.Commands;
+using ClusterRas.Ctl.Commands.Nodes;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Wire.V1;
 

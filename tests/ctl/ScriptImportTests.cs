@@ -1,5 +1,5 @@
 using System.Text;
-using ClusterRas.Ctl.Maps;
+using ClusterRas.Ctl.TopologyFiles;
 using ClusterRas.Fabric;
 using ClusterRas.Sentry.Settings;
 

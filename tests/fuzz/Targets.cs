@@ -2,7 +2,8 @@ using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using System.Text;
 using ClusterRas.Codec;
-using ClusterRas.Ctl.Maps;
+using ClusterRas.Ctl.Inventory;
+using ClusterRas.Ctl.TopologyFiles;
 using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Fabric;
 using ClusterRas.Local.Sources.Kmsg;
@@ -118,7 +119,11 @@ internal static class Targets
 
         _ = MapFiles.Read([new ReadFile("input", bytes, null)], nodeCountMax: null);
         CheckTopology(
-            Inventory.Read(SourceText.Decode("input", bytes), new InventoryOptions(null, [], null), nodeCountMax: null)
+            HostInventory.Read(
+                SourceText.Decode("input", bytes),
+                new InventoryOptions(null, [], null),
+                nodeCountMax: null
+            )
         );
     }
 

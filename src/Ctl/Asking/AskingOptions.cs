@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.CommandLine;
-using ClusterRas.Ctl.Maps;
+using ClusterRas.Ctl.TopologyFiles;
 using ClusterRas.Fabric;
 
 namespace ClusterRas.Ctl.Asking;

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Text.Json;
 using ClusterRas.Ctl.Asking;
-using ClusterRas.Ctl.Maps;
 using ClusterRas.Ctl.Setup;
 using ClusterRas.Ctl.Text;
+using ClusterRas.Ctl.TopologyFiles;
 using ClusterRas.Evidence.ConmanFiles;
 using ClusterRas.Fabric;
 

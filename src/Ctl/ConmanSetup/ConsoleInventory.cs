@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using ClusterRas.Ctl.Maps;
+using ClusterRas.Ctl.Inventory;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Evidence.ConmanFiles;
 using ClusterRas.Fabric;

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using ClusterRas.Ctl.Asking;
 using ClusterRas.Ctl.Text;
+using ClusterRas.Ctl.TopologyFiles;
 using ClusterRas.Evidence.Doctor;
 using ClusterRas.Fabric;
 using ClusterRas.Wire.V1;
@@ -195,7 +196,7 @@ internal sealed class DoctorCommand(AskingOptions asking, Surroundings surroundi
         if (plan is { Credentials.Node: { } own, Map.Path: var path } && own != first.NodeName)
         {
             // A node's certificate logs in only to its own rasd, which can ask the others.
-            var self = AskingOptions.Find(Maps.MapFiles.LoadToAsk(path, "name it with --topology FILE"), path, own);
+            var self = AskingOptions.Find(MapFiles.LoadToAsk(path, "name it with --topology FILE"), path, own);
             plan = plan with { Doors = [.. self.Dies.Select(die => new Door(own, die.Grpc))] };
         }
 

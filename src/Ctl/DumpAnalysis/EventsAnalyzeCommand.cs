@@ -1,6 +1,7 @@
 using System.CommandLine;
 using ClusterRas.Ctl.Asking;
 using ClusterRas.Ctl.Commands;
+using ClusterRas.Ctl.Commands.Events;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Wire.V1;
 using AttachmentStates = ClusterRas.Protocol.AttachmentStates;

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using ClusterRas.Ctl.Asking;
-using ClusterRas.Ctl.Maps;
 using ClusterRas.Ctl.Text;
+using ClusterRas.Ctl.TopologyFiles;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Fencing;

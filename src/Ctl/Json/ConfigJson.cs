@@ -1,5 +1,5 @@
 using System.Text.Json;
-using ClusterRas.Ctl.Maps;
+using ClusterRas.Ctl.TopologyFiles;
 using ClusterRas.Fabric;
 
 namespace ClusterRas.Ctl.Json;

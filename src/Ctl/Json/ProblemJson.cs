@@ -1,6 +1,6 @@
 using System.Text.Json;
-using ClusterRas.Ctl.Maps;
 using ClusterRas.Ctl.Text;
+using ClusterRas.Ctl.TopologyFiles;
 using ClusterRas.Fabric;
 
 namespace ClusterRas.Ctl.Json;

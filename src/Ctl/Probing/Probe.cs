@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using ClusterRas.Ctl.Asking;
+using ClusterRas.Ctl.TopologyFiles;
 using ClusterRas.Fabric;
 using ClusterRas.Wire.V1;
 using Grpc.Core;
@@ -92,7 +93,7 @@ internal sealed record Probe(Topology Map, ImmutableArray<ProbedNode> Nodes, Imm
     {
         try
         {
-            return (await Maps.LiveMap.OfAsync(reached, stop)).Map;
+            return (await LiveMap.OfAsync(reached, stop)).Map;
         }
         catch (Exception error) when (error is RefusedException or RpcException)
         {

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Completions;
 using ClusterRas.Ctl.Asking;
-using ClusterRas.Ctl.Maps;
+using ClusterRas.Ctl.TopologyFiles;
 
 namespace ClusterRas.Ctl.Reference;
 

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using ClusterRas.Ctl.Inventory;
 using ClusterRas.Fabric;
 using ClusterRas.Security;
 
@@ -31,8 +32,7 @@ internal sealed partial class AgentSetup(IReadOnlyList<string> agents)
         );
 
     /// <summary>Opens the agent port.</summary>
-    public static Topology Enable(Topology servers) =>
-        Maps.HostTopology.With(servers, ClusterOption.AgentPort, AgentPort);
+    public static Topology Enable(Topology servers) => HostTopology.With(servers, ClusterOption.AgentPort, AgentPort);
 
     /// <summary>What was chosen for the operator, and what to consider.</summary>
     public IEnumerable<string> Notes(Topology servers, bool areServersNamed, bool hasEtcd)

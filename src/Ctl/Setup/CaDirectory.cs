@@ -1,7 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using ClusterRas.Ctl.Maps;
+using ClusterRas.Ctl.TopologyFiles;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using ClusterRas.Security;

@@ -1,7 +1,8 @@
 using System.CommandLine;
 using ClusterRas.Ctl.Asking;
 using ClusterRas.Ctl.Commands;
-using ClusterRas.Ctl.Maps;
+using ClusterRas.Ctl.Inventory;
+using ClusterRas.Ctl.TopologyFiles;
 using ClusterRas.Fabric;
 using ClusterRas.Options;
 using ClusterRas.Protocol;

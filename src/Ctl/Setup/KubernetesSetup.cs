@@ -1,6 +1,6 @@
 using System.Globalization;
 using ClusterRas.Ctl.Asking;
-using ClusterRas.Ctl.Maps;
+using ClusterRas.Ctl.Inventory;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 

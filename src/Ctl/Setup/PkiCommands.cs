@@ -1,5 +1,6 @@
 using System.CommandLine;
 using ClusterRas.Ctl.Asking;
+using ClusterRas.Ctl.Commands.Credentials;
 using ClusterRas.Security;
 
 namespace ClusterRas.Ctl.Setup;
@@ -56,7 +57,7 @@ internal sealed class PkiCommands(AskingOptions asking, Surroundings surrounding
                     surroundings.Note($"the token expires at {expires:u}; for a program, choose a longer --lifetime");
                 }
             }),
-            Commands.TokenRevokeCommand.Create(asking, surroundings),
+            TokenRevokeCommand.Create(asking, surroundings),
         };
     }
 

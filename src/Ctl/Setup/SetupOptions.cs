@@ -1,6 +1,6 @@
 using System.CommandLine;
 using ClusterRas.Ctl.Asking;
-using ClusterRas.Ctl.Maps;
+using ClusterRas.Ctl.TopologyFiles;
 using ClusterRas.Security;
 
 namespace ClusterRas.Ctl.Setup;

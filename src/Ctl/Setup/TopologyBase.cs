@@ -1,4 +1,4 @@
-using ClusterRas.Ctl.Maps;
+using ClusterRas.Ctl.TopologyFiles;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 

@@ -1,0 +1,40 @@
+using System.CommandLine;
+using ClusterRas.Ctl.Asking;
+using ClusterRas.Ctl.Commands.Topologies;
+using ClusterRas.Ctl.Json;
+using ClusterRas.Ctl.Text;
+using ClusterRas.Ctl.TopologyFiles;
+using ClusterRas.Fabric;
+using ClusterRas.Options;
+
+namespace ClusterRas.Ctl.Commands.Config;
+
+/// <summary><c>rasctl config check</c>.</summary>
+internal static class ConfigCheckCommand
+{
+    public static Command Create(AskingOptions asking, Surroundings surroundings)
+    {
+        var files = TopologyArguments.Files("Topology, node (rasd.json) and notification files");
+        var limit = TopologyArguments.Limit();
+        var command = new Command("check", "Validate configuration files and check them against each other.")
+        {
+            files,
+            limit,
+        };
+        command.SetAction(parsed =>
+        {
+            var read = NodeFiles.Read(parsed.GetValue(files)!, TopologyArguments.LimitOf(parsed, limit));
+            if (asking.IsJson(parsed))
+            {
+                surroundings.Out.WriteLine(JsonLine.Of(json => ConfigJson.Write(json, read)));
+            }
+            else
+            {
+                ConfigText.Write(Page.On(surroundings), read);
+            }
+
+            return ExitCode.Of(read.Max(file => file.Worst));
+        });
+        return command;
+    }
+}

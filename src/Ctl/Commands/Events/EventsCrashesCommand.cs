@@ -1,0 +1,100 @@
+using System.CommandLine;
+using ClusterRas.Ctl.Asking;
+using ClusterRas.Ctl.Text;
+using ClusterRas.Views;
+using ClusterRas.Wire.V1;
+
+namespace ClusterRas.Ctl.Commands.Events;
+
+/// <summary><c>rasctl events crashes</c>.</summary>
+internal static class EventsCrashesCommand
+{
+    private static readonly TimeSpan Longer = TimeSpan.FromSeconds(15);
+
+    public static Command Create(AskingOptions asking, Surroundings surroundings)
+    {
+        var since = TimeOption.Create("--since", "Only incidents opened at or after this time", surroundings.Clock);
+        var command = new Command(
+            "crashes",
+            "Group incidents by crash signature, most frequent first. Drills do not count."
+        )
+        {
+            since,
+        };
+        command.SetAction(
+            async (parsed, stop) =>
+            {
+                TimeOption.RequireRange(parsed, since, null, surroundings.Clock);
+                using var node = await asking.ConnectToReadAsync(parsed, surroundings, stop);
+                var request = new ListCrashesRequest
+                {
+                    SinceUnixMs = EventsListCommand.Between(parsed.GetValue(since), null).SinceUnixMs,
+                };
+                var (crashes, reply) = (new List<Crash>(), new ListCrashesReply { More = true });
+                while (reply.More)
+                {
+                    request.AfterSignature = crashes.LastOrDefault()?.Signature ?? "";
+                    reply = await node.ReadAsync(
+                        node.Cluster.ListCrashesAsync,
+                        request,
+                        ReachedNode.CheckCluster,
+                        stop,
+                        Longer
+                    );
+                    crashes.AddRange(reply.Crashes);
+                }
+
+                surroundings.Warn(reply.Warnings);
+                var groups = crashes.OrderByDescending(crash => (crash.Group.Count, crash.Group.Incidents[0])).ToList();
+                if (asking.IsJson(parsed))
+                {
+                    await surroundings.Out.WriteLineAsync(Json(groups, reply.Warnings), CancellationToken.None);
+                }
+                else
+                {
+                    Write(Page.On(surroundings), groups);
+                }
+
+                return ExitCode.Done;
+            }
+        );
+        return command;
+    }
+
+    private static string Json(List<Crash> groups, IList<string> warnings) =>
+        JsonLine.Of(json =>
+        {
+            json.WordList("warnings", warnings);
+            json.List("crashes", groups, static (to, crash) =>
+            {
+                to.WriteString("signature", crash.Signature);
+                to.Word("cause", crash.Cause);
+                TriageJson.WriteIssue(to, crash.KnownIssue, crash.Issue);
+                EvidenceJson.Write(to, crash.Group);
+            });
+        });
+
+    private static void Write(Page page, List<Crash> groups)
+    {
+        if (groups.Count == 0)
+        {
+            page.Line("no incident has a crash signature");
+            return;
+        }
+
+        var sheet = new Sheet("SIGNATURE", "COUNT", "NODES", "LAST ID", "LAST SEEN", "CAUSE");
+        foreach (var crash in groups)
+        {
+            sheet.Add(
+                Printable.Of(crash.Signature),
+                $"{crash.Group.Count}",
+                Printable.Of(NodeNames.Join(",", crash.Group.NodeNames)),
+                $"{crash.Group.Incidents[0]}",
+                crash.HasLastUnixMs ? Spans.Time(crash.LastUnixMs) : "",
+                IssueText.WithCause(crash.Cause, TriageView.StateOf(crash.Issue, crash.KnownIssue), crash.KnownIssue)
+            );
+        }
+
+        page.Table(sheet);
+    }
+}

@@ -1,0 +1,92 @@
+using System.CommandLine;
+using ClusterRas.Ctl.Asking;
+using ClusterRas.Ctl.Commands.Events;
+using ClusterRas.Ctl.Text;
+using ClusterRas.Views;
+using ClusterRas.Wire.V1;
+
+namespace ClusterRas.Ctl.Commands.Monitoring;
+
+/// <summary><c>rasctl audit</c>.</summary>
+internal static class AuditCommand
+{
+    private const int CountDefault = 100;
+    private const int PageCountMax = 1000;
+
+    public static Command Create(AskingOptions asking, Surroundings surroundings)
+    {
+        var count = WholeNumber.Option("--count", "N", 1, EventsListCommand.CountMax);
+        count.Description = $"Maximum number of entries. Default: {CountDefault}";
+        var search = new Option<string?>("--search")
+        {
+            Description = "Only entries that match all these words: parts of names, labels, actions or reasons",
+            HelpName = "WORDS",
+        };
+        var command = new Command("audit", "List operator actions, newest first.") { search, count };
+        command.SetAction(
+            async (parsed, stop) =>
+            {
+                using var asked = await asking.ConnectToReadAsync(parsed, surroundings, stop);
+                var request = new ListActsRequest { Search = parsed.GetValue(search) ?? "" };
+                var reply = await ListAsync(asked, request, parsed.GetValue(count) ?? CountDefault, stop);
+                surroundings.Warn(reply.Warnings);
+                if (asking.IsJson(parsed))
+                {
+                    await surroundings.Out.WriteLineAsync(AuditJson.Of(asked.Name, reply), CancellationToken.None);
+                }
+                else
+                {
+                    Page.On(surroundings).Table(Table(reply));
+                    if (reply.More)
+                    {
+                        surroundings.Note($"showing the newest {reply.Acts.Count}; use --count N for more.");
+                    }
+                }
+
+                return ExitCode.Done;
+            }
+        );
+        return command;
+    }
+
+    private static async Task<ListActsReply> ListAsync(
+        ReachedNode asked,
+        ListActsRequest request,
+        int wanted,
+        CancellationToken stop
+    )
+    {
+        var acts = new List<Act>();
+        while (true)
+        {
+            request.Count = (uint)Math.Min(wanted - acts.Count, PageCountMax);
+            var page = await asked.ReadAsync(asked.Cluster.ListActsAsync, request, ReachedNode.CheckCluster, stop);
+            acts.AddRange(page.Acts);
+            if (page.NextBefore == 0 || acts.Count >= wanted)
+            {
+                page.Acts.Clear();
+                page.Acts.Add(acts);
+                return page;
+            }
+
+            request.Before = page.NextBefore;
+        }
+    }
+
+    private static Sheet Table(ListActsReply reply)
+    {
+        var sheet = new Sheet("ENTRY", "TIME", "BY", "ACTION", "WHY");
+        foreach (var act in reply.Acts)
+        {
+            sheet.Add(
+                $"{act.LogIndex}",
+                act.HasSaidUnixMs ? Spans.Time(act.SaidUnixMs) : "",
+                Printable.Of(act.By),
+                Printable.Of(ActText.Sentence(act)),
+                Printable.Of(act.Why)
+            );
+        }
+
+        return sheet;
+    }
+}

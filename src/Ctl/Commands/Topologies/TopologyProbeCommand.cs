@@ -1,0 +1,50 @@
+using System.CommandLine;
+using ClusterRas.Ctl.Asking;
+using ClusterRas.Ctl.Json;
+using ClusterRas.Ctl.Probing;
+using ClusterRas.Ctl.Text;
+using ClusterRas.Ctl.TopologyFiles;
+
+namespace ClusterRas.Ctl.Commands.Topologies;
+
+/// <summary><c>rasctl topology probe</c>.</summary>
+internal static class TopologyProbeCommand
+{
+    public static Command Create(AskingOptions asking, Surroundings surroundings)
+    {
+        var file = new Argument<string?>("FILE")
+        {
+            Description = "A topology file. Default: as for --topology",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var command = new Command("probe", "Check every node and link against a topology.") { file };
+        command.SetAction(
+            async (parsed, stop) =>
+            {
+                var path = parsed.GetValue(file) ?? asking.MapPath(parsed, surroundings);
+                var map = MapFiles.Load(path, surroundings);
+                var probe = await Probe.RunAsync(
+                    map,
+                    path,
+                    asking.Within(parsed),
+                    asking.Credentials(parsed, surroundings, map.Cluster),
+                    stop
+                );
+                if (asking.IsJson(parsed))
+                {
+                    await surroundings.Out.WriteLineAsync(
+                        JsonLine.Of(json => ProbeJson.Write(json, probe)),
+                        CancellationToken.None
+                    );
+                }
+                else
+                {
+                    ProbeText.Write(Page.On(surroundings), probe);
+                }
+
+                return probe.IsAsPlanned ? ExitCode.Done : ExitCode.Refused;
+            }
+        );
+        return command;
+    }
+}

@@ -1,0 +1,153 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using ClusterRas.Ctl.Text;
+using ClusterRas.Fabric;
+using ClusterRas.Options;
+
+namespace ClusterRas.Ctl.TopologyFiles;
+
+/// <summary>A checked file: a map, the file of a node, or one of channels.</summary>
+/// <param name="Path">As it was given.</param>
+/// <param name="Is">What it turned out to be, in a word or two.</param>
+/// <param name="Problems">In the order of its text.</param>
+internal sealed record CheckedFile(string Path, string Is, ImmutableArray<TopologyProblem> Problems)
+{
+    /// <summary>What it is, for text output; <see cref="Is"/> is a JSON value and keeps its wording.</summary>
+    public string Description { get; init; } = Is;
+
+    /// <summary>Null: nothing is wrong.</summary>
+    public TopologySeverity? Worst => Problems.IsEmpty ? null : Problems.Max(problem => problem.Severity);
+}
+
+/// <summary>Files of nodes, beside the maps that they are of.</summary>
+internal static class NodeFiles
+{
+    /// <summary>Each file by itself; and a node's file against the only map that is given, or the map that it names.</summary>
+    public static List<CheckedFile> Read(IReadOnlyList<string> paths, int? nodeCountMax)
+    {
+        var isRules = paths
+            .Select(ReadFile.Of)
+            .ToLookup(file => file.Problem is null && SiteRuleFile.IsRuleFile(file.Bytes));
+        var isChannels = isRules[false]
+            .ToLookup(file => file.Problem is null && NotificationFileReader.IsNotificationFile(file.Bytes));
+        var isAgent = isChannels[false]
+            .ToLookup(file => file.Problem is null && NodeFileReader.IsAgentFile(file.Bytes));
+        var isNode = isAgent[false].ToLookup(file => file.Problem is null && NodeFileReader.IsNodeFile(file.Bytes));
+        var read = MapFiles.Read([.. isNode[false]], nodeCountMax);
+        var given = read.Select(map => map.Reading).OfType<TopologyReading.Accepted>().ToList();
+        var mapPath = read.Count == 1 && given.Count == 1 ? read[0].Paths[0] : null;
+        return
+        [
+            .. read.Select(map => new CheckedFile(string.Join(' ', map.Paths), Words(map.Reading), map.Reading.All)
+            {
+                Description = map.Reading is TopologyReading.Accepted { Topology: var topology }
+                    ? $"topology {topology}"
+                    : "not loaded",
+            }),
+            .. isNode[true]
+                .Select(node =>
+                    Check(node.Path, node.Bytes, mapPath, mapPath is null ? null : given[0].Topology, paths)
+                ),
+            .. isAgent[true].Select(agent => CheckAgent(agent.Path, agent.Bytes, paths)),
+            .. isChannels[true].Select(channels => Check(channels.Path, channels.Bytes)),
+            .. isRules[true]
+                .Select(rules => new CheckedFile(
+                    rules.Path,
+                    "kernel log rules",
+                    SiteRuleFile.Read(rules.Bytes, rules.Path).Problems
+                )),
+        ];
+    }
+
+    private static CheckedFile CheckAgent(string path, byte[] bytes, IReadOnlyList<string> given) =>
+        new(
+            path,
+            "agent file",
+            ProblemsOf(RasdSettings.Read(new(IsAgent: true, path) { Content = bytes }), path, given)
+        );
+
+    private static CheckedFile Check(string path, byte[] bytes)
+    {
+        var (file, problems) = NotificationFileReader.Read(bytes, path);
+        var count = file.Channels.Length;
+        return new CheckedFile(
+            path,
+            string.Create(CultureInfo.InvariantCulture, $"notifications, {count} channel{(count == 1 ? "" : "s")}"),
+            [.. problems.OrderBy(one => (one.Line, one.Column))]
+        );
+    }
+
+    private static CheckedFile Check(
+        string path,
+        byte[] bytes,
+        string? mapPath,
+        Topology? map,
+        IReadOnlyList<string> given
+    )
+    {
+        var input = new OptionInput(IsAgent: false, path) { Content = bytes };
+        var settings = RasdSettings.Read(map is null ? input : input with { Topology = (map, mapPath!) });
+        var description = "node file, not checked against a topology";
+        var what = "a node's file, held against no map";
+        mapPath = settings.TopologyPath;
+        if (settings.Topology is not null)
+        {
+            what = $"a node's file, held against {mapPath}";
+            description = $"node file, checked against {mapPath}";
+        }
+        else if (mapPath is not null && !Path.Exists(mapPath))
+        {
+            what += $": {Printable.Of(mapPath)} is not here";
+            description += $": {mapPath} not found";
+        }
+        else if (mapPath is not null && !IsAmong(given, mapPath))
+        {
+            settings.Values.Problems.Add(
+                OfWrongMap(settings.Values.PlaceOf(CoreOptions.Topology), mapPath, settings.TopologyProblems)
+            );
+        }
+
+        return new CheckedFile(path, what, ProblemsOf(settings, path, given)) { Description = description };
+    }
+
+    /// <summary>Without those of other files that are checked anyway.</summary>
+    private static ImmutableArray<TopologyProblem> ProblemsOf(
+        RasdSettings settings,
+        string path,
+        IReadOnlyList<string> given
+    )
+    {
+        if (settings.Values.IsFileIntact)
+        {
+            MachineChecks.Preview(settings);
+        }
+
+        return
+        [
+            .. settings
+                .Values.Problems.Concat(settings.Warnings)
+                .Where(one => one.Path == path || !IsAmong(given, one.Path))
+                .OrderBy(one => one.Path != path)
+                .ThenBy(one => one.Line)
+                .ThenBy(one => one.Column),
+        ];
+    }
+
+    private static bool IsAmong(IReadOnlyList<string> paths, string path) =>
+        paths.Any(other => Path.Exists(other) && Path.GetFullPath(other) == Path.GetFullPath(path));
+
+    // Its own problems are told by a check of it: here it is one.
+    private static TopologyProblem OfWrongMap(Place at, string mapPath, ImmutableArray<TopologyProblem> problems) =>
+        at.Text.Problem(
+            at.Offset,
+            problems[0].Code == TopologyProblemCode.Unreadable
+                ? TopologyProblemCode.Unreadable
+                : TopologyProblemCode.Option,
+            $"topology {Spelling.Shown(Path.GetFileName(mapPath))}: {ProblemText.Counted(problems)}, the first: {problems[0].Found}",
+            "a valid topology",
+            $"for details run: rasctl topology check {mapPath}"
+        );
+
+    private static string Words(TopologyReading reading) =>
+        reading is TopologyReading.Accepted { Topology: var map } ? $"the map {map}" : "no map";
+}
