@@ -372,8 +372,8 @@ quick_daemon_tests=('*.PanicTests')
 
 in_scope() {
     case $scope:$1 in
-        all:* | *.Daemon.Tests | rest:*.Master.Tests | long:*.Browser.Tests | long:*.Simulation.Tests) ;;
-        *.Simulation.Tests | *.Transport.Tests | *.Browser.Tests) [ "$scope" = rest ] ;;
+        all:* | *.Daemon.Tests | rest:*.Storage.Tests | long:*.Browser.Tests | long:*.Simulator.Tests) ;;
+        *.Simulator.Tests | *.Codec.Tests | *.Transport.Tests | *.Browser.Tests) [ "$scope" = rest ] ;;
         *) [ "$scope" = quick ] ;;
     esac
 }
@@ -383,12 +383,12 @@ filter_of() {
     case $scope:$1 in
         quick:*.Daemon.Tests) printf '%s\n' --filter-class "${quick_daemon_tests[@]}" ;;
         rest:*.Daemon.Tests) printf '%s\n' --filter-not-class "${quick_daemon_tests[@]}" --filter-not-trait Long=only ;;
-        quick:*.Master.Tests) printf '%s\n' --filter-not-namespace '*.Crash' ;;
-        rest:*.Master.Tests) printf '%s\n' --filter-namespace '*.Crash' ;;
+        quick:*.Storage.Tests) printf '%s\n' --filter-not-namespace '*.Crash' ;;
+        rest:*.Storage.Tests) printf '%s\n' --filter-namespace '*.Crash' ;;
         upgrade:*) printf '%s\n' --explicit only --parallel none ;;
         last-upgrade:*) printf '%s\n' --explicit only --parallel none --filter-method '*.AgentUpgradeTests.*' '*.MixedWithTheLastRelease_*' ;;
         long:*.Daemon.Tests) printf '%s\n' --filter-trait Long=only Long=also ;;
-        long:*.Simulation.Tests) printf '%s\n' --filter-class '*.SeedTests' ;;
+        long:*.Simulator.Tests) printf '%s\n' --filter-class '*.SeedTests' ;;
         long:*.Browser.Tests) printf '%s\n' --explicit only ;;
     esac
 }
@@ -400,7 +400,7 @@ run_tests() {
     reports=$(mktemp -d "$root/artifacts/test.XXXXXX")
     for name in "${selected[@]}"; do
         case $name in
-            *.Fabric.Tests | *.Protocol.Tests | *.Simulation.Tests) clockless+=("$name") ;;
+            *.Fabric.Tests | *.Protocol.Tests | *.Simulator.Tests) clockless+=("$name") ;;
             *.Daemon.Tests | *.Browser.Tests) of_daemons+=("$name") ;;
             *) others+=("$name") ;;
         esac
@@ -593,7 +593,7 @@ case $verb in
         build && DOTNET_GCgen0size=0xC000000 DOTNET_ReadyToRun=0 exec "$(program ClusterRas.Simulator)" "$@" ;;
     reach)
         find_sqlite
-        build && exec tests/simulation/reach/run "$@" ;;
+        build && exec tests/simulator-tests/reach/run "$@" ;;
     mutants)
         build && exec "$(program ClusterRas.Mutants)" "$@" ;;
     bench)

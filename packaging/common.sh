@@ -7,7 +7,7 @@ umask 022
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 me=${0##*/}
 # shellcheck source=/dev/null
-. "$root/tests/beds/stage.sh"
+. "$root/tests/harness/stage.sh"
 version=$(sed -n 's|.*<Version>\(.*\)</Version>.*|\1|p' "$root/Directory.Build.props")
 scratch=$(mktemp -d)
 trap 'rm -rf -- "$scratch"' EXIT

@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
-using ClusterRas.Beds.History;
 using ClusterRas.Fabric;
+using ClusterRas.Harness.History;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.ArchiveBench;

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using ClusterRas.Beds.History;
+using ClusterRas.Harness.History;
 using ClusterRas.Protocol;
 using ClusterRas.Storage;
 using ClusterRas.Storage.Archive;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using ClusterRas.Beds.History;
 using ClusterRas.Daemon.Tests;
+using ClusterRas.Harness.History;
 using Microsoft.Playwright;
 
 namespace ClusterRas.Browser.Tests;

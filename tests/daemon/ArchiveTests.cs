@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
-using ClusterRas.Beds.History;
 using ClusterRas.Fabric;
+using ClusterRas.Harness.History;
 using Grpc.Core;
 
 namespace ClusterRas.Daemon.Tests;

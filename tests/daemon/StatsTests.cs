@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Net;
 using System.Text.Json.Nodes;
-using ClusterRas.Beds.History;
 using ClusterRas.Fabric;
+using ClusterRas.Harness.History;
 using Microsoft.Data.Sqlite;
 
 namespace ClusterRas.Daemon.Tests;

@@ -21,7 +21,7 @@ namespace ClusterRas.Node.Tests;
 /// <summary>Files and datagrams that release 0.3.0 wrote; see tests/fixtures/README.md.</summary>
 public sealed class ReleaseFormatTests
 {
-    private static readonly string Fixture = Path.Combine(Beds.Core.Programs.Root, "tests/fixtures/0.3.0");
+    private static readonly string Fixture = Path.Combine(Harness.Core.Programs.Root, "tests/fixtures/0.3.0");
     private static readonly JsonNode Datagrams = JsonNode.Parse(File.ReadAllText(Written("datagrams.json")))!;
     private static readonly ImmutableArray<byte> ClusterKey = [.. Bytes(Datagrams["cluster_key"])];
     private static readonly ClusterId Cluster = new(new UInt128(0x8cfb682b016dfdcb, 0x9f40a8ac17c3c4f1));

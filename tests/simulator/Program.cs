@@ -40,7 +40,7 @@ static int Replay(ulong seed, Arguments arguments)
 
 static int PlayScenario(string name)
 {
-    var path = File.Exists(name) ? name : Path.Combine("tests", "simulation", "scenarios", name + ".txt");
+    var path = File.Exists(name) ? name : Path.Combine("tests", "simulator-tests", "scenarios", name + ".txt");
     if (!File.Exists(path))
     {
         Console.Error.WriteLine($"there is no file {name}, and no scenario of that name: {path}");

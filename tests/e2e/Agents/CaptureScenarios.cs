@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using ClusterRas.Beds.Agents;
 using ClusterRas.E2e.Fixture;
 using ClusterRas.E2e.Kdump;
 using ClusterRas.E2e.Panic;
+using ClusterRas.Harness.Agents;
 using static ClusterRas.E2e.Agents.EvidenceScenario;
 
 namespace ClusterRas.E2e.Agents;

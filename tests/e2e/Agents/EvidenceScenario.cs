@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using ClusterRas.Beds.Agents;
 using ClusterRas.E2e.Fixture;
+using ClusterRas.Harness.Agents;
 
 namespace ClusterRas.E2e.Agents;
 

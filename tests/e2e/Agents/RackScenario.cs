@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Text.Json;
-using ClusterRas.Beds.Agents;
 using ClusterRas.E2e.Fixture;
+using ClusterRas.Harness.Agents;
 
 namespace ClusterRas.E2e.Agents;
 

@@ -3,8 +3,8 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
-using ClusterRas.Beds.Agents;
 using ClusterRas.E2e.Fixture;
+using ClusterRas.Harness.Agents;
 
 namespace ClusterRas.E2e.Agents;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using ClusterRas.Beds.Agents;
 using ClusterRas.E2e.Fixture;
+using ClusterRas.Harness.Agents;
 
 namespace ClusterRas.E2e.Agents;
 

@@ -1,5 +1,5 @@
-using ClusterRas.Beds.Agents;
 using ClusterRas.E2e.Fixture;
+using ClusterRas.Harness.Agents;
 
 namespace ClusterRas.E2e.Agents;
 

@@ -254,7 +254,7 @@ public sealed class HandlerRosterTests : IDisposable
     [Fact]
     public async Task Start_OfAProgramThatLeavesSomethingRunning_LetsItSpeakToItsEnd()
     {
-        using var folder = new TestFolder();
+        using var folder = new TempFolder();
         var (answered, spoken) = (Path.Combine(folder.Path, "answered"), Path.Combine(folder.Path, "spoken"));
 
         // More than a pipe holds: it is read, and not only left open.

@@ -1,4 +1,4 @@
-using ClusterRas.Beds.History;
+using ClusterRas.Harness.History;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Node.Tests;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
-using ClusterRas.Beds.Core;
 using ClusterRas.Etcd;
+using ClusterRas.Harness.Core;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;

@@ -1,6 +1,6 @@
-using ClusterRas.Beds.Core;
 using ClusterRas.Etcd;
 using ClusterRas.Etcd.Fleet;
+using ClusterRas.Harness.Core;
 using Google.Protobuf;
 
 namespace ClusterRas.Node.Tests.Fleet;

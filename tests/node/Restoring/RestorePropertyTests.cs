@@ -1,5 +1,5 @@
-using ClusterRas.Beds.History;
 using ClusterRas.Fabric;
+using ClusterRas.Harness.History;
 using ClusterRas.Master.Notifications;
 using ClusterRas.Node.Archive;
 using ClusterRas.Node.Schedulers;
@@ -44,7 +44,8 @@ public sealed class RestorePropertyTests
 
         private IncidentBook State => server.Status.Book;
 
-        private IScheduler Scheduler => model.Adapt((arguments, input, _) => Task.FromResult(model.Run(arguments, input)));
+        private IScheduler Scheduler =>
+            model.Adapt((arguments, input, _) => Task.FromResult(model.Run(arguments, input)));
 
         private string Story => string.Join(", ", history);
 
@@ -68,7 +69,9 @@ public sealed class RestorePropertyTests
             AcceptLoss();
             Array.ForEach(Names, Report);
             Array.ForEach(Names, Release);
-            (await ControlAsync()).LostMarks.ToList().ForEach(mark => model.RunByHand(mark.Command(isSlurm ? "slurm" : "kubernetes")));
+            (await ControlAsync())
+                .LostMarks.ToList()
+                .ForEach(mark => model.RunByHand(mark.Command(isSlurm ? "slurm" : "kubernetes")));
             await ControlAsync();
             model.Nodes.ShouldAllBe(node => node.TakesWork, Story);
         }
@@ -165,7 +168,10 @@ public sealed class RestorePropertyTests
                 server.Ask(new EntryPayload.AgentJoinRequested(name, [address], host, boot, default, null, "01"));
             }
 
-            var fault = new Condition("gpu-failed", "", ConditionSeverity.Critical, "Xid 79", ConditionClearing.Reboot) { Boot = boot };
+            var fault = new Condition("gpu-failed", "", ConditionSeverity.Critical, "Xid 79", ConditionClearing.Reboot)
+            {
+                Boot = boot,
+            };
             var isShown = State.Conditions.ActiveOf(IdOf(name)).Any(one => one.Condition.Key == fault.Key);
             if (faulty.Contains(name) != isShown)
             {
@@ -178,7 +184,11 @@ public sealed class RestorePropertyTests
             var token = NewToken();
             revoked.Add((token, new(server.UnixMs - 1)));
             var byName = random.Next(2) == 0;
-            server.Order(byName ? OrderKind.RevokeHolder : OrderKind.RevokeSerial, [], byName ? token.Name : token.Serial);
+            server.Order(
+                byName ? OrderKind.RevokeHolder : OrderKind.RevokeSerial,
+                [],
+                byName ? token.Name : token.Serial
+            );
         }
 
         private Credential NewToken() =>
@@ -245,10 +255,15 @@ public sealed class RestorePropertyTests
             var snapshot = SchedulerView.Of(status, new(TimeProvider.System), null, server.UnixMs, archived);
             snapshot = snapshot with
             {
-                Nodes = [.. snapshot.Nodes.Select(node => node with { Presence = Presence.Running, AwaitedChecks = null })],
+                Nodes =
+                [
+                    .. snapshot.Nodes.Select(node => node with { Presence = Presence.Running, AwaitedChecks = null }),
+                ],
             };
 
-            var held = Names.Where(name => !NodeOf(name).TakesWork && (quarantined.Contains(name) || faulty.Contains(name))).ToList();
+            var held = Names
+                .Where(name => !NodeOf(name).TakesWork && (quarantined.Contains(name) || faulty.Contains(name)))
+                .ToList();
             var plan = Planner.Make(snapshot, listed, Settings);
             foreach (var step in plan.Steps.Where(step => step.Kind is StepKind.Drain or StepKind.Release))
             {

@@ -344,7 +344,7 @@ public sealed class SchedulerTests : IDisposable
     public void TheSettingsOfRelease030_AreAllRead()
     {
         var read = SchedulerSettings.Read(
-            Path.Combine(Beds.Core.Programs.Root, "tests/fixtures/0.3.0/schedulers.json")
+            Path.Combine(Harness.Core.Programs.Root, "tests/fixtures/0.3.0/schedulers.json")
         );
 
         (read.Drain, read.DrainMaxPercent, read.CheckTimeout.TotalSeconds, read.MaxAge.TotalSeconds).ShouldBe(

@@ -1,5 +1,5 @@
-using ClusterRas.Beds.History;
 using ClusterRas.Fabric;
+using ClusterRas.Harness.History;
 using ClusterRas.Node.Stats;
 using ClusterRas.Protocol;
 using ClusterRas.Storage.Archive;
@@ -226,7 +226,7 @@ public sealed class HistoryTests : IDisposable
     public void HistoryFileOfFormat1_IsTakenOver()
     {
         var path = Path.Combine(server.Folder, "history.db");
-        File.Copy(Path.Combine(Beds.Core.Programs.Root, "tests/fixtures/history-1.db"), path);
+        File.Copy(Path.Combine(Harness.Core.Programs.Root, "tests/fixtures/history-1.db"), path);
         server.Commit(log.Entries.Take(1));
 
         server.CatchUp();
@@ -247,7 +247,7 @@ public sealed class HistoryTests : IDisposable
     public void OutagesThatOnlyTheHistoryFileHas_BecomeIncidents()
     {
         var path = Path.Combine(server.Folder, "history.db");
-        File.Copy(Path.Combine(Beds.Core.Programs.Root, "tests/fixtures/history-1.db"), path);
+        File.Copy(Path.Combine(Harness.Core.Programs.Root, "tests/fixtures/history-1.db"), path);
         server.Compact([.. log.Entries.Take(2), new(new(909), new(1), new EntryPayload.NoOp())]);
 
         server.CatchUp();

@@ -1,6 +1,6 @@
 namespace ClusterRas.Mutants.Planted;
 
-/// <summary>A patch of <c>tests/simulation/bugs</c>, as the script there has laid it out.</summary>
+/// <summary>A patch of <c>tests/simulator-tests/bugs</c>, as the script there has laid it out.</summary>
 /// <param name="Folder">Has the files that the patch changes below <c>src/Protocol</c>, and takes what becomes of it.</param>
 internal sealed record PlantedBug(string Folder)
 {

@@ -1,0 +1,80 @@
+namespace ClusterRas.Storage.Tests.Crash;
+
+/// <summary>The power may go at any point: what was told as persisted is there, and the rest is a whole number of writes.</summary>
+public sealed class LedgerCrashTests(ITestOutputHelper output)
+{
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Ledger_PowerGoesAtAnyPoint_HoldsAllThatWasToldAndNoPartOfAWrite(bool batches)
+    {
+        var check = Check(
+            story =>
+            {
+                story.Live(batches ? 40 : 18);
+                story.Live(7);
+                story.Disk.Operations.Any(IsJournalWrite).ShouldBe(batches);
+            },
+            batches
+        );
+
+        check.Findings.ShouldBeEmpty();
+        check.ImageCount.ShouldBeGreaterThan(500);
+    }
+
+    [Fact]
+    public void Ledger_PowerGoesWhileTheWriteAheadLogIsCutBack_HoldsAllThatWasTold()
+    {
+        const int PointsAround = 30;
+        var seed = CrashSeed.Draw(output);
+        using var story = new CrashStory(seed);
+        story.Live(100, readsFor: 70);
+        story.Failure.ShouldBeNull();
+        var operations = story.Disk.Operations.ToList();
+        var cut = operations.FindIndex(static one =>
+            one is DiskOperation.Truncated { File: "ledger.db-wal", Size: > 0 }
+        );
+        cut.ShouldBePositive();
+
+        var check = new CrashCheck(seed, story.DiskId);
+        check.Run([.. operations.Take(cut + PointsAround)], from: cut - PointsAround);
+        check.Findings.ShouldBeEmpty();
+        check.ImageCount.ShouldBeGreaterThan(PointsAround);
+    }
+
+    /// <summary>Each of the three fsyncs carries a promise of its own.</summary>
+    /// <param name="hows">Some of a file's pages may have reached the disk all the same: which are left decides how it is broken.</param>
+    [Theory]
+    [InlineData("ledger.db-wal", "it holds no state after any of the writes", "database disk image is malformed")]
+    [InlineData("ledger.mark", "one of them was replaced")]
+    [InlineData("ledger.db", "another disk")]
+    public void Ledger_FsyncLies_IsFoundByTheCheck(string file, params string[] hows)
+    {
+        var check = Check(story =>
+        {
+            story.Live(5);
+            story.Disk.LiesAbout = file;
+            story.Live(45);
+        });
+
+        check.Findings.ShouldNotBeEmpty();
+        hows.ShouldContain(how => check.Findings[0].Contains(how, StringComparison.Ordinal));
+    }
+
+    private static bool IsJournalWrite(DiskOperation operation) =>
+        operation is DiskOperation.Written { File: "ledger.mark", Offset: >= 2 * 4096 };
+
+    private CrashCheck Check(Action<CrashStory> live, bool batches = false)
+    {
+        var seed = CrashSeed.Draw(output);
+        using var story = new CrashStory(seed, batches);
+        live(story);
+        story.Failure.ShouldBeNull();
+        var operations = story.Disk.Operations;
+        var check = new CrashCheck(seed, story.DiskId, batches);
+        check.Run(operations);
+        output.WriteLine($"{operations.Count} operations, {check.ImageCount} crash images");
+        check.Findings.ForEach(output.WriteLine);
+        return check;
+    }
+}
