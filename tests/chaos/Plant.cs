@@ -46,7 +46,7 @@ internal sealed record Plant(string Kind, Machine Machine, LifeName Life)
                 create: false,
                 TimeSpan.FromSeconds(5)
             );
-            new StoryTable(archive, new()).Delete(id);
+            new StoryTable(archive, new(archive)).Delete(id);
         }
 
         return plant;

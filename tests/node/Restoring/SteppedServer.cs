@@ -134,13 +134,23 @@ internal sealed class SteppedServer : IDisposable
 
         var whole = log.Whole(write);
         var uploaded = (StoreEvent.Uploaded)store.Upload(whole);
-        var head = new StoreHead(state.HardState.Cluster, 1, whole.LastTerm, whole.LastIndex) { Snapshot = uploaded.Snapshot };
+        var head = new StoreHead(state.HardState.Cluster, 1, whole.LastTerm, whole.LastIndex)
+        {
+            Snapshot = uploaded.Snapshot,
+        };
         store.Swap(new(null, head, []));
     }
 
     private void Start()
     {
-        var opening = Ledger.Open(new() { Folder = Folder, QueuedMax = int.MaxValue, Archive = new() });
+        var opening = Ledger.Open(
+            new()
+            {
+                Folder = Folder,
+                QueuedMax = int.MaxValue,
+                Archive = new(),
+            }
+        );
         (ledger, Archive) = (opening.Ledger, new(Folder));
         ledger.Start(new(_ => { }, _ => { }, _ => { }));
         var self = new NodeIdentity(new(0), new(new(1), 1), ++serial) { UsesStore = usesEtcd };
