@@ -13,11 +13,11 @@ internal sealed class DeathSteps(Stage stage, IncidentEverywhere incidents)
     public async Task PanicAsync(Machine victim, Machine asked)
     {
         stage.Timeline.Step(3, $"{victim.Name} panics");
-        var words = new LastWords(stage, victim, EventWords.Panic);
-        await words.ArmAsync(asked);
+        var reports = new FailureReports(stage, victim, SampleEvent.Panic);
+        await reports.ArmAsync(asked);
         await victim.DieAsync();
-        await words.TellAsync(WitnessesOf(victim));
-        await incidents.OpenAsync(victim, EventWords.Panic, words.LastAckAt);
+        await reports.TellAsync(WitnessesOf(victim));
+        await incidents.OpenAsync(victim, SampleEvent.Panic, reports.LastAckAt);
         await ReturnAsync(victim, asked);
     }
 
@@ -25,11 +25,11 @@ internal sealed class DeathSteps(Stage stage, IncidentEverywhere incidents)
     public async Task MasterPanicAsync(Machine master, long term, Machine asked)
     {
         stage.Timeline.Step(4, $"The master, {master.Name}, panics");
-        var words = new LastWords(stage, master, EventWords.Panic);
-        await words.ArmAsync(asked);
+        var reports = new FailureReports(stage, master, SampleEvent.Panic);
+        await reports.ArmAsync(asked);
         var died = Stopwatch.GetTimestamp();
         await master.DieAsync();
-        var telling = words.TellAsync(WitnessesOf(master));
+        var telling = reports.TellAsync(WitnessesOf(master));
         var view = await stage.UntilAsync(
             "a new master",
             NewMasterWithin,
@@ -45,13 +45,13 @@ internal sealed class DeathSteps(Stage stage, IncidentEverywhere incidents)
         );
         await telling;
         stage.Timeline.More(
-            $"from {master.Name}'s panic to the last ack: {Seconds.Of(Stopwatch.GetElapsedTime(died, words.LastAckAt))}"
+            $"from {master.Name}'s panic to the last ack: {Seconds.Of(Stopwatch.GetElapsedTime(died, reports.LastAckAt))}"
         );
         stage.Expectations.State(
             view.Term > term,
             $"{view.Master} replaced {master.Name} in a higher term: {term} -> {view.Term}"
         );
-        await incidents.OpenAsync(master, EventWords.Panic, words.LastAckAt);
+        await incidents.OpenAsync(master, SampleEvent.Panic, reports.LastAckAt);
         await ReturnAsync(master, asked);
     }
 
@@ -59,10 +59,10 @@ internal sealed class DeathSteps(Stage stage, IncidentEverywhere incidents)
     public async Task RebootAsync(Machine victim, Machine asked)
     {
         stage.Timeline.Step(5, $"{victim.Name} reboots cleanly");
-        var words = new LastWords(stage, victim, EventWords.Reboot);
-        await words.ArmAsync(asked);
-        await words.TellAsync(WitnessesOf(victim));
-        await incidents.OpenAsync(victim, EventWords.Reboot, words.LastAckAt);
+        var reports = new FailureReports(stage, victim, SampleEvent.Reboot);
+        await reports.ArmAsync(asked);
+        await reports.TellAsync(WitnessesOf(victim));
+        await incidents.OpenAsync(victim, SampleEvent.Reboot, reports.LastAckAt);
         var took = await victim.StopAsync(StopWithin);
         stage.Expectations.State(
             took is not null,

@@ -11,14 +11,14 @@ internal sealed record DemoOptions
     /// <summary>Keep the cluster up when the story is told.</summary>
     public bool Stay { get; private init; }
 
-    /// <summary>True: <see cref="LoopbackBed"/>. False: <see cref="NamespaceBed"/>.</summary>
+    /// <summary>True: <see cref="LoopbackFixture"/>. False: <see cref="NamespaceFixture"/>.</summary>
     public bool IsLoopback { get; private init; }
 
     /// <summary>Why there are no namespaces; empty with namespaces.</summary>
-    public string BedReason { get; private init; } = "";
+    public string FixtureReason { get; private init; } = "";
 
     /// <summary>Native wires beside gRPC, as for <c>--wires</c>, or "mix"; empty: gRPC alone.</summary>
-    public string Wires { get; private init; } = "";
+    public string Transports { get; private init; } = "";
 
     /// <summary>The folder of the native wires' libraries.</summary>
     public string Libraries { get; private init; } = "";
@@ -44,10 +44,10 @@ internal sealed record DemoOptions
             {
                 "--stay" => options with { Stay = true },
                 "--nodes" => options with { Nodes = int.Parse(Value(), CultureInfo.InvariantCulture) },
-                "--wires" => options with { Wires = Value() },
+                "--wires" => options with { Transports = Value() },
                 "--libraries" => options with { Libraries = Value() },
                 "--bed" => options with { IsLoopback = Value() == "loopback" },
-                "--bed-reason" => options with { BedReason = Value() },
+                "--bed-reason" => options with { FixtureReason = Value() },
                 "--home" => options with { Home = Value() },
                 "--rasd" => options with { Rasd = Value() },
                 "--rasctl" => options with { Rasctl = Value() },

@@ -12,13 +12,13 @@ internal sealed class ElectionStep(Stage stage)
     {
         var timeline = stage.Timeline;
         timeline.Step(1, $"{stage.Options.Nodes} nodes start and elect a master");
-        var map = await stage.OpenAsync();
-        var control = string.Join(' ', map.ControlGroup.Select(id => map[id].Name));
+        var topology = await stage.OpenAsync();
+        var control = string.Join(' ', topology.ControlGroup.Select(id => topology[id].Name));
         timeline.Say(
             "demo",
-            $"topology: {map.Nodes.Length} nodes x {map.DieCount} DIEs, e.g. n01 = {map.Nodes[0].Dies[0].Eid}"
+            $"topology: {topology.Nodes.Length} nodes x {topology.DieCount} DIEs, e.g. n01 = {topology.Nodes[0].Dies[0].Eid}"
         );
-        timeline.More($"{map.Nodes[0].Dies[1].Eid}; voters: {control}");
+        timeline.More($"{topology.Nodes[0].Dies[1].Eid}; voters: {control}");
         var start = Stopwatch.GetTimestamp();
         foreach (var machine in stage.Machines)
         {
@@ -49,9 +49,9 @@ internal sealed class ElectionStep(Stage stage)
         );
         timeline.Say(first.Name, $"reaches all {whole.Members.Count - 1} others on both rails");
 
-        if (stage.Bed is WiredBed wired)
+        if (stage.Fixture is NativeTransportFixture wired)
         {
-            await new WireStep(stage, wired).RunAsync();
+            await new TransportStep(stage, wired).RunAsync();
         }
 
         // Sixteen that start at once on one machine may starve their first master: what counts is whom they settle on.

@@ -7,18 +7,18 @@ internal sealed class IncidentEverywhere(Stage stage)
 {
     private static readonly TimeSpan KnownWithin = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ClosedWithin = TimeSpan.FromSeconds(20);
-    private readonly HashSet<long> told = [];
+    private readonly HashSet<long> reported = [];
 
     /// <summary>Incidents that the story has told so far.</summary>
-    public int Count => told.Count;
+    public int Count => reported.Count;
 
     /// <summary>One second after the last ack: one new incident, open, the same on every node that runs.</summary>
-    public async Task OpenAsync(Machine victim, EventWords words, long lastAckAt)
+    public async Task OpenAsync(Machine victim, SampleEvent kind, long lastAckAt)
     {
         // The promise is about this instant, so it is awaited and nobody is asked twice.
         var left = KnownWithin - Stopwatch.GetElapsedTime(lastAckAt);
         await Task.Delay(left > TimeSpan.Zero ? left : TimeSpan.Zero, stage.Stop);
-        var asked = stage.Running.Where(m => m != victim || words != EventWords.Panic).ToList();
+        var asked = stage.Running.Where(m => m != victim || kind != SampleEvent.Panic).ToList();
         var answers = await AskAsync(asked);
         var incident = answers.SelectMany(a => a.New).FirstOrDefault(i => i.Victim == victim.Name);
         if (incident is not null)
@@ -28,7 +28,7 @@ internal sealed class IncidentEverywhere(Stage stage)
 
         var agreeing = answers.Count(a => a.New is [var only] && only.Essence == incident?.Essence);
         stage.Expectations.State(
-            agreeing == asked.Count && incident is { State: "open" } && incident.Kind == words.Kind,
+            agreeing == asked.Count && incident is { State: "open" } && incident.Kind == kind.Kind,
             $"{agreeing} of {asked.Count} nodes show the same single incident: " + $"{incident?.Essence ?? "none"}"
         );
         stage.Expectations.State(incident?.Releases.Count(r => r.Outcome == "acked") == 2, "the ledger has both acks");
@@ -38,7 +38,7 @@ internal sealed class IncidentEverywhere(Stage stage)
             stage.Timeline.More($"{odd.Machine.Name} shows {shown}");
         }
 
-        told.UnionWith(answers.SelectMany(a => a.New).Select(i => i.Id));
+        reported.UnionWith(answers.SelectMany(a => a.New).Select(i => i.Id));
     }
 
     /// <summary>The victim is back: its incident is closed as rebooted, also as it sees it itself.</summary>
@@ -70,10 +70,10 @@ internal sealed class IncidentEverywhere(Stage stage)
     public async Task CompleteAsync()
     {
         var answers = await AskAsync(stage.Running, isAll: true);
-        var whole = answers.Count(a => a.New.Count == told.Count && a.New.All(i => i.State == "closed"));
+        var whole = answers.Count(a => a.New.Count == reported.Count && a.New.All(i => i.State == "closed"));
         stage.Expectations.State(
             whole == answers.Count,
-            $"{whole} of {answers.Count} nodes have {told.Count} incidents in their ledger, none duplicated or open"
+            $"{whole} of {answers.Count} nodes have {reported.Count} incidents in their ledger, none duplicated or open"
         );
     }
 
@@ -105,7 +105,7 @@ internal sealed class IncidentEverywhere(Stage stage)
             .. (await Stage.AskEachAsync(machines, m => stage.Operator.IncidentsAsync(m, stage.Stop))).Select(a =>
                 (
                     a.Machine,
-                    (IReadOnlyList<IncidentView>)[.. (a.Answer ?? []).Where(i => isAll || !told.Contains(i.Id))]
+                    (IReadOnlyList<IncidentView>)[.. (a.Answer ?? []).Where(i => isAll || !reported.Contains(i.Id))]
                 )
             ),
         ];

@@ -18,9 +18,9 @@ internal sealed class Operator(Stage stage) : IDisposable
         await AskAsync(asked, ["status"], stop) is { } json ? ClusterView.Read(json) : null;
 
     /// <summary>The node's links, which wire carries each, and why no better one does; null: it does not answer.</summary>
-    public async Task<IReadOnlyList<WireView>?> WiresAsync(Machine asked, CancellationToken stop) =>
+    public async Task<IReadOnlyList<TransportView>?> TransportsAsync(Machine asked, CancellationToken stop) =>
         await AskAsync(asked, ["status", "--links"], stop) is { } json
-            ? [.. JsonText.Items(json, "links").Select(WireView.Read)]
+            ? [.. JsonText.Items(json, "links").Select(TransportView.Read)]
             : null;
 
     /// <summary>The incidents that the node knows, by id; null: it does not answer.</summary>

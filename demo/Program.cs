@@ -22,8 +22,8 @@ using var stop = new CancellationTokenSource();
 var isOrphan = false;
 _ = Task.Run(() =>
 {
-    using var life = Console.OpenStandardInput();
-    while (life.ReadByte() >= 0) { }
+    using var lifeline = Console.OpenStandardInput();
+    while (lifeline.ReadByte() >= 0) { }
     isOrphan = true;
     stop.Cancel();
 });
@@ -38,13 +38,15 @@ var hostPid = int.TryParse(
 )
     ? pid
     : (int?)null;
-Bed bed = options.IsLoopback ? new LoopbackBed(options.BedReason) : new NamespaceBed(options.Home, hostPid);
-if (options.Wires.Length > 0)
+NetworkFixture fixture = options.IsLoopback
+    ? new LoopbackFixture(options.FixtureReason)
+    : new NamespaceFixture(options.Home, hostPid);
+if (options.Transports.Length > 0)
 {
-    bed = new WiredBed(bed, options.Home, options.Libraries, options.Wires);
+    fixture = new NativeTransportFixture(fixture, options.Home, options.Libraries, options.Transports);
 }
 
-await using var stage = new Stage(options, bed, timeline, stop.Token);
+await using var stage = new Stage(options, fixture, timeline, stop.Token);
 var story = new Story(stage);
 try
 {
@@ -68,7 +70,7 @@ catch (OperationCanceledException)
         $"the demo finishes within {storyWithin.TotalSeconds:0} s; it waited for {stage.WaitingFor}"
     );
 }
-catch (BedFailedException e)
+catch (FixtureFailedException e)
 {
     stage.Expectations.State(false, e.Message);
     if (stage.Operator.LastRefusal is { Length: > 0 } refusal)

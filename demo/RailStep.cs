@@ -18,7 +18,7 @@ internal sealed class RailStep(Stage stage)
     {
         var timeline = stage.Timeline;
         timeline.Step(2, $"One rail of {victim.Name} is cut");
-        await stage.Bed.SetRailAsync(victim.Number, Die, isUp: false);
+        await stage.Fixture.SetRailAsync(victim.Number, Die, isUp: false);
         var cut = Stopwatch.GetTimestamp();
         timeline.Say("switch", $"the cable of {victim.Name} die{Die} is unplugged; die0 stays up");
         await HealthAsync("degraded");
@@ -54,11 +54,11 @@ internal sealed class RailStep(Stage stage)
             $"{victim.Name} still responds and has a master: {own?.Master ?? "none"}"
         );
 
-        await stage.Bed.SetRailAsync(victim.Number, Die, isUp: true);
-        var mended = Stopwatch.GetTimestamp();
+        await stage.Fixture.SetRailAsync(victim.Number, Die, isUp: true);
+        var repaired = Stopwatch.GetTimestamp();
         timeline.Say("switch", $"the cable of {victim.Name} die{Die} is plugged back in");
         await HealthAsync("up");
-        timeline.Say(asked.Name, $"reaches {victim.Name} on both rails, {Seconds.Since(mended)} after that");
+        timeline.Say(asked.Name, $"reaches {victim.Name} on both rails, {Seconds.Since(repaired)} after that");
 
         Task<ClusterView> HealthAsync(string wanted) =>
             stage.UntilAsync(

@@ -6,10 +6,10 @@ namespace ClusterRas.Demo;
 internal sealed class Stage : IAsyncDisposable
 {
     /// <summary>Nothing runs yet; <see cref="OpenAsync"/> sets it up.</summary>
-    public Stage(DemoOptions options, Bed bed, Timeline timeline, CancellationToken stop)
+    public Stage(DemoOptions options, NetworkFixture fixture, Timeline timeline, CancellationToken stop)
     {
         Options = options;
-        Site = new Site(options.Home, options.Rasd, bed);
+        Site = new Site(options.Home, options.Rasd, fixture);
         Timeline = timeline;
         Stop = stop;
         Expectations = new Expectations(timeline);
@@ -20,7 +20,7 @@ internal sealed class Stage : IAsyncDisposable
 
     public Site Site { get; }
 
-    public Bed Bed => Site.Bed;
+    public NetworkFixture Fixture => Site.Fixture;
 
     public Timeline Timeline { get; }
 
@@ -50,8 +50,8 @@ internal sealed class Stage : IAsyncDisposable
     public async Task<Topology> OpenAsync()
     {
         WaitingFor = "the network setup";
-        (var map, Machines) = await Site.OpenAsync("demo", Options.Nodes, Stop);
-        return map;
+        (var topology, Machines) = await Site.OpenAsync("demo", Options.Nodes, Stop);
+        return topology;
     }
 
     /// <summary>Asks again until there is an answer.</summary>
@@ -67,10 +67,10 @@ internal sealed class Stage : IAsyncDisposable
             await ask()
             ?? (
                 Machines.FirstOrDefault(m => m.HasFailed) is { } failed
-                    ? throw new BedFailedException($"rasd on {failed.Name} exited unexpectedly", failed)
+                    ? throw new FixtureFailedException($"rasd on {failed.Name} exited unexpectedly", failed)
                     : null
             )
-        ) ?? throw new BedFailedException($"{what}: timed out after {limit.TotalSeconds:0} s", concerned);
+        ) ?? throw new FixtureFailedException($"{what}: timed out after {limit.TotalSeconds:0} s", concerned);
     }
 
     /// <summary>One question to many machines, each for itself; as many at a time as make sense here.</summary>
@@ -89,6 +89,6 @@ internal sealed class Stage : IAsyncDisposable
         }
 
         Operator.Dispose();
-        await Bed.DisposeAsync();
+        await Fixture.DisposeAsync();
     }
 }

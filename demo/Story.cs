@@ -10,7 +10,7 @@ internal sealed class Story(Stage stage)
     {
         var timeline = stage.Timeline;
         timeline.Plain($"{stage.Options.Nodes} real rasd processes with simulated kernels, connected by two networks.");
-        timeline.Plain($"Network: {stage.Bed.Description}.");
+        timeline.Plain($"Network: {stage.Fixture.Description}.");
         timeline.Plain(
             """
 
@@ -66,9 +66,9 @@ internal sealed class Story(Stage stage)
     /// <summary>What to try while the cluster stays up.</summary>
     public void Invite()
     {
-        var (timeline, bed) = (stage.Timeline, stage.Bed);
+        var (timeline, fixture) = (stage.Timeline, stage.Fixture);
         timeline.Plain("\nThe cluster stays up until Ctrl-C. Paste into another terminal:\n");
-        var enter = bed.EnterCommand is { } command ? command + " " : "";
+        var enter = fixture.EnterCommand is { } command ? command + " " : "";
         if (enter.Length > 0)
         {
             timeline.Plain($"  net() {{ {enter}\"$@\"; }}");
@@ -81,7 +81,7 @@ internal sealed class Story(Stage stage)
         timeline.Plain("  ctl --node n03 events list    # the three incidents in n03's ledger");
         timeline.Plain("  ctl events watch              # follow changes");
         timeline.Plain("  ctl drill panic n02           # inject a test panic");
-        if (bed.CutCommand(1, 0) is { } cut)
+        if (fixture.CutCommand(1, 0) is { } cut)
         {
             timeline.Plain($"  net {cut}    # unplug a cable; \"up\" reconnects it");
         }

@@ -83,30 +83,30 @@ internal static class Bench
         // The last node: no vote, so the farthest from the commit.
         var witness = fleet.Machines.Last(machine => machine != master);
         var outcomes = new List<Outcome>();
-        (IDoor Door, BenchNode At, string Where)[] doors =
+        (IEventInjector Source, BenchNode At, string Where)[] sources =
         [
             (witness.Device, witness, "a follower"),
             (witness.Calls, witness, "a follower"),
             (master.Calls, master, "the master"),
         ];
-        foreach (var (door, at, where) in doors)
+        foreach (var (source, at, where) in sources)
         {
-            Say($"{door.Name} at {where}, {at.Node.Name}");
-            await WarmUpAsync(door, stop);
+            Say($"{source.Name} at {where}, {at.Node.Name}");
+            await WarmUpAsync(source, stop);
             foreach (var load in Load.All(options.Events))
             {
                 var left = Whole - Stopwatch.GetElapsedTime(start);
                 if (left > TimeSpan.Zero)
                 {
                     var before = fleet.CpuMs;
-                    var samples = await load.RunAsync(door, left, stop);
-                    outcomes.Add(new Outcome(door.Name, where, load, samples, fleet.CpuMs - before));
+                    var samples = await load.RunAsync(source, left, stop);
+                    outcomes.Add(new Outcome(source.Name, where, load, samples, fleet.CpuMs - before));
                 }
             }
         }
 
         var masterAfter = await fleet.SettledAsync(stop);
-        var missing = (doors.Length * Load.All(options.Events).Count) - outcomes.Count;
+        var missing = (sources.Length * Load.All(options.Events).Count) - outcomes.Count;
         return new Sheet(
             fleet,
             atRest,
@@ -144,23 +144,24 @@ internal static class Bench
     }
 
     /// <summary>The first events are compiled on the way; they are not what is asked for.</summary>
-    private static async Task WarmUpAsync(IDoor door, CancellationToken stop)
+    private static async Task WarmUpAsync(IEventInjector source, CancellationToken stop)
     {
         var start = Stopwatch.GetTimestamp();
         for (var i = 0; i < WarmUps && Stopwatch.GetElapsedTime(start) < WarmUpWithin; i++)
         {
-            await door.SayAsync(stop);
+            await source.SayAsync(stop);
         }
     }
 
     private static async Task<ChildProcess> StartEchoAsync(string[] arguments, CancellationToken stop)
     {
-        var self = Environment.ProcessPath ?? throw new BedFailedException("this program does not know its own path");
+        var self = Environment.ProcessPath
+            ?? throw new FixtureFailedException("this program does not know its own path");
         var echo = new ChildProcess([self, "echo", .. arguments], new() { KeepsInputOpen = true });
         await new Wait(Whole, Stop: stop).TryAsync(() => Task.FromResult(echo.HasExited || echo.LastLine == "ready"));
         return echo.LastLine == "ready"
             ? echo
-            : throw new BedFailedException(
+            : throw new FixtureFailedException(
                 $"the echo server at {arguments[0]} did not start: {string.Join('\n', echo.Tail)}"
             );
     }

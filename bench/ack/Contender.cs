@@ -6,7 +6,7 @@ namespace ClusterRas.AckBench;
 /// <param name="Baseline">The etcd that it is compared with.</param>
 internal sealed record Contender(
     string Name,
-    Func<CancellationToken, Task<IDoor>> Connect,
+    Func<CancellationToken, Task<IEventInjector>> Connect,
     Func<long> CpuMs,
     Contender? Baseline
 )

@@ -20,7 +20,7 @@ internal static class EtcdComparison
                 options.Markdown
             );
         }
-        catch (BedFailedException)
+        catch (FixtureFailedException)
         {
             testbed.Keeps = true;
             throw;

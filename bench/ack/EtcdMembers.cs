@@ -50,7 +50,7 @@ internal sealed class EtcdMembers : IDisposable
     {
         var why = "no leader";
         return await new Wait(TimeSpan.FromSeconds(60), 200, stop).TryAsync(FindAsync)
-            ?? throw new BedFailedException($"etcd is not ready: {why}; see {cluster.DataPath(0)}.log");
+            ?? throw new FixtureFailedException($"etcd is not ready: {why}; see {cluster.DataPath(0)}.log");
 
         async Task<GrpcChannel?> FindAsync()
         {

@@ -7,7 +7,7 @@ using Grpc.Net.Client;
 namespace ClusterRas.AckBench;
 
 /// <summary>Puts a new key, with the gRPC client and channel settings that the reports use.</summary>
-internal sealed class EtcdPut(GrpcChannel channel) : IDoor
+internal sealed class EtcdPut(GrpcChannel channel) : IEventInjector
 {
     private static readonly ByteString Value = ByteString.CopyFrom(new byte[128]);
 
@@ -27,7 +27,7 @@ internal sealed class EtcdPut(GrpcChannel channel) : IDoor
         }
         catch (RpcException error) when (!stop.IsCancellationRequested)
         {
-            throw new BedFailedException($"an etcd put failed: {error.Status}");
+            throw new FixtureFailedException($"an etcd put failed: {error.Status}");
         }
     }
 

@@ -119,8 +119,8 @@ internal sealed record Floors(Quantiles RoundTrip, Quantiles Chained, Quantiles 
             1,
             1_000_000_000_000
         );
-        var words = new Words(id, null, null, new NodeId(1), id.Boot, 1, Waiter.StockLocal, 35_000, null);
-        var report = new Report(words, now, now + TimeSpan.FromSeconds(35));
+        var eventReport = new EventReport(id, null, null, new NodeId(1), id.Boot, 1, Waiter.StockLocal, 35_000, null);
+        var report = new Report(eventReport, now, now + TimeSpan.FromSeconds(35));
         return new Frame(1000, 999, ulong.MaxValue, new Message.Reporting(report));
     }
 }

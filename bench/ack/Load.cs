@@ -20,7 +20,7 @@ internal sealed record Load(string Name, int Rounds, int AtOnce, TimeSpan Rest, 
 
     /// <summary>Says them all, or as many as there is time for.</summary>
     /// <param name="left">Of the whole run.</param>
-    public async Task<IReadOnlyList<Sample>> RunAsync(IDoor door, TimeSpan left, CancellationToken stop)
+    public async Task<IReadOnlyList<Sample>> RunAsync(IEventInjector source, TimeSpan left, CancellationToken stop)
     {
         var samples = new List<Sample>();
         var start = Stopwatch.GetTimestamp();
@@ -32,7 +32,7 @@ internal sealed record Load(string Name, int Rounds, int AtOnce, TimeSpan Rest, 
                 break;
             }
 
-            samples.AddRange(await Task.WhenAll(Enumerable.Range(0, AtOnce).Select(_ => door.SayAsync(stop))));
+            samples.AddRange(await Task.WhenAll(Enumerable.Range(0, AtOnce).Select(_ => source.SayAsync(stop))));
             if (Rest > TimeSpan.Zero)
             {
                 await Task.Delay(Rest, stop);

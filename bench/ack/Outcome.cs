@@ -2,7 +2,7 @@ namespace ClusterRas.AckBench;
 
 /// <summary>One load by one door at one witness, as it went.</summary>
 /// <param name="CpuMs">Processor time of all nodes meanwhile.</param>
-internal sealed record Outcome(string Door, string Witness, Load Load, IReadOnlyList<Sample> Samples, long CpuMs)
+internal sealed record Outcome(string Source, string Witness, Load Load, IReadOnlyList<Sample> Samples, long CpuMs)
 {
     /// <summary>All events of the load were said.</summary>
     public bool IsWhole => Samples.Count == Load.Rounds * Load.AtOnce;

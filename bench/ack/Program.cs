@@ -99,7 +99,7 @@ async Task<int> RunAsync(BenchOptions options)
         );
         return Done;
     }
-    catch (BedFailedException broken)
+    catch (FixtureFailedException broken)
     {
         await Console.Error.WriteLineAsync($"bench ack: {broken.Message}");
         return Broken;

@@ -102,7 +102,7 @@ internal sealed class Sheet(
         foreach (var cut in outcomes.Where(outcome => !outcome.IsWhole))
         {
             Line();
-            Line($"{cut.Load.Name} by {cut.Door} at {cut.Witness}: stopped at the time limit.");
+            Line($"{cut.Load.Name} by {cut.Source} at {cut.Witness}: stopped at the time limit.");
         }
     }
 
@@ -112,7 +112,7 @@ internal sealed class Sheet(
         var (one, two) = (lasted.P50Ms / atRest.OneMs, lasted.P50Ms / atRest.TwoMs);
         return
         [
-            outcome.Door,
+            outcome.Source,
             outcome.Witness,
             outcome.Load.Name,
             lasted.Count.ToString(CultureInfo.InvariantCulture),
@@ -142,7 +142,7 @@ internal sealed class Sheet(
         long[][] hops = [.. outcome.Samples.Select(sample => Hops?.Of(sample)).OfType<long[]>()];
         string[] head =
         [
-            outcome.Door,
+            outcome.Source,
             outcome.Witness,
             outcome.Load.Name,
             hops.Length.ToString(CultureInfo.InvariantCulture),

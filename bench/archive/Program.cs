@@ -54,7 +54,7 @@ async Task<int> RunAsync(ParseResult parsed, CancellationToken stop)
         return 130;
     }
     catch (Exception error)
-        when (error is BedFailedException or RpcException or IOException or UnauthorizedAccessException)
+        when (error is FixtureFailedException or RpcException or IOException or UnauthorizedAccessException)
     {
         return await FailAsync(error.Message, 1);
     }

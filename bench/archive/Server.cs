@@ -19,14 +19,24 @@ internal sealed class Server : IDisposable
 
     public Server(string home, Topology topology, string rasd, CancellationToken stop)
     {
-        var (map, bootId) = ($"{home}/topology.json", $"{home}/boot_id");
-        File.WriteAllText(map, TopologyFile.Write(topology));
+        var (topologyText, bootId) = ($"{home}/topology.json", $"{home}/boot_id");
+        File.WriteAllText(topologyText, TopologyFile.Write(topology));
         Rasd.NewBootId(bootId);
         var node = topology.Nodes[0];
         (address, this.stop) = ($"http://{node.Dies[0].Grpc}", stop);
         channel = Wire.DirectChannel.ForAddress(address);
         process = Rasd.Start(
-            [.. NoPruning, "--topology", map, "--node", node.Name, "--data", $"{home}/data", "--boot-id-file", bootId],
+            [
+                .. NoPruning,
+                "--topology",
+                topologyText,
+                "--node",
+                node.Name,
+                "--data",
+                $"{home}/data",
+                "--boot-id-file",
+                bootId,
+            ],
             new() { LogFile = $"{home}/rasd.log" },
             rasd
         );
@@ -70,7 +80,7 @@ internal sealed class Server : IDisposable
     {
         if (process.HasExited)
         {
-            throw new BedFailedException($"rasd has exited: {process.LastLine}");
+            throw new FixtureFailedException($"rasd has exited: {process.LastLine}");
         }
 
         try
@@ -91,7 +101,7 @@ internal sealed class Server : IDisposable
     {
         if (!await new Wait(TimeSpan.FromMinutes(2), intervalMs, stop).TryAsync(condition))
         {
-            throw new BedFailedException($"rasd {failure} within two minutes: {process.LastLine}");
+            throw new FixtureFailedException($"rasd {failure} within two minutes: {process.LastLine}");
         }
     }
 }

@@ -46,8 +46,8 @@ internal sealed class SiteHistory(int incidents, int agents)
             AddIncident(number);
             if (number % 10 == 9)
             {
-                var warrant = new Warrant("synthetic-operator", $"synthetic ticket {number}", log.UnixMs);
-                log.Add(new EntryPayload.Audited("power cycle", AnyAgent(), "", warrant));
+                var audit = new AuditDetails("synthetic-operator", $"synthetic ticket {number}", log.UnixMs);
+                log.Add(new EntryPayload.Audited("power cycle", AnyAgent(), "", audit));
             }
 
             if ((number + 1) % IncidentsPerBatch == 0 || number + 1 == incidents)
@@ -134,7 +134,7 @@ internal sealed class SiteHistory(int incidents, int agents)
     private IncidentId Report(NodeId node, EventKind kind, string text)
     {
         var incident = log.Open(node, kind, text);
-        var report = ((EntryPayload.Opened)log.Entries[^1].Payload).Words!.Id;
+        var report = ((EntryPayload.Opened)log.Entries[^1].Payload).Report!.Id;
         log.Add(new EntryPayload.Answered(incident, Verdict.Recorded, 0, []));
         log.Add(new EntryPayload.Released(incident, report, Verdict.Recorded, ReleaseOutcome.Acked, null));
         return incident;
@@ -177,13 +177,13 @@ internal sealed class SiteHistory(int incidents, int agents)
     private void SetAndClearCondition(NodeId node)
     {
         const string Reason = "task synthetic:4242 blocked for more than 120 seconds";
-        var life = log.LifeOf(node);
+        var boot = log.BootOf(node);
         var condition = new Condition("hung-task", "", ConditionSeverity.Warning, Reason, ConditionClearing.QuietTime)
         {
-            Boot = life.Boot,
+            Boot = boot.Id,
         };
         var incident = log.Add(
-            new EntryPayload.Opened(node, life, 0, EventKind.Condition, null, 0, null, []) { Condition = condition }
+            new EntryPayload.Opened(node, boot, 0, EventKind.Condition, null, 0, null, []) { Condition = condition }
         );
         log.Add(new EntryPayload.ConditionChanged(incident, condition, IsCleared: true, ""));
     }

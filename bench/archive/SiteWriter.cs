@@ -35,9 +35,9 @@ internal static class SiteWriter
         var (recent, older) = (new Queue<List<Entry>>(), new Dictionary<(Type, int), Entry>());
         foreach (var batch in history.Batches())
         {
-            if (batch[0].Payload is EntryPayload.Founded founded)
+            if (batch[0].Payload is EntryPayload.Bootstrapped bootstrapped)
             {
-                batch[0] = batch[0] with { Payload = founded with { Voters = [new(new(0), opening.State.Disk)] } };
+                batch[0] = batch[0] with { Payload = bootstrapped with { Voters = [new(new(0), opening.State.Disk)] } };
             }
 
             // The empty snapshot drops the previous batch from the ledger.
@@ -94,7 +94,7 @@ internal static class SiteWriter
     private static int? LastingKeyOf(EntryPayload payload) =>
         payload switch
         {
-            EntryPayload.Founded or EntryPayload.FeatureLevelRaised => 0,
+            EntryPayload.Bootstrapped or EntryPayload.FeatureLevelRaised => 0,
             EntryPayload.AgentRegistered registered => registered.Node.Value,
             EntryPayload.Joined joined => joined.Node.Value,
             EntryPayload.BootDescribed described => described.Node.Value,

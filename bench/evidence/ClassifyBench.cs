@@ -57,6 +57,6 @@ internal static class ClassifyBench
         await process.WaitForExitAsync();
         return process.ExitCode == 0
             ? (bytes / 1000.0 / cpuMs, long.Parse(peak.AsSpan(6..^2), CultureInfo.InvariantCulture))
-            : throw new BedFailedException($"rasctl classify exited with status {process.ExitCode}");
+            : throw new FixtureFailedException($"rasctl classify exited with status {process.ExitCode}");
     }
 }

@@ -27,7 +27,7 @@ internal static class FloodBench
             !File.ReadLines(master.LogPath).Any(line => line.Contains("netconsole.listening", StringComparison.Ordinal))
         )
         {
-            throw new BedFailedException($"the master does not listen on UDP port {port}");
+            throw new FixtureFailedException($"the master does not listen on UDP port {port}");
         }
 
         var witness = fleet.Machines.First(machine => machine != master);
@@ -74,7 +74,7 @@ internal static class FloodBench
         Console.WriteLine($"\n{string.Join('\n', counters)}\n");
         if (!counters.Any(line => line.Contains("datagrams", StringComparison.Ordinal)))
         {
-            throw new BedFailedException("the master received no netconsole datagram");
+            throw new FixtureFailedException("the master received no netconsole datagram");
         }
     }
 

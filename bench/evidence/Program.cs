@@ -25,7 +25,7 @@ try
     Console.WriteLine(string.Join('\n', surroundings.Lines(string.Join(' ', ["./x bench evidence", .. args]))));
     return 0;
 }
-catch (BedFailedException failure)
+catch (FixtureFailedException failure)
 {
     await Console.Error.WriteLineAsync($"bench evidence: {failure.Message}");
     return 1;

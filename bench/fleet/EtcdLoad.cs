@@ -38,7 +38,7 @@ internal sealed class EtcdLoad(EtcdMembers etcd)
         empty = await IdleAsync(window, stop);
 
     public async Task MeasureClusterAsync(
-        IDoor client,
+        IEventInjector client,
         TimeSpan window,
         int events,
         MarkdownReport report,
@@ -119,7 +119,7 @@ internal sealed class EtcdLoad(EtcdMembers etcd)
                     ? values[metric.Name].Sum(text => double.Parse(text, CultureInfo.InvariantCulture))
                         * metric.Scale
                         / (metric.IsPerMember ? pages.Length : 1)
-                    : throw new BedFailedException($"etcd {etcd.Version} has no metric {metric.Name}")
+                    : throw new FixtureFailedException($"etcd {etcd.Version} has no metric {metric.Name}")
         );
     }
 

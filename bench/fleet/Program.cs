@@ -72,7 +72,7 @@ internal static class Program
         {
             return Fail(130, "stopped");
         }
-        catch (Exception error) when (error is BedFailedException or EtcdException)
+        catch (Exception error) when (error is FixtureFailedException or EtcdException)
         {
             testbed.Keeps = true;
             return Fail(1, error.Message);

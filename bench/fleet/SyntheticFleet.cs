@@ -87,7 +87,7 @@ internal static class SyntheticFleet
             process.ExitCode == 0
             && JsonNode.Parse(output)!["clusters"]!.AsArray().Count(one => (string?)one!["health"] == "ok") == clusters
             ? lasted
-            : throw new BedFailedException($"rasctl fleet status did not show {clusters} healthy clusters");
+            : throw new FixtureFailedException($"rasctl fleet status did not show {clusters} healthy clusters");
     }
 
     private static ClusterSummary Summary(int change)

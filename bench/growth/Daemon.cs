@@ -100,7 +100,7 @@ internal sealed class Daemon(TopologyNode node, string home, string rasd, Cancel
         var reply = await new Events.EventsClient(channel).ReportAsync(request, Call);
         return reply.Ending == ReportEnding.Acked
             ? reply.Incident
-            : throw new BedFailedException($"a report at {Name} ended with {reply.Ending}: {reply.Message}");
+            : throw new FixtureFailedException($"a report at {Name} ended with {reply.Ending}: {reply.Message}");
     }
 
     public void Dispose() => Kill();
@@ -108,7 +108,7 @@ internal sealed class Daemon(TopologyNode node, string home, string rasd, Cancel
     private int RunningId() =>
         process is { HasExited: false }
             ? process.Id
-            : throw new BedFailedException($"rasd of {Name} has exited: {process?.LastLine}");
+            : throw new FixtureFailedException($"rasd of {Name} has exited: {process?.LastLine}");
 
     private double SizeMiB(string path) =>
         new DirectoryInfo(Path.Combine(folder, path)) is { Exists: true } directory

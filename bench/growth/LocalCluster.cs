@@ -96,7 +96,7 @@ internal sealed class LocalCluster : IDisposable
     {
         if (!await new Wait(TimeSpan.FromMinutes(2), intervalMs, run.Stop).TryAsync(condition))
         {
-            throw new BedFailedException($"{failure} within two minutes; --keep keeps the logs");
+            throw new FixtureFailedException($"{failure} within two minutes; --keep keeps the logs");
         }
     }
 }

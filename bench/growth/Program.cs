@@ -112,7 +112,7 @@ async Task<int> RunAsync(ParseResult parsed, CancellationToken stop)
         }
         catch (Exception error)
             when (error
-                    is BedFailedException
+                    is FixtureFailedException
                         or RpcException
                         or TimeoutException
                         or IOException

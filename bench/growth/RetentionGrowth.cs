@@ -100,7 +100,7 @@ internal sealed class RetentionGrowth(LocalCluster cluster, Table table, int eve
         {
             if (!(await follower.Cluster.DrillAsync(drill, follower.Call)).HasIncident)
             {
-                throw new BedFailedException("a drill was not committed within its window");
+                throw new FixtureFailedException("a drill was not committed within its window");
             }
         });
         table.Add("Panic drill, ms: p50 / CPU", $"{Quantiles.Of(times).P50Ms:0.0} / {cpu:0.00}");

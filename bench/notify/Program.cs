@@ -11,7 +11,7 @@ var within = TimeSpan.FromSeconds(30);
 var rest = TimeSpan.FromMilliseconds(50);
 
 var count = 200;
-if (args is [var said] && int.TryParse(said, CultureInfo.InvariantCulture, out var given) && given is >= 10 and <= 900)
+if (args is [var text] && int.TryParse(text, CultureInfo.InvariantCulture, out var given) && given is >= 10 and <= 900)
 {
     count = given;
 }
@@ -60,41 +60,41 @@ try
 
     if (!await new Wait(within).TryAsync(() => Task.FromResult(receiver.Count >= count + WarmUps)))
     {
-        throw new BedFailedException(
+        throw new FixtureFailedException(
             $"{receiver.Count} of {count + WarmUps} notifications arrived within {within.TotalSeconds} s"
         );
     }
 
     var bare = await BareAsync(address, count);
-    var notices = Committed(master.LogPath)
+    var notifications = Committed(master.LogPath)
         .Order()
         .Skip(WarmUps)
         .Select(one =>
-            (receiver.Of(one.Incident) ?? throw new BedFailedException($"incident {one.Incident} was not notified"))
+            (receiver.Of(one.Incident) ?? throw new FixtureFailedException($"incident {one.Incident} was not notified"))
             - one.At
         );
-    var told = Quantiles.Of(notices);
+    var reported = Quantiles.Of(notifications);
     var acked = Quantiles.Of(samples.Select(sample => sample.Lasted));
     foreach (var line in surroundings.Lines("./x bench notify"))
     {
         Console.WriteLine(line);
     }
 
-    Console.WriteLine($"{NodeCount} nodes, one incident at a time, {told.Count} incidents");
+    Console.WriteLine($"{NodeCount} nodes, one incident at a time, {reported.Count} incidents");
     Console.WriteLine();
-    Tell("committed at the master -> at the receiver", told);
+    Tell("committed at the master -> at the receiver", reported);
     Tell("reported at a witness -> acked (one commit)", acked);
     Tell("a bare POST -> at the receiver", bare);
     Console.WriteLine();
     Console.WriteLine(
         string.Create(
             CultureInfo.InvariantCulture,
-            $"p50 is {told.P50Ms / (acked.P50Ms + bare.P50Ms):0.0} times that of one commit and one bare POST; aim: under {AimMs} ms; p99 {told.P99Ms:0.0} ms {(told.P99Ms < AimMs ? "meets it" : "misses it")}"
+            $"p50 is {reported.P50Ms / (acked.P50Ms + bare.P50Ms):0.0} times that of one commit and one bare POST; aim: under {AimMs} ms; p99 {reported.P99Ms:0.0} ms {(reported.P99Ms < AimMs ? "meets it" : "misses it")}"
         )
     );
     return 0;
 }
-catch (BedFailedException broken)
+catch (FixtureFailedException broken)
 {
     await Console.Error.WriteLineAsync($"bench notify: {broken.Message}");
     return 1;

@@ -2,7 +2,7 @@ namespace ClusterRas.PeersBench;
 
 /// <summary>One process of a peer, on one node of the bed.</summary>
 internal sealed class Agent(
-    NamespaceBed bed,
+    NamespaceFixture fixture,
     int number,
     string file,
     IReadOnlyList<string> arguments,
@@ -20,11 +20,11 @@ internal sealed class Agent(
     public string Tail => string.Join('\n', process?.Tail.TakeLast(10) ?? []);
 
     /// <summary>Ends a node's process in this way.</summary>
-    public static async Task EndAsync(NamespaceBed bed, int number, ChildProcess? process, Kill kill)
+    public static async Task EndAsync(NamespaceFixture fixture, int number, ChildProcess? process, Kill kill)
     {
         if (kill == Kill.LinksDown)
         {
-            await bed.SetRailsAsync(number, isUp: false);
+            await fixture.SetRailsAsync(number, isUp: false);
         }
         else
         {
@@ -36,15 +36,15 @@ internal sealed class Agent(
     public void Start()
     {
         process?.Dispose();
-        process = new([file, .. arguments], bed.OnNode(number) with { OnLine = onLine });
+        process = new([file, .. arguments], fixture.OnNode(number) with { OnLine = onLine });
     }
 
-    public Task EndAsync(Kill kill) => EndAsync(bed, number, process, kill);
+    public Task EndAsync(Kill kill) => EndAsync(fixture, number, process, kill);
 
     /// <summary>Whatever its end was: it starts anew, on its old data.</summary>
     public async Task ReturnAsync()
     {
-        await bed.SetRailsAsync(number, isUp: true);
+        await fixture.SetRailsAsync(number, isUp: true);
         Start();
     }
 

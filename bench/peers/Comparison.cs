@@ -41,7 +41,7 @@ internal sealed class Comparison(PeersOptions options, IReadOnlyList<Contender> 
                     await QuietAsync(outcome, stop);
                     await KillsAsync(outcome, stop);
                 }
-                catch (BedFailedException e)
+                catch (FixtureFailedException e)
                 {
                     outcome.Failure = e.Message;
                     Say($"    broken off: {e.Message}");

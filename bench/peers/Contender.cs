@@ -52,7 +52,7 @@ internal abstract class Contender : IAsyncDisposable
     {
         if (!await new Wait(limit, Stop: stop).TryAsync(probe))
         {
-            throw new BedFailedException($"{what}: not within {limit.TotalSeconds:0} s");
+            throw new FixtureFailedException($"{what}: not within {limit.TotalSeconds:0} s");
         }
     }
 }

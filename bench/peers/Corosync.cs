@@ -5,7 +5,7 @@ using System.Text.RegularExpressions;
 namespace ClusterRas.PeersBench;
 
 /// <summary>Corosync: virtual synchrony (Totem), two links for each node by kronosnet.</summary>
-internal sealed partial class Corosync(NamespaceBed bed, string home, bool isTuned) : Gossip(bed, home)
+internal sealed partial class Corosync(NamespaceFixture fixture, string home, bool isTuned) : Gossip(fixture, home)
 {
     /// <inheritdoc />
     public override string Name => "corosync";
@@ -72,11 +72,14 @@ internal sealed partial class Corosync(NamespaceBed bed, string home, bool isTun
         {
             text.Append(
                 CultureInfo.InvariantCulture,
-                $"  node {{\n    nodeid: {number}\n    name: {BedMap.NameOf(number)}\n"
+                $"  node {{\n    nodeid: {number}\n    name: {FixtureTopology.NameOf(number)}\n"
             );
-            for (var die = 0; die < BedMap.DieCount; die++)
+            for (var die = 0; die < FixtureTopology.DieCount; die++)
             {
-                text.Append(CultureInfo.InvariantCulture, $"    ring{die}_addr: {BedMap.EidOf(number, die)}\n");
+                text.Append(
+                    CultureInfo.InvariantCulture,
+                    $"    ring{die}_addr: {FixtureTopology.EidOf(number, die)}\n"
+                );
             }
 
             text.Append("  }\n");

@@ -7,7 +7,7 @@ using ClusterRas.Protocol;
 namespace ClusterRas.PeersBench;
 
 /// <summary>etcd: a Raft store of three members. It declares nobody gone; its failover is what can be timed.</summary>
-internal sealed class Etcd(NamespaceBed bed, string home, bool isTuned) : Contender
+internal sealed class Etcd(NamespaceFixture fixture, string home, bool isTuned) : Contender
 {
     private static readonly TimeSpan StartWithin = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan WrittenWithin = TimeSpan.FromSeconds(60);
@@ -17,8 +17,8 @@ internal sealed class Etcd(NamespaceBed bed, string home, bool isTuned) : Conten
     private readonly HttpClient client = new();
     private readonly EtcdCluster cluster = new(home)
     {
-        AddressOf = member => IPAddress.Parse(BedMap.EidOf(member + 1, 0).ToString()),
-        LaunchOf = member => bed.OnNode(member + 1),
+        AddressOf = member => IPAddress.Parse(FixtureTopology.EidOf(member + 1, 0).ToString()),
+        LaunchOf = member => fixture.OnNode(member + 1),
         Flags = isTuned ? ["--heartbeat-interval=30", "--election-timeout=150"] : [],
     };
     private int lastTerm;
@@ -65,7 +65,7 @@ internal sealed class Etcd(NamespaceBed bed, string home, bool isTuned) : Conten
         var others = cluster.Members.Where(member => member != leader).ToList();
         var survivor = others[(int)prng.Below(others.Count)];
         var endedAt = Stopwatch.GetTimestamp();
-        await Agent.EndAsync(bed, leader + 1, cluster[leader], kill);
+        await Agent.EndAsync(fixture, leader + 1, cluster[leader], kill);
         TimeSpan? took = null;
         while (took is null && Stopwatch.GetElapsedTime(endedAt) < WrittenWithin)
         {
@@ -75,7 +75,7 @@ internal sealed class Etcd(NamespaceBed bed, string home, bool isTuned) : Conten
             }
         }
 
-        await bed.SetRailsAsync(leader + 1, isUp: true);
+        await fixture.SetRailsAsync(leader + 1, isUp: true);
         cluster.Kill(leader);
         cluster.Start();
         await LeaderAsync(stop);

@@ -4,7 +4,7 @@ using ClusterRas.Protocol;
 namespace ClusterRas.PeersBench;
 
 /// <summary>A peer whose every process says in its log who is there and who is gone.</summary>
-internal abstract class Gossip(NamespaceBed bed, string home) : Contender
+internal abstract class Gossip(NamespaceFixture fixture, string home) : Contender
 {
     protected static readonly TimeSpan StartWithin = TimeSpan.FromSeconds(120);
     private readonly List<Agent> agents = [];
@@ -47,7 +47,7 @@ internal abstract class Gossip(NamespaceBed bed, string home) : Contender
         {
             var observer = number;
             var (file, arguments) = CommandOf(number);
-            agents.Add(new Agent(bed, number, file, arguments, line => Read(observer, line)));
+            agents.Add(new Agent(fixture, number, file, arguments, line => Read(observer, line)));
             agents[^1].Start();
         }
     }
@@ -97,7 +97,7 @@ internal abstract class Gossip(NamespaceBed bed, string home) : Contender
     {
         if (agents.Find(a => a.ProcessId is null) is { } ended)
         {
-            throw new BedFailedException($"{Name} on n{ended.Number:00} has ended by itself:\n{ended.Tail}");
+            throw new FixtureFailedException($"{Name} on n{ended.Number:00} has ended by itself:\n{ended.Tail}");
         }
     }
 

@@ -35,7 +35,9 @@ internal sealed record IdleCost(double CpuShare, long PssBytes, double SentBytes
     {
         var ports = Enumerable
             .Range(1, nodeCount)
-            .SelectMany(n => Enumerable.Range(0, BedMap.DieCount).Select(die => NamespaceBed.PortOf(n, die)))
+            .SelectMany(n =>
+                Enumerable.Range(0, FixtureTopology.DieCount).Select(die => NamespaceFixture.PortOf(n, die))
+            )
             .ToHashSet();
         return File.ReadLines("/proc/net/dev")
             .Select(line => line.Split(':', 2))

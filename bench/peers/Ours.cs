@@ -10,7 +10,7 @@ namespace ClusterRas.PeersBench;
 
 /// <summary>The shipped rasd on sixteen nodes, five of them with a vote.</summary>
 /// <param name="tuning">Null: the defaults.</param>
-internal sealed partial class Ours(NamespaceBed bed, string home, string rasd, string settings, Tuning? tuning)
+internal sealed partial class Ours(NamespaceFixture fixture, string home, string rasd, string settings, Tuning? tuning)
     : Contender
 {
     private static readonly TimeSpan SettleWithin = TimeSpan.FromSeconds(120);
@@ -18,7 +18,7 @@ internal sealed partial class Ours(NamespaceBed bed, string home, string rasd, s
     private const ulong WindowMs = 35_000;
     private readonly Sightings sightings = new();
     private IReadOnlyList<Machine> machines = [];
-    private IReadOnlyList<NodeDoor> doors = [];
+    private IReadOnlyList<NodeInjector> sources = [];
 
     /// <summary>What <see cref="Tight"/> sets.</summary>
     public const string TightSettings = "heartbeat 100 x 4 + 100 ms, beat 50, election 250 to 400 ms";
@@ -59,8 +59,8 @@ internal sealed partial class Ours(NamespaceBed bed, string home, string rasd, s
     /// <inheritdoc />
     public override async Task StartAsync(CancellationToken stop)
     {
-        (var map, machines) = await new Site(home, rasd, bed).FurnishAsync("peers", NodeCount, tuning, stop);
-        doors = [.. map.Nodes.Select(n => new NodeDoor(n))];
+        (var topology, machines) = await new Site(home, rasd, fixture).FurnishAsync("peers", NodeCount, tuning, stop);
+        sources = [.. topology.Nodes.Select(n => new NodeInjector(n))];
         foreach (var machine in machines)
         {
             machine.OnLine = line => Read(machine.Number, line);
@@ -99,7 +99,7 @@ internal sealed partial class Ours(NamespaceBed bed, string home, string rasd, s
         {
             try
             {
-                var said = await doors[survivor - 1]
+                var said = await sources[survivor - 1]
                     .Events.First()
                     .ReportAsync(
                         new ReportRequest { Kind = Wire.V1.EventKind.MemoryFault, WindowMs = WindowMs },
@@ -125,9 +125,9 @@ internal sealed partial class Ours(NamespaceBed bed, string home, string rasd, s
             machine.Dispose();
         }
 
-        foreach (var door in doors)
+        foreach (var source in sources)
         {
-            door.Dispose();
+            source.Dispose();
         }
 
         return ValueTask.CompletedTask;
@@ -158,9 +158,9 @@ internal sealed partial class Ours(NamespaceBed bed, string home, string rasd, s
         await SettleAsync(stop);
     }
 
-    private async Task<Picture> SettleAsync(CancellationToken stop)
+    private async Task<ObservedStatus> SettleAsync(CancellationToken stop)
     {
-        Picture? whole = null;
+        ObservedStatus? whole = null;
         await UntilAsync(
             "rasd whole",
             SettleWithin,
@@ -168,10 +168,10 @@ internal sealed partial class Ours(NamespaceBed bed, string home, string rasd, s
             {
                 if (machines.FirstOrDefault(m => m.HasFailed) is { } failed)
                 {
-                    throw new BedFailedException($"rasd of {failed.Name} has ended by itself", failed);
+                    throw new FixtureFailedException($"rasd of {failed.Name} has ended by itself", failed);
                 }
 
-                var all = (await Task.WhenAll(doors.Select(d => d.AskAsync(stop)))).OfType<Picture>().ToList();
+                var all = (await Task.WhenAll(sources.Select(d => d.AskAsync(stop)))).OfType<ObservedStatus>().ToList();
                 whole =
                     all.Count == machines.Count
                     && all.TrueForAll(p =>

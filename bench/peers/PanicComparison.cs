@@ -7,10 +7,15 @@ namespace ClusterRas.PeersBench;
 internal static class PanicComparison
 {
     /// <returns>Every trial gave a result.</returns>
-    public static async Task<bool> RunAsync(NamespaceBed bed, PeersOptions options, int nodes, CancellationToken stop)
+    public static async Task<bool> RunAsync(
+        NamespaceFixture fixture,
+        PeersOptions options,
+        int nodes,
+        CancellationToken stop
+    )
     {
-        await bed.OpenAsync(nodes - 1, stop);
-        await PanicGuest.CreatePortsAsync(bed);
+        await fixture.OpenAsync(nodes - 1, stop);
+        await PanicGuest.CreatePortsAsync(fixture);
         Console.WriteLine($"peers: guest panic, {nodes} nodes, default settings, seed={options.Seed}");
         var isComplete = true;
         List<string> rows = [];
@@ -19,9 +24,9 @@ internal static class PanicComparison
             var home = Path.Combine(options.Home, $"{name}-panic");
             await using Gossip system = name switch
             {
-                "rasd" => new RasdWithModule(bed, home, options.Rasd) { Size = nodes },
-                "serf" => new Serf(bed, home, isTuned: false) { Size = nodes },
-                _ => new Corosync(bed, home, isTuned: false) { Size = nodes },
+                "rasd" => new RasdWithModule(fixture, home, options.Rasd) { Size = nodes },
+                "serf" => new Serf(fixture, home, isTuned: false) { Size = nodes },
+                _ => new Corosync(fixture, home, isTuned: false) { Size = nodes },
             };
             system.StartAgents(nodes - 1);
             var prng = new Prng(options.Seed);
@@ -62,7 +67,7 @@ internal static class PanicComparison
             await system.GuestJoinedAsync(stop);
             var found = await system.GuestMissedAsync(await guest.PanicAsync(), stop);
             await guest.ConfirmPanicAsync();
-            return found ?? throw new BedFailedException("some nodes did not log the failure in time");
+            return found ?? throw new FixtureFailedException("some nodes did not log the failure in time");
         }
         catch (Exception error) when (PanicGuest.IsFailure(error))
         {

@@ -13,14 +13,14 @@ internal sealed class PanicGuest(string directory) : IAsyncDisposable
 
     public string Tail => string.Join('\n', guest.Log.Lines.TakeLast(10).Concat(guest.Console.Lines.TakeLast(10)));
 
-    public static bool IsFailure(Exception error) => error is CheckFailedException or BedFailedException;
+    public static bool IsFailure(Exception error) => error is CheckFailedException or FixtureFailedException;
 
-    public static async Task CreatePortsAsync(NamespaceBed bed)
+    public static async Task CreatePortsAsync(NamespaceFixture fixture)
     {
         foreach (var rail in Network.Rails)
         {
             var port = Network.SwitchPort(Guest.Node, rail);
-            await bed.RunToolAsync(
+            await fixture.RunToolAsync(
                 $"tuntap add {port} mode tap\nlink set {port} master die{rail} up\n",
                 "ip",
                 "-b",
@@ -40,7 +40,7 @@ internal sealed class PanicGuest(string directory) : IAsyncDisposable
         await guest.BootAsync();
         foreach (var rail in Network.Rails)
         {
-            await guest.RunAsync($"ip addr add {BedMap.EidOf(number, rail)}/64 dev eth{rail}");
+            await guest.RunAsync($"ip addr add {FixtureTopology.EidOf(number, rail)}/64 dev eth{rail}");
         }
     }
 

@@ -97,15 +97,15 @@ static async Task<int> RunAsync(PeersOptions options, int? panicNodes, Cancellat
     _ = Task.Run(
         () =>
         {
-            using var life = Console.OpenStandardInput();
-            while (life.ReadByte() >= 0) { }
+            using var lifeline = Console.OpenStandardInput();
+            while (lifeline.ReadByte() >= 0) { }
             stop.Cancel();
         },
         CancellationToken.None
     );
 
-    var bed = new NamespaceBed(options.Home, null);
-    if (!bed.HasIPv6)
+    var fixture = new NamespaceFixture(options.Home, null);
+    if (!fixture.HasIPv6)
     {
         Console.WriteLine("peers: this kernel has no IPv6; nothing is measured");
         return Failed;
@@ -115,7 +115,7 @@ static async Task<int> RunAsync(PeersOptions options, int? panicNodes, Cancellat
     {
         try
         {
-            return await PanicComparison.RunAsync(bed, options, count, stop.Token) ? 0 : Failed;
+            return await PanicComparison.RunAsync(fixture, options, count, stop.Token) ? 0 : Failed;
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -123,15 +123,24 @@ static async Task<int> RunAsync(PeersOptions options, int? panicNodes, Cancellat
         }
     }
 
-    await bed.OpenAsync(16, stop.Token);
+    await fixture.OpenAsync(16, stop.Token);
     List<Contender> contenders = TimingProfile.Find(options.Settings) is { } profile
-        ? [new Ours(bed, Path.Combine(options.Home, "rasd"), options.Rasd, profile.Name, new Tuning(profile.Values))]
+        ?
+        [
+            new Ours(
+                fixture,
+                Path.Combine(options.Home, "rasd"),
+                options.Rasd,
+                profile.Name,
+                new Tuning(profile.Values)
+            ),
+        ]
         :
         [
             .. from name in options.Names
             from isTuned in Enumerable.Range(0, 2).Select(n => n == 1)
             where options.Settings == "both" || isTuned == (options.Settings == "tuned")
-            select Make(name, isTuned, bed, options),
+            select Make(name, isTuned, fixture, options),
         ];
     var comparison = new Comparison(options, contenders);
     Console.WriteLine(
@@ -153,16 +162,16 @@ static async Task<int> RunAsync(PeersOptions options, int? panicNodes, Cancellat
     return comparison.Outcomes.TrueForAll(o => o.Failure.Length == 0) ? 0 : Failed;
 }
 
-static Contender Make(string name, bool isTuned, NamespaceBed bed, PeersOptions options)
+static Contender Make(string name, bool isTuned, NamespaceFixture fixture, PeersOptions options)
 {
     var home = Path.Combine(options.Home, name + (isTuned ? "-tuned" : "-defaults"));
     return name switch
     {
-        "rasd" when isTuned => new Ours(bed, home, options.Rasd, Ours.TightSettings, Ours.Tight),
-        "rasd" => new Ours(bed, home, options.Rasd, "defaults", null),
-        "serf" => new Serf(bed, home, isTuned),
-        "corosync" => new Corosync(bed, home, isTuned),
-        "etcd" => new Etcd(bed, home, isTuned),
+        "rasd" when isTuned => new Ours(fixture, home, options.Rasd, Ours.TightSettings, Ours.Tight),
+        "rasd" => new Ours(fixture, home, options.Rasd, "defaults", null),
+        "serf" => new Serf(fixture, home, isTuned),
+        "corosync" => new Corosync(fixture, home, isTuned),
+        "etcd" => new Etcd(fixture, home, isTuned),
         _ => throw new ArgumentOutOfRangeException(nameof(name), name, "no such contender"),
     };
 }

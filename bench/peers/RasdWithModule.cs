@@ -6,9 +6,9 @@ using Grpc.Core;
 namespace ClusterRas.PeersBench;
 
 /// <summary>rasd with the default profile, and with the kernel module in the guest.</summary>
-internal sealed class RasdWithModule(NamespaceBed bed, string home, string rasd) : Gossip(bed, home)
+internal sealed class RasdWithModule(NamespaceFixture fixture, string home, string rasd) : Gossip(fixture, home)
 {
-    private readonly Func<int, int, string> addressOf = bed.GrpcOf;
+    private readonly Func<int, int, string> addressOf = fixture.GrpcOf;
 
     public override string Name => "rasd";
 
@@ -18,7 +18,7 @@ internal sealed class RasdWithModule(NamespaceBed bed, string home, string rasd)
 
     protected override TimeSpan KnownWithin => TimeSpan.FromSeconds(60);
 
-    private string Victim => BedMap.NameOf(NodeCount);
+    private string Victim => FixtureTopology.NameOf(NodeCount);
 
     private string TopologyPath => Path.Combine(Home, "topology.json");
 
@@ -44,12 +44,12 @@ internal sealed class RasdWithModule(NamespaceBed bed, string home, string rasd)
     {
         if (!File.Exists(TopologyPath) && OperatingSystem.IsLinux())
         {
-            File.WriteAllText(TopologyPath, TopologyFile.Write(BedMap.Create("peers", NodeCount, addressOf)));
+            File.WriteAllText(TopologyPath, TopologyFile.Write(FixtureTopology.Create("peers", NodeCount, addressOf)));
             File.WriteAllText(KeyPath, RandomNumberGenerator.GetHexString(64, lowercase: true));
             File.SetUnixFileMode(KeyPath, UnixFileMode.UserRead);
         }
 
-        var name = BedMap.NameOf(number);
+        var name = FixtureTopology.NameOf(number);
         var data = Path.Combine(Home, name);
         File.WriteAllText($"{data}.boot_id", $"{Guid.NewGuid()}\n");
         return (

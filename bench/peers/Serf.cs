@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 namespace ClusterRas.PeersBench;
 
 /// <summary>HashiCorp's serf: gossip membership (SWIM). One address for each agent: rail 0.</summary>
-internal sealed partial class Serf(NamespaceBed bed, string home, bool isTuned) : Gossip(bed, home)
+internal sealed partial class Serf(NamespaceFixture fixture, string home, bool isTuned) : Gossip(fixture, home)
 {
     /// <inheritdoc />
     public override string Name => "serf";
@@ -24,7 +24,7 @@ internal sealed partial class Serf(NamespaceBed bed, string home, bool isTuned) 
             "serf",
             [
                 "agent",
-                $"-node={BedMap.NameOf(number)}",
+                $"-node={FixtureTopology.NameOf(number)}",
                 $"-bind={Address(number)}",
                 "-rpc-addr=127.0.0.1:7373",
                 $"-profile={(isTuned ? "local" : "lan")}",
@@ -48,7 +48,7 @@ internal sealed partial class Serf(NamespaceBed bed, string home, bool isTuned) 
         }
     }
 
-    private static string Address(int number) => $"[{BedMap.EidOf(number, 0)}]:7946";
+    private static string Address(int number) => $"[{FixtureTopology.EidOf(number, 0)}]:7946";
 
     [GeneratedRegex(@"serf: EventMember(Join|Failed): n(\d\d)\b")]
     private static partial Regex Event();

@@ -60,7 +60,7 @@ internal static class IdleAgentComparison
 
     private static bool HasJoined(ChildProcess serf) =>
         serf.HasExited
-            ? throw new BedFailedException($"serf has exited: {serf.LastLine}")
+            ? throw new FixtureFailedException($"serf has exited: {serf.LastLine}")
             : serf.Tail.Any(line => line.Contains("Join completed", StringComparison.Ordinal));
 
     private static async Task<Cost> CostAsync(

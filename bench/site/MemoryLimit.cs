@@ -9,12 +9,12 @@ internal sealed record MemoryLimit(int MiB)
     public Launch Apply(Launch launch) =>
         launch.With("DOTNET_GCTotalPhysicalMemory", $"{Bytes:X}").With("DOTNET_GCHeapHardLimit", $"{Bytes / 4 * 3:X}");
 
-    /// <exception cref="BedFailedException">A cgroup might have killed the server.</exception>
+    /// <exception cref="FixtureFailedException">A cgroup might have killed the server.</exception>
     public void Check(double peakMiB)
     {
         if (peakMiB > MiB)
         {
-            throw new BedFailedException($"a server used {peakMiB:0} MiB, and the limit is {MiB} MiB");
+            throw new FixtureFailedException($"a server used {peakMiB:0} MiB, and the limit is {MiB} MiB");
         }
     }
 }

@@ -14,7 +14,7 @@ internal sealed class OperatorWatch : IAsyncDisposable
 
     public TimeSpan SlowestOverview { get; private set; }
 
-    /// <exception cref="BedFailedException">One of them got no answer.</exception>
+    /// <exception cref="FixtureFailedException">One of them got no answer.</exception>
     public async ValueTask DisposeAsync()
     {
         timer.Dispose();

@@ -50,7 +50,7 @@ internal static class Program
         }
         catch (Exception error)
             when (error
-                    is BedFailedException
+                    is FixtureFailedException
                         or JoinRefusedException
                         or TimeoutException
                         or RpcException

@@ -75,7 +75,7 @@ internal sealed class StormRound(
         options.Memory?.Check(memoryMiB);
         if ((await cluster.ServerIncidentsAsync(master, before)).Find(one => one.Kind == "Silent") is { } silence)
         {
-            throw new BedFailedException($"a live server was declared unresponsive: {silence}");
+            throw new FixtureFailedException($"a live server was declared unresponsive: {silence}");
         }
 
         return new(time.TotalMilliseconds, cpuMsAtAck - servers - backEnd, serverMs + etcdMs, etcdMs);
@@ -85,7 +85,7 @@ internal sealed class StormRound(
     {
         if (wrong > 0)
         {
-            throw new BedFailedException($"{wrong} synthetic panics {what}");
+            throw new FixtureFailedException($"{wrong} synthetic panics {what}");
         }
     }
 

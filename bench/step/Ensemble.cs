@@ -20,13 +20,13 @@ internal sealed class Ensemble
     public Ensemble(int nodes, int dies, Action<NodeMachine, Instant, Input, List<Effect>> step)
     {
         this.step = step;
-        var topology = Map(nodes, dies);
+        var topology = ClusterTopology(nodes, dies);
         machines =
         [
             .. topology.Nodes.Select(node => new NodeMachine(
                 new NodeIdentity(
                     node.Id,
-                    new Life(new BootId((UInt128)(node.Id.Value + 1)), 1),
+                    new BootIdentity(new BootId((UInt128)(node.Id.Value + 1)), 1),
                     (ulong)node.Id.Value + 1
                 ),
                 topology,
@@ -117,7 +117,7 @@ internal sealed class Ensemble
     private void Plan(int node, Input input, TimeSpan after) =>
         agenda.Enqueue((node, input), ((Now + after).Nanoseconds, order++));
 
-    private static Topology Map(int nodes, int dies) =>
+    private static Topology ClusterTopology(int nodes, int dies) =>
         Topology.Create(
             "bench",
             [

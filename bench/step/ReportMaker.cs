@@ -21,10 +21,10 @@ internal sealed class ReportMaker(Ensemble ensemble)
             (ulong)number + 1,
             (ulong)now.Nanoseconds
         );
-        var words = new Words(id, null, null, victim, default, 0, Waiter.StockRemote, WindowMs, null);
+        var report = new EventReport(id, null, null, victim, default, 0, Waiter.StockRemote, WindowMs, null);
         ensemble.Give(
             witness.Value,
-            new Input.Raised(new Report(words, now, now + TimeSpan.FromMilliseconds(WindowMs)), new DeviceRef(1, 1))
+            new Input.Raised(new Report(report, now, now + TimeSpan.FromMilliseconds(WindowMs)), new DeviceRef(1, 1))
         );
     }
 }

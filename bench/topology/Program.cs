@@ -31,7 +31,7 @@ Say("|---|---|---|---|");
 var largestMs = 0.0;
 foreach (var count in new[] { 16, 32, 64, 128, 256, 512, 1024 })
 {
-    var bytes = Maps.Json(count);
+    var bytes = Topologies.Json(count);
     largestMs = Median(() =>
     {
         var worst = TopologyFile
@@ -47,17 +47,17 @@ Say("| sysSentry lines, nodes x 2 DIEs | list entries | ms | us / (n log2 n) of 
 Say("|---|---|---|---|");
 foreach (var count in new[] { 8, 16, 32, 64, 128 })
 {
-    var texts = Enumerable.Range(0, count).Select(node => Maps.Lines(node, count)).ToList();
+    var texts = Enumerable.Range(0, count).Select(node => Topologies.Lines(node, count)).ToList();
     var entries = ((2 * count) + count - 1) * count;
     var ms = Median(() => Must(CheckLines(texts, count)));
     Say(Invariant($"| {count} | {entries} | {ms:0.00} | {ms * 1000 / (entries * Math.Log2(entries)):0.000} |"));
 }
 
 Say("");
-var map = Path.GetTempFileName();
-File.WriteAllBytes(map, Maps.Json(16));
-var starts = Enumerable.Range(0, startCount).Select(_ => StartMs(rasctl, map)).Order().ToList();
-File.Delete(map);
+var topology = Path.GetTempFileName();
+File.WriteAllBytes(topology, Topologies.Json(16));
+var starts = Enumerable.Range(0, startCount).Select(_ => StartMs(rasctl, topology)).Order().ToList();
+File.Delete(topology);
 Say($"`rasctl topology check`, 16 x 2, from process start to its end, {startCount} times:");
 Say(Invariant($"median {starts[startCount / 2]:0} ms, fastest {starts[0]:0} ms, slowest {starts[^1]:0} ms."));
 Say("");
@@ -92,7 +92,7 @@ static bool CheckLines(List<SourceText> texts, int count)
         ScriptReader.Read(text, Path.GetFileNameWithoutExtension(text.Path), nodes, others, problems);
     }
 
-    RuleBook.Check(SettingsMap.Draft(nodes, new SettingsMapOptions(), problems), problems, count);
+    TopologyRules.Check(SettingsTopology.Draft(nodes, new SettingsTopologyOptions(), problems), problems, count);
     return problems
         .InOrderOfText()
         .All(problem => problem.Code is TopologyProblemCode.ListLength or TopologyProblemCode.LargeCluster);
@@ -111,11 +111,11 @@ double Median(Action work)
     return times.Skip(rounds).Order().ElementAt(rounds / 2);
 }
 
-static double StartMs(string program, string map)
+static double StartMs(string program, string topology)
 {
     var start = Stopwatch.GetTimestamp();
     using var process = Process.Start(
-        new ProcessStartInfo(program, ["topology", "check", map]) { RedirectStandardOutput = true }
+        new ProcessStartInfo(program, ["topology", "check", topology]) { RedirectStandardOutput = true }
     )!;
     process.StandardOutput.ReadToEnd();
     process.WaitForExit();

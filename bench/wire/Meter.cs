@@ -36,14 +36,14 @@ internal static class Meter
         return times;
     }
 
-    public static void Tell(string wire, int size, double[] times, double? framesASecond)
+    public static void Tell(string transport, int size, double[] times, double? framesASecond)
     {
         var culture = CultureInfo.InvariantCulture;
         var many = framesASecond is { } rate ? rate.ToString("N0", culture) : "-";
         Console.WriteLine(
             string.Create(
                 culture,
-                $"{wire, -30} {size, 6} B {times[times.Length / 2], 9:0.0} us {times[times.Length * 99 / 100], 9:0.0} us {many, 12}"
+                $"{transport, -30} {size, 6} B {times[times.Length / 2], 9:0.0} us {times[times.Length * 99 / 100], 9:0.0} us {many, 12}"
             )
         );
     }

@@ -45,10 +45,10 @@ try
 {
     foreach (var size in sizes)
     {
-        Meter.Tell("bare packet sockets", size, BareWires.Sockets(size), null);
+        Meter.Tell("bare packet sockets", size, BareTransports.Sockets(size), null);
         if (library is not null)
         {
-            Meter.Tell("bare urma (simulated)", size, BareWires.Engine(library, here, there, size), null);
+            Meter.Tell("bare urma (simulated)", size, BareTransports.Engine(library, here, there, size), null);
             var urma = new UrmaTransportOptions { LibraryPath = path };
             await MeasureAsync(
                 "urma (simulated)",
@@ -60,7 +60,7 @@ try
 
         if (windows is not null)
         {
-            Meter.Tell("bare uvb call (simulated)", size, BareWires.Calls(windows, device, size), null);
+            Meter.Tell("bare uvb call (simulated)", size, BareTransports.Calls(windows, device, size), null);
             var uvb = new UvbTransportOptions { LibraryPath = shim, DevicePath = device };
             var (one, two) = (new Cna(1), new Cna(2));
             await MeasureAsync(
@@ -100,12 +100,12 @@ static LoopbackTransport Loopback(LoopbackNetwork network, int self, int peer) =
         TimeSpan.FromMilliseconds(5)
     );
 
-static async Task MeasureAsync(string wire, int size, ITransport near, ITransport far)
+static async Task MeasureAsync(string transport, int size, ITransport near, ITransport far)
 {
-    await using var ends = new Ends(wire, near, far);
+    await using var ends = new Ends(transport, near, far);
     await ends.StartAsync();
     var times = ends.RoundTrips(Sized(1, size));
-    Meter.Tell(wire, size, times, ends.FramesASecond(number => Sized(number, size)));
+    Meter.Tell(transport, size, times, ends.FramesASecond(number => Sized(number, size)));
 }
 
 // An entry of a kind that no version knows: field 1000, so many bytes.

@@ -75,7 +75,7 @@ internal sealed class AgentConditionSink(CurrentSession session, ServerClient se
     private static ConditionIncident? IncidentOf(V1.AgentConditions reply, ulong number) =>
         number == 0 ? null : new(HistoryId.Parse(reply.HistoryId).Cluster, (long)number);
 
-    private async Task<BootId> BootAsync(CancellationToken stop) => (await session.WaitAsync(stop)).Life.Boot;
+    private async Task<BootId> BootAsync(CancellationToken stop) => (await session.WaitAsync(stop)).Boot.Id;
 
     private async Task<(string Refusal, ConditionIncident? Incident)> ChangeAsync(
         V1.AgentConditionsRequest request,

@@ -106,7 +106,7 @@ internal sealed class AgentControl(
 
         var (nonce, windowMs) = (BitConverter.ToUInt128(RandomNumberGenerator.GetBytes(16)), (long)request.WindowMs);
         var report = new HostReport(
-            ReportDoor.Said,
+            ReportOrigin.Said,
             kind,
             nonce,
             FreeText.Clip(request.Text),

@@ -117,7 +117,7 @@ internal static class AgentDaemon
             .AddWorker("console marker", (_, stop) => PrintMarkersAsync(new(options), contact, stop))
             .AddNetconsoleSender(options, _ => AgentNetconsole.Targets(session.Last, rails.All, names))
             .AddSystemdWatchdog(_ => heartbeats.WhenRunningAsync())
-            .AddLocalSources(options, async stop => (await session.WaitAsync(stop)).Life, !hasJoinedBefore);
+            .AddLocalSources(options, async stop => (await session.WaitAsync(stop)).Boot, !hasJoinedBefore);
         using var host = builder.Build();
         heartbeats.HasNewConfigurationFor = host.Services.GetRequiredService<ConfigurationSender>().HasNewsFor;
         var code = await RasdHost.RunAsync(host, signal, log);

@@ -10,30 +10,30 @@ namespace ClusterRas.Agent;
 /// <summary>Presents an agent's own history to the collectors as a cluster of one node.</summary>
 internal static class AgentHistoryView
 {
-    public static Life LifeOf(V1.Life? wire) =>
+    public static BootIdentity BootOf(V1.Life? wire) =>
         wire is null ? default : new(new BootId(new UInt128(wire.BootHigh, wire.BootLow)), (int)wire.Tag);
 
-    public static V1.Life WireOf(Life life) =>
+    public static V1.Life WireOf(BootIdentity boot) =>
         new()
         {
-            BootHigh = (ulong)(life.Boot.Value >> 64),
-            BootLow = (ulong)life.Boot.Value,
-            Tag = (uint)life.Tag,
+            BootHigh = (ulong)(boot.Id.Value >> 64),
+            BootLow = (ulong)boot.Id.Value,
+            Tag = (uint)boot.Counter,
         };
 
     public static ClusterView Of(V1.AgentHistory history, AgentSession session, string name)
     {
         var now = MonotonicClock.Now;
-        var lives = new NodeLives(
-            LifeOf(history.Current),
-            history.Previous is null ? null : LifeOf(history.Previous),
+        var boots = new NodeBoots(
+            BootOf(history.Current),
+            history.Previous is null ? null : BootOf(history.Previous),
             now,
             new LogIndex((long)history.CurrentIndex),
             history.Previous is null ? null : new LogIndex((long)history.PreviousIndex)
         );
-        var book = IncidentBook.Empty with
+        var state = ClusterState.Empty with
         {
-            Lives = IncidentBook.Empty.Lives.Add(session.Node, lives),
+            NodeBoots = ClusterState.Empty.NodeBoots.Add(session.Node, boots),
             Incidents = history
                 .Outages.Select(outage => IncidentOf(outage, session.Node))
                 .ToImmutableSortedDictionary(static incident => incident.Id, static incident => incident),
@@ -42,10 +42,10 @@ internal static class AgentHistoryView
         return new(
             now,
             session.Node,
-            session.Life,
+            session.Boot,
             master,
             new OneNode(TopologyNode.OfAgent(session.Node, name, [])),
-            book
+            state
         )
         {
             History = HistoryId.Parse(history.HistoryId),
@@ -58,8 +58,8 @@ internal static class AgentHistoryView
             Id = new(new LogIndex((long)outage.Incident)),
             OpenedIn = default,
             Victim = node,
-            Life = LifeOf(outage.Life),
-            Claim = 0,
+            Boot = BootOf(outage.Life),
+            SurvivedIncidents = 0,
             Kind = (EventKind)outage.Kind,
             Handlers = [],
             Closed = outage.Closed == V1.CloseReason.Unspecified ? null : (CloseReason)outage.Closed,

@@ -52,7 +52,7 @@ internal sealed class AgentNode(
         var joined = await session.WaitAsync(stop);
         var history = session.History;
         var recorded = ReferenceEquals(described.After, history) ? described.Details : RecordedIn(history);
-        return (joined.Node, joined.Life.Boot, recorded);
+        return (joined.Node, joined.Boot.Id, recorded);
     }
 
     public async Task<string> RequestAsync(Func<EntryPayload> create, CancellationToken stop)
@@ -94,7 +94,7 @@ internal sealed class AgentNode(
                 call
             ),
             EntryPayload.Opened { IsFoundAtBoot: true } end => client.RecordUncleanEndAsync(
-                new() { Ended = AgentHistoryView.WireOf(end.Life), AgeMs = (ulong)end.AgeMs },
+                new() { Ended = AgentHistoryView.WireOf(end.Boot), AgeMs = (ulong)end.AgeMs },
                 call
             ),
             _ => throw new ArgumentException("An agent cannot request this.", nameof(request)),
@@ -108,7 +108,7 @@ internal sealed class AgentNode(
 
         public NodeId Node => session.Node;
 
-        public Life Life => session.Life;
+        public BootIdentity Boot => session.Boot;
 
         public byte[] Key => session.Reply.KernelKey.ToByteArray();
 

@@ -21,7 +21,7 @@ internal sealed class AgentReporter(
 
     private readonly Channel<bool> wake = Channel.CreateBounded<bool>(1);
     private readonly ConcurrentDictionary<
-        (UInt128, ReportDoor, EventKind, UInt128),
+        (UInt128, ReportOrigin, EventKind, UInt128),
         TaskCompletionSource<bool>
     > waiting = [];
 
@@ -34,7 +34,7 @@ internal sealed class AgentReporter(
     public async Task<V1.AgentReportReply?> SubmitAsync(HostReport report, CancellationToken stop)
     {
         var unixMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - AgeMs(report);
-        var spooled = new SpooledReport(report, options.Boot.Value, session.Value?.Life.Tag ?? 0, unixMs);
+        var spooled = new SpooledReport(report, options.Boot.Value, session.Value?.Boot.Counter ?? 0, unixMs);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
         limit.CancelAfter(
             report.WindowMs is { } window ? TimeSpan.FromMilliseconds(Math.Max(0, window - AgeMs(report))) : Patience
@@ -68,7 +68,7 @@ internal sealed class AgentReporter(
     {
         try
         {
-            spool.NoteJoin((await session.WaitAsync(stop)).Life);
+            spool.NoteJoin((await session.WaitAsync(stop)).Boot);
             for (var failures = 0; ; )
             {
                 var next = spool
@@ -138,7 +138,7 @@ internal sealed class AgentReporter(
             NonceHigh = (ulong)(report.Nonce >> 64),
             NonceLow = (ulong)report.Nonce,
             Life = AgentHistoryView.WireOf(
-                isOfThisBoot ? session.Value!.Life : new(new(spooled.Boot), spooled.Counter)
+                isOfThisBoot ? session.Value!.Boot : new(new(spooled.Boot), spooled.Counter)
             ),
             Text = report.Text,
             AgeMs = (ulong)ageMs,

@@ -14,7 +14,7 @@ internal sealed class AgentSession
     public AgentSession(V1.AgentJoinReply reply)
     {
         Reply = reply;
-        Life = AgentHistoryView.LifeOf(reply.Life);
+        Boot = AgentHistoryView.BootOf(reply.Life);
         Servers =
         [
             .. reply.Servers.Select(server =>
@@ -45,7 +45,7 @@ internal sealed class AgentSession
 
     public NodeId Node => new((int)Reply.Node);
 
-    public Life Life { get; }
+    public BootIdentity Boot { get; }
 
     /// <summary>With their gRPC addresses.</summary>
     public ImmutableArray<TopologyNode> Servers { get; }

@@ -27,7 +27,7 @@ internal sealed class CurrentSession(LocalOptions options)
     }
 
     /// <summary>Null: the agent has not joined in this boot.</summary>
-    public AgentSession? Value => last is { } session && session.Life.Boot == options.Boot ? session : null;
+    public AgentSession? Value => last is { } session && session.Boot.Id == options.Boot ? session : null;
 
     /// <summary>From the last join or self-check.</summary>
     public Wire.V1.AgentHistory? History

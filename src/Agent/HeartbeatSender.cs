@@ -147,7 +147,7 @@ internal sealed class HeartbeatSender(ServerContact contact, FeatureSupervisor s
                     (round + server.Value) % ReplyEvery == 0 || !contact.IsHeard(server, rail) || !contact.CanAck;
                 new AgentHeartbeat(
                     session.Node,
-                    session.Life.Boot,
+                    session.Boot.Id,
                     server,
                     rail,
                     (ulong)sequence,

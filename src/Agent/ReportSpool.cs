@@ -10,7 +10,7 @@ namespace ClusterRas.Agent;
 /// <param name="UnixMs">When it happened, for its age after a reboot.</param>
 internal sealed record SpooledReport(HostReport Report, UInt128 Boot, int Counter, long UnixMs)
 {
-    public (UInt128, ReportDoor, EventKind, UInt128) Id() => (Boot, Report.Origin, Report.Kind, Report.Nonce);
+    public (UInt128, ReportOrigin, EventKind, UInt128) Id() => (Boot, Report.Origin, Report.Kind, Report.Nonce);
 }
 
 /// <summary>Keeps reports across restarts and reboots until the cluster has recorded them. Thread-safe.</summary>
@@ -68,11 +68,11 @@ internal sealed class ReportSpool
     }
 
     /// <summary>Adds the boot counter to the reports from before the join.</summary>
-    public void NoteJoin(Life life)
+    public void NoteJoin(BootIdentity boot)
     {
         lock (gate)
         {
-            Replace(reports.ConvertAll(one => one.Boot == life.Boot.Value ? one with { Counter = life.Tag } : one));
+            Replace(reports.ConvertAll(one => one.Boot == boot.Id.Value ? one with { Counter = boot.Counter } : one));
         }
     }
 

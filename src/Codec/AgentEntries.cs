@@ -60,32 +60,32 @@ public static class AgentEntries
             IsApproved = wire.Approved,
         };
 
-    public static V1.AgentsRemoved Write(EntryPayload.AgentsRemoved entry, V1.Warrant warrant) =>
+    public static V1.AgentsRemoved Write(EntryPayload.AgentsRemoved entry, V1.Warrant audit) =>
         new()
         {
             Nodes = { entry.Nodes.Select(static node => (uint)node.Value) },
-            Warrant = warrant,
+            Warrant = audit,
             Expiry = entry.IsExpiry,
             Order = (ulong)entry.Order.Value,
         };
 
-    public static EntryPayload.AgentsRemoved Read(V1.AgentsRemoved wire, Warrant warrant, ref FieldCheck check) =>
-        new(Nodes(wire.Nodes, ref check), warrant) { IsExpiry = wire.Expiry, Order = check.Index(wire.Order, "order") };
+    public static EntryPayload.AgentsRemoved Read(V1.AgentsRemoved wire, AuditDetails audit, ref FieldCheck check) =>
+        new(Nodes(wire.Nodes, ref check), audit) { IsExpiry = wire.Expiry, Order = check.Index(wire.Order, "order") };
 
-    public static V1.NodesLabelled Write(EntryPayload.NodesLabelled entry, V1.Warrant warrant) =>
+    public static V1.NodesLabelled Write(EntryPayload.NodesLabelled entry, V1.Warrant audit) =>
         new()
         {
             Nodes = { entry.Nodes.Select(static node => (uint)node.Value) },
             Labels = { Write(entry.Labels) },
             Order = (ulong)entry.Order.Value,
-            Warrant = warrant,
+            Warrant = audit,
         };
 
     public static IEnumerable<V1.NodeLabel> Write(EquatableArray<NodeLabel> labels) =>
         labels.Select(static label => new V1.NodeLabel { Key = label.Key, Value = label.Value });
 
-    public static EntryPayload.NodesLabelled Read(V1.NodesLabelled wire, Warrant warrant, ref FieldCheck check) =>
-        new(Nodes(wire.Nodes, ref check), Labels(wire.Labels, ref check), warrant)
+    public static EntryPayload.NodesLabelled Read(V1.NodesLabelled wire, AuditDetails audit, ref FieldCheck check) =>
+        new(Nodes(wire.Nodes, ref check), Labels(wire.Labels, ref check), audit)
         {
             Order = check.Index(wire.Order, "order"),
         };
@@ -107,12 +107,12 @@ public static class AgentEntries
     {
         var wire = new V1.AgentObservation { Covers = (ulong)seen.Covers.Value };
         var previous = 0;
-        foreach (var sight in seen.Sights)
+        foreach (var contact in seen.Contacts)
         {
-            wire.NodeSteps.Add((uint)(sight.Node.Value - previous));
-            wire.States.Add((uint)sight.State);
-            wire.HeardAgoMs.Add(sight.HeardAgoMs is { } ms ? (ulong)ms + 1 : 0);
-            previous = sight.Node.Value;
+            wire.NodeSteps.Add((uint)(contact.Node.Value - previous));
+            wire.States.Add((uint)contact.State);
+            wire.HeardAgoMs.Add(contact.HeardAgoMs is { } ms ? (ulong)ms + 1 : 0);
+            previous = contact.Node.Value;
         }
 
         return wire;
@@ -131,7 +131,7 @@ public static class AgentEntries
             count = 0;
         }
 
-        var sights = new AgentSight[count];
+        var contacts = new AgentContact[count];
         var node = 0UL;
         for (var at = 0; at < count; at++)
         {
@@ -142,14 +142,14 @@ public static class AgentEntries
             }
 
             node += wire.NodeSteps[at];
-            sights[at] = new(
+            contacts[at] = new(
                 check.Agent((uint)Math.Min(node, uint.MaxValue), "agent"),
                 (AgentState)state,
                 check.DurationMs(ago != 0, ago - 1, "age of the last heartbeat")
             );
         }
 
-        return new(check.Index(wire.Covers, "covers"), [.. sights]);
+        return new(check.Index(wire.Covers, "covers"), [.. contacts]);
     }
 
     public static EquatableArray<NodeId> Nodes(RepeatedField<uint> wire, ref FieldCheck check)

@@ -34,7 +34,7 @@ public static class CodecLimits
     public const int DigestLength = 64;
 
     /// <summary>Most ancestors of a map that are told: 65, one more than are kept.</summary>
-    public const int MapAncestorsMax = MapRecord.AncestorsMax + 1;
+    public const int TopologyAncestorsMax = TopologyRecord.AncestorsMax + 1;
 
     /// <summary>Longest duration that can be said: 100 years, in ms. Longer ones are said as this.</summary>
     public const long DurationMsMax = 36_525L * 24 * 3_600_000;

@@ -72,14 +72,14 @@ public struct FieldCheck
         return new IncidentId(Index(value, "incident"));
     }
 
-    public int Tag(uint value)
+    public int BootCounter(uint value)
     {
-        if (value > Life.TagMax)
+        if (value > BootIdentity.CounterMax)
         {
             Refuse($"tag is {value}");
         }
 
-        return (int)Math.Min(value, Life.TagMax);
+        return (int)Math.Min(value, BootIdentity.CounterMax);
     }
 
     /// <summary>A count of our own that fits an int.</summary>
@@ -108,8 +108,8 @@ public struct FieldCheck
     public EventKind Kind(ClusterRas.Wire.V1.EventKind value) =>
         (EventKind)Choice((int)value, (int)EventKind.Condition, "kind");
 
-    public ReportDoor Door(ClusterRas.Wire.V1.ReportDoor value) =>
-        (ReportDoor)Choice((int)value, (int)ReportDoor.CrashKernel, "door");
+    public ReportOrigin Origin(ClusterRas.Wire.V1.ReportDoor value) =>
+        (ReportOrigin)Choice((int)value, (int)ReportOrigin.CrashKernel, "door");
 
     /// <summary>The vocabulary's zero is a real value, so the wire's numbers are one higher.</summary>
     public Waiter Waiter(ClusterRas.Wire.V1.Waiter value) =>
@@ -124,13 +124,13 @@ public struct FieldCheck
     public CloseReason CloseReason(ClusterRas.Wire.V1.CloseReason value) =>
         (CloseReason)Choice((int)value, (int)Protocol.CloseReason.HeardAgain, "reason");
 
-    public NoticeMoment NoticeMoment(ClusterRas.Wire.V1.NoticeMoment value) =>
+    public NotificationMoment NotificationMoment(ClusterRas.Wire.V1.NoticeMoment value) =>
         value == ClusterRas.Wire.V1.NoticeMoment.Annotated
-            ? Protocol.NoticeMoment.Annotated
-            : (NoticeMoment)Choice((int)value, (int)Protocol.NoticeMoment.Diagnosed, "moment");
+            ? Protocol.NotificationMoment.Annotated
+            : (NotificationMoment)Choice((int)value, (int)Protocol.NotificationMoment.Diagnosed, "moment");
 
-    public NoticeStage NoticeStage(ClusterRas.Wire.V1.NoticeStage value) =>
-        (NoticeStage)Choice((int)value, (int)Protocol.NoticeStage.Inhibited, "stage");
+    public NotificationStage NotificationStage(ClusterRas.Wire.V1.NoticeStage value) =>
+        (NotificationStage)Choice((int)value, (int)Protocol.NotificationStage.Inhibited, "stage");
 
     public GroupCause GroupCause(ClusterRas.Wire.V1.GroupCause value) =>
         value == ClusterRas.Wire.V1.GroupCause.NonVoter

@@ -6,16 +6,16 @@ namespace ClusterRas.Codec;
 /// <summary>Encodes the declaration of agents.</summary>
 internal static class InventoryEntries
 {
-    public static V1.NodesDeclared Write(EntryPayload.NodesDeclared entry, V1.Warrant warrant) =>
+    public static V1.NodesDeclared Write(EntryPayload.NodesDeclared entry, V1.Warrant audit) =>
         new()
         {
             First = (uint)entry.First.Value,
             Nodes = { entry.Nodes.Select(Write) },
-            Warrant = warrant,
+            Warrant = audit,
             KeepsRemovals = entry.KeepsRemovals,
         };
 
-    public static EntryPayload.NodesDeclared Read(V1.NodesDeclared wire, Warrant warrant, ref FieldCheck check)
+    public static EntryPayload.NodesDeclared Read(V1.NodesDeclared wire, AuditDetails audit, ref FieldCheck check)
     {
         EquatableArray<DeclaredNode> nodes = [];
         try
@@ -30,7 +30,7 @@ internal static class InventoryEntries
             check.Refuse(error.Message);
         }
 
-        var request = new EntryPayload.NodesDeclared(default, nodes, warrant) { KeepsRemovals = wire.KeepsRemovals };
+        var request = new EntryPayload.NodesDeclared(default, nodes, audit) { KeepsRemovals = wire.KeepsRemovals };
         if (wire.First == 0)
         {
             return request;

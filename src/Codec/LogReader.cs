@@ -11,9 +11,19 @@ namespace ClusterRas.Codec;
 public static class LogReader
 {
     /// <summary>Stands where a refused message was; nobody sees it.</summary>
-    private static readonly Words NoWords = new(default, null, null, null, default, 0, Waiter.Nobody, null, null);
+    private static readonly EventReport NoReport = new(
+        default,
+        null,
+        null,
+        null,
+        default,
+        0,
+        Waiter.Nobody,
+        null,
+        null
+    );
 
-    public static Life Life(V1.Life? wire, ref FieldCheck check)
+    public static BootIdentity Boot(V1.Life? wire, ref FieldCheck check)
     {
         if (wire is null)
         {
@@ -21,7 +31,7 @@ public static class LogReader
             return default;
         }
 
-        return new Life(new BootId(new UInt128(wire.BootHigh, wire.BootLow)), check.Tag(wire.Tag));
+        return new BootIdentity(new BootId(new UInt128(wire.BootHigh, wire.BootLow)), check.BootCounter(wire.Tag));
     }
 
     public static DiskId Disk(ulong high, ulong low) => new(new UInt128(high, low));
@@ -42,19 +52,19 @@ public static class LogReader
         return new ReportId(
             check.Monitored(wire.HasWitness, wire.Witness, "witness"),
             new BootId(new UInt128(wire.BootHigh, wire.BootLow)),
-            check.Door(wire.Door),
+            check.Origin(wire.Door),
             check.Kind(wire.Kind),
             wire.High,
             wire.Low
         );
     }
 
-    public static Words Words(V1.Words? wire, ref FieldCheck check)
+    public static EventReport Report(V1.Words? wire, ref FieldCheck check)
     {
         if (wire is null)
         {
             check.Refuse("report content is not set");
-            return NoWords;
+            return NoReport;
         }
 
         if (wire.HasVictimEidHigh != wire.HasVictimEidLow)
@@ -67,21 +77,21 @@ public static class LogReader
             check.Refuse($"cna is {wire.VictimCna}");
         }
 
-        return new Words(
+        return new EventReport(
             Id(wire.Id, ref check),
             wire.HasVictimEidHigh ? new Eid(wire.VictimEidHigh, wire.VictimEidLow) : null,
             wire.HasVictimCna ? new Cna(wire.VictimCna) : null,
             wire.HasVictimNode ? check.Monitored(true, wire.VictimNode, "victim") : null,
             new BootId(new UInt128(wire.VictimBootHigh, wire.VictimBootLow)),
-            check.Tag(wire.Tag),
+            check.BootCounter(wire.Tag),
             check.Waiter(wire.Waiter),
             check.DurationMs(wire.HasWindowMs, wire.WindowMs, "window"),
             wire.HasDetail ? Detail(wire.Detail, ref check) : null
         );
     }
 
-    public static Words? OptionalWords(V1.Words? wire, ref FieldCheck check) =>
-        wire is null ? null : Words(wire, ref check);
+    public static EventReport? OptionalReport(V1.Words? wire, ref FieldCheck check) =>
+        wire is null ? null : Report(wire, ref check);
 
     public static HandlerDeclaration Handler(V1.HandlerDeclaration? wire, ref FieldCheck check)
     {
@@ -289,7 +299,7 @@ public static class LogReader
         return Take(voters);
     }
 
-    public static Voter Seat(V1.Voter? wire, string field, ref FieldCheck check)
+    public static Voter Voter(V1.Voter? wire, string field, ref FieldCheck check)
     {
         if (wire is null)
         {

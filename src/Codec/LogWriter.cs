@@ -8,12 +8,12 @@ namespace ClusterRas.Codec;
 /// <summary>The vocabulary of the log, as generated messages.</summary>
 public static class LogWriter
 {
-    public static V1.Life Write(Life life) =>
+    public static V1.Life Write(BootIdentity boot) =>
         new()
         {
-            BootHigh = High(life.Boot.Value),
-            BootLow = Low(life.Boot.Value),
-            Tag = (uint)life.Tag,
+            BootHigh = High(boot.Id.Value),
+            BootLow = Low(boot.Id.Value),
+            Tag = (uint)boot.Counter,
         };
 
     public static V1.Voter Write(Voter voter) =>
@@ -30,44 +30,44 @@ public static class LogWriter
             Witness = (uint)id.Witness.Value,
             BootHigh = High(id.Boot.Value),
             BootLow = Low(id.Boot.Value),
-            Door = (V1.ReportDoor)id.Door,
+            Door = (V1.ReportDoor)id.Origin,
             Kind = (V1.EventKind)id.Kind,
             High = id.High,
             Low = id.Low,
         };
 
-    public static V1.Words Write(Words words)
+    public static V1.Words Write(EventReport report)
     {
         var wire = new V1.Words
         {
-            Id = Write(words.Id),
-            VictimBootHigh = High(words.VictimBoot.Value),
-            VictimBootLow = Low(words.VictimBoot.Value),
-            Tag = (uint)words.Tag,
-            Waiter = (V1.Waiter)(words.Waiter + 1),
+            Id = Write(report.Id),
+            VictimBootHigh = High(report.VictimBoot.Value),
+            VictimBootLow = Low(report.VictimBoot.Value),
+            Tag = (uint)report.BootCounter,
+            Waiter = (V1.Waiter)(report.Waiter + 1),
         };
-        if (words.VictimEid is { } eid)
+        if (report.VictimEid is { } eid)
         {
             wire.VictimEidHigh = eid.High;
             wire.VictimEidLow = eid.Low;
         }
 
-        if (words.VictimCna is { } cna)
+        if (report.VictimCna is { } cna)
         {
             wire.VictimCna = cna.Value;
         }
 
-        if (words.VictimNode is { } node)
+        if (report.VictimNode is { } node)
         {
             wire.VictimNode = (uint)node.Value;
         }
 
-        if (words.WindowMs is { } windowMs)
+        if (report.WindowMs is { } windowMs)
         {
             wire.WindowMs = Duration(windowMs);
         }
 
-        if (words.Detail is { } detail)
+        if (report.Detail is { } detail)
         {
             wire.Detail = Bytes(DetailBytes(detail));
         }

@@ -31,9 +31,9 @@ internal static class MessageReader
             case V1.Frame.MessageOneofCase.LinkAck:
                 return new Message.LinkAck();
             case V1.Frame.MessageOneofCase.LifeProbe:
-                return new Message.LifeProbe(wire.LifeProbe.Number);
+                return new Message.LivenessProbe(wire.LifeProbe.Number);
             case V1.Frame.MessageOneofCase.LifeReply:
-                return new Message.LifeReply(wire.LifeReply.Number, LogReader.Life(wire.LifeReply.Life, ref check));
+                return new Message.LivenessReply(wire.LifeReply.Number, LogReader.Boot(wire.LifeReply.Life, ref check));
             case V1.Frame.MessageOneofCase.DeathQuery:
                 return FencingMessages.Read(wire.DeathQuery, ref check);
             case V1.Frame.MessageOneofCase.DeathReply:
@@ -191,7 +191,7 @@ internal static class MessageReader
 
         var hasWindow = wire.HasWindowLeftUs && wire.WindowLeftUs != ulong.MaxValue;
         return new Report(
-            LogReader.Words(wire.Words, ref check),
+            LogReader.Report(wire.Words, ref check),
             TravelTime.Before(now, wire.AgeUs, ref check),
             hasWindow ? TravelTime.After(now, wire.WindowLeftUs, ref check) : null,
             wire.AgeIsAtLeast
@@ -230,10 +230,10 @@ internal static class MessageReader
 
     private static Message.Heartbeat Heartbeat(V1.Heartbeat wire, ref FieldCheck check)
     {
-        var life = LogReader.Life(wire.Life, ref check);
-        return new Message.Heartbeat(life, LogReader.Take(VectorFields.Read(wire.Vector, ref check)))
+        var boot = LogReader.Boot(wire.Life, ref check);
+        return new Message.Heartbeat(boot, LogReader.Take(VectorFields.Read(wire.Vector, ref check)))
         {
-            MapVersion = check.Index(wire.MapVersion, "map version").Value,
+            TopologyVersion = check.Index(wire.MapVersion, "map version").Value,
             TakesTurns = wire.TakesTurns,
             // A state from a newer release must not cost the heartbeat.
             PanicReporting =
@@ -295,7 +295,7 @@ internal static class MessageReader
     private static Message.Hello Hello(V1.Hello wire, ref FieldCheck check) =>
         new(
             check.Node(wire.HasNode, wire.Node, "node"),
-            LogReader.Life(wire.Life, ref check),
+            LogReader.Boot(wire.Life, ref check),
             LogReader.Disk(wire.DiskHigh, wire.DiskLow),
             LogReader.Cluster(wire.ClusterHigh, wire.ClusterLow),
             check.Digest(wire.TopologyDigest),
@@ -306,12 +306,12 @@ internal static class MessageReader
         {
             Recoveries = RecoveryMarks.Read(wire.Recoveries, ref check),
             AnswersSentAt = FrameCodec.SentAt(wire.AnswersSentAtUs),
-            MapKin = MapChanges.Digests(wire.MapKin, ref check),
+            RelatedDigests = TopologyChanges.Digests(wire.MapKin, ref check),
             Version = check.Text(wire.Version, "version"),
             SupportedFeatureLevel = FeatureLevelFields.ReadSupported(wire.SupportedFeatureLevel),
             VotePreference = (VotePreference)wire.VotePreference,
             HasLostLedger = wire.HasLostLedger,
-            Rhythm = new Rhythm(
+            Timing = new HeartbeatTiming(
                 TimeSpan.FromMilliseconds(check.DurationMs(wire.HeartbeatMs, "heartbeat")),
                 TimeSpan.FromMilliseconds(check.DurationMs(wire.SuspectAfterMs, "suspect after")),
                 TimeSpan.FromMilliseconds(check.DurationMs(wire.ProbeMs, "probe"))
@@ -320,7 +320,7 @@ internal static class MessageReader
 
     private static Message.Presence Presence(V1.Presence wire, ref FieldCheck check) =>
         new(
-            LogReader.Life(wire.Life, ref check),
+            LogReader.Boot(wire.Life, ref check),
             LogReader.Disk(wire.DiskHigh, wire.DiskLow),
             wire.Process,
             Names(wire.Handlers, ref check)
@@ -352,7 +352,7 @@ internal static class MessageReader
                 check.Name(wire.Handler, "handler"),
                 check.Monitored(wire.HasVictim, wire.Victim, "victim"),
                 check.Kind(wire.Kind),
-                wire.Words is null ? null : LogReader.Words(wire.Words, ref check),
+                wire.Words is null ? null : LogReader.Report(wire.Words, ref check),
                 TravelTime.Span(wire.DeadlineLeftUs, ref check),
                 check.Term(wire.Term)
             )

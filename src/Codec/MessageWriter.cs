@@ -48,11 +48,11 @@ internal static class MessageWriter
             case Message.LinkAck:
                 wire.LinkAck = new V1.LinkAck();
                 break;
-            case Message.LifeProbe probe:
+            case Message.LivenessProbe probe:
                 wire.LifeProbe = new V1.LifeProbe { Number = probe.Number };
                 break;
-            case Message.LifeReply answer:
-                wire.LifeReply = new V1.LifeReply { Number = answer.Number, Life = LogWriter.Write(answer.Life) };
+            case Message.LivenessReply answer:
+                wire.LifeReply = new V1.LifeReply { Number = answer.Number, Life = LogWriter.Write(answer.Boot) };
                 break;
             case Message.DeathQuery query:
                 wire.DeathQuery = FencingMessages.Write(query);
@@ -98,7 +98,7 @@ internal static class MessageWriter
                 wire.Refused = new V1.Refused { Reason = FreeText.Clip(refused.Reason) };
                 break;
             case Message.Adopt adopt:
-                wire.Adopt = new V1.Adopt { Founding = LogWriter.Write(adopt.Founding) };
+                wire.Adopt = new V1.Adopt { Founding = LogWriter.Write(adopt.BootstrapEntry) };
                 break;
             case Message.Presence presence:
                 wire.Presence = Presence(presence);
@@ -107,7 +107,7 @@ internal static class MessageWriter
                 wire.Asking = new V1.Asking
                 {
                     Nonce = asking.Nonce,
-                    Wish = LogWriter.Bytes(EntryCodec.EncodePayload(asking.Wish)),
+                    Wish = LogWriter.Bytes(EntryCodec.EncodePayload(asking.Proposal)),
                     Term = (ulong)asking.Term.Value,
                     Revocations = (uint)asking.Revocations,
                 };
@@ -209,7 +209,7 @@ internal static class MessageWriter
     {
         var wire = new V1.Report
         {
-            Words = LogWriter.Write(report.Words),
+            Words = LogWriter.Write(report.Event),
             AgeUs = TravelTime.Between(report.RaisedAt, now),
             AgeIsAtLeast = report.AgeIsAtLeast,
         };
@@ -225,8 +225,8 @@ internal static class MessageWriter
     {
         var wire = new V1.Heartbeat
         {
-            Life = LogWriter.Write(heartbeat.Life),
-            MapVersion = (ulong)heartbeat.MapVersion,
+            Life = LogWriter.Write(heartbeat.Boot),
+            MapVersion = (ulong)heartbeat.TopologyVersion,
             WallUnixMs = (ulong)heartbeat.WallUnixMs,
             TakesTurns = heartbeat.TakesTurns,
             PanicReporting = (uint)heartbeat.PanicReporting,
@@ -307,7 +307,7 @@ internal static class MessageWriter
         var wire = new V1.Hello
         {
             Node = (uint)hello.Node.Value,
-            Life = LogWriter.Write(hello.Life),
+            Life = LogWriter.Write(hello.Boot),
             DiskHigh = LogWriter.High(hello.Disk.Value),
             DiskLow = LogWriter.Low(hello.Disk.Value),
             ClusterHigh = LogWriter.High(hello.Cluster.Value),
@@ -321,12 +321,12 @@ internal static class MessageWriter
             SupportedFeatureLevel = (uint)hello.SupportedFeatureLevel,
             VotePreference = (V1.VotePreference)hello.VotePreference,
             HasLostLedger = hello.HasLostLedger,
-            HeartbeatMs = (uint)hello.Rhythm.HeartbeatEvery.TotalMilliseconds,
-            SuspectAfterMs = (uint)hello.Rhythm.SuspectAfter.TotalMilliseconds,
-            ProbeMs = (uint)hello.Rhythm.ProbeWithin.TotalMilliseconds,
+            HeartbeatMs = (uint)hello.Timing.HeartbeatEvery.TotalMilliseconds,
+            SuspectAfterMs = (uint)hello.Timing.SuspectAfter.TotalMilliseconds,
+            ProbeMs = (uint)hello.Timing.ProbeWithin.TotalMilliseconds,
         };
         wire.Recoveries.AddRange(hello.Recoveries.Select(RecoveryMarks.Write));
-        wire.MapKin.AddRange(hello.MapKin);
+        wire.MapKin.AddRange(hello.RelatedDigests);
         return wire;
     }
 
@@ -334,7 +334,7 @@ internal static class MessageWriter
     {
         var wire = new V1.Presence
         {
-            Life = LogWriter.Write(presence.Life),
+            Life = LogWriter.Write(presence.Boot),
             DiskHigh = LogWriter.High(presence.Disk.Value),
             DiskLow = LogWriter.Low(presence.Disk.Value),
             Process = presence.Process,
@@ -357,11 +357,11 @@ internal static class MessageWriter
             Handler = call.Handler,
             Victim = (uint)call.Victim.Value,
             Kind = (V1.EventKind)call.Kind,
-            Words = call.Words is null ? null : LogWriter.Write(call.Words),
+            Words = call.Report is null ? null : LogWriter.Write(call.Report),
             DeadlineLeftUs = TravelTime.Remaining(call.Deadline, start.DecidedAt, now),
             Term = (ulong)call.Term.Value,
             Process = start.Process,
-            Message = call.Message == EventDetail.TextOf(call.Words) ? "" : FreeText.Clip(call.Message),
+            Message = call.Message == EventDetail.TextOf(call.Report) ? "" : FreeText.Clip(call.Message),
             Cause = call.Cause == call.Message ? "" : FreeText.Clip(call.Cause),
             Signature = call.Signature,
             Dumping = call.IsDumping,

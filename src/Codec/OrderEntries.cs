@@ -6,13 +6,13 @@ namespace ClusterRas.Codec;
 /// <summary>Operators' orders as generated messages and back.</summary>
 internal static class OrderEntries
 {
-    public static V1.Order Write(Order order, V1.Warrant warrant) =>
+    public static V1.Order Write(Order order, V1.Warrant audit) =>
         new()
         {
             Id = order.Id,
             Kind = (V1.OrderKind)order.Kind,
             Nodes = { order.Nodes.Select(static node => (uint)node.Value) },
-            Warrant = warrant,
+            Warrant = audit,
             Reason = order.Reason,
             Type = order.Type,
             Subject = order.Subject,
@@ -27,7 +27,7 @@ internal static class OrderEntries
             Issue = order.Issue is { } issue ? IssueMessages.Write(issue) : null,
         };
 
-    public static Order Read(V1.Order? message, Warrant warrant, ref FieldCheck check)
+    public static Order Read(V1.Order? message, AuditDetails audit, ref FieldCheck check)
     {
         var wire = message ?? new();
         if (
@@ -50,7 +50,7 @@ internal static class OrderEntries
         }
 
         var hasKeys = check.Fits(wire.RemoveKeys.Count, 2 * NodeLabel.CountMax, "label keys");
-        return new(wire.Id, (OrderKind)wire.Kind, AgentEntries.Nodes(wire.Nodes, ref check), warrant)
+        return new(wire.Id, (OrderKind)wire.Kind, AgentEntries.Nodes(wire.Nodes, ref check), audit)
         {
             Reason = check.Text(wire.Reason, "reason"),
             Type = check.Text(wire.Type, "type"),

@@ -67,19 +67,19 @@ internal static class PayloadReader
         wire.PayloadCase switch
         {
             V1.EntryPayload.PayloadOneofCase.NoOp => new EntryPayload.NoOp(),
-            V1.EntryPayload.PayloadOneofCase.Founded => Founded(wire.Founded, ref check) with
+            V1.EntryPayload.PayloadOneofCase.Founded => Bootstrapped(wire.Founded, ref check) with
             {
                 StartsEmpty = wire.Founded.StartsEmpty,
             },
             V1.EntryPayload.PayloadOneofCase.Joined => new EntryPayload.Joined(
                 check.Monitored(wire.Joined.HasNode, wire.Joined.Node, "node"),
-                LogReader.Life(wire.Joined.Life, ref check),
+                LogReader.Boot(wire.Joined.Life, ref check),
                 LogReader.Disk(wire.Joined.DiskHigh, wire.Joined.DiskLow)
             ),
             V1.EntryPayload.PayloadOneofCase.Opened => Opened(wire.Opened, ref check),
             V1.EntryPayload.PayloadOneofCase.Reported => new EntryPayload.Reported(
                 check.Incident(wire.Reported.Incident),
-                LogReader.Words(wire.Reported.Words, ref check),
+                LogReader.Report(wire.Reported.Words, ref check),
                 check.DurationMs(wire.Reported.AgeMs, "age"),
                 check.DurationMs(wire.Reported.HasLeftMs, wire.Reported.LeftMs, "left")
             ),
@@ -98,9 +98,9 @@ internal static class PayloadReader
             ),
             V1.EntryPayload.PayloadOneofCase.FellSilent => new EntryPayload.FellSilent(
                 check.Incident(wire.FellSilent.Incident),
-                LogReader.Life(wire.FellSilent.Life, ref check)
+                LogReader.Boot(wire.FellSilent.Life, ref check)
             ),
-            V1.EntryPayload.PayloadOneofCase.SilenceSeen => SilenceSights.Read(wire.SilenceSeen, ref check),
+            V1.EntryPayload.PayloadOneofCase.SilenceSeen => SilenceContacts.Read(wire.SilenceSeen, ref check),
             V1.EntryPayload.PayloadOneofCase.Closed => new EntryPayload.Closed(
                 check.Incident(wire.Closed.Incident),
                 check.CloseReason(wire.Closed.Reason),
@@ -117,7 +117,7 @@ internal static class PayloadReader
                 check.Name(wire.HandlerDropped.Name, "handler")
             )
             {
-                Warrant = wire.HandlerDropped.Warrant is null ? null : Warrant(wire.HandlerDropped.Warrant, ref check),
+                Audit = wire.HandlerDropped.Warrant is null ? null : Audit(wire.HandlerDropped.Warrant, ref check),
             },
             V1.EntryPayload.PayloadOneofCase.GroupChanged => GroupChanged(wire.GroupChanged, ref check),
             V1.EntryPayload.PayloadOneofCase.DiskLost => new EntryPayload.DiskLost(
@@ -127,40 +127,43 @@ internal static class PayloadReader
             ),
             V1.EntryPayload.PayloadOneofCase.StopPlanned => new EntryPayload.StopPlanned(
                 check.Node(wire.StopPlanned.HasNode, wire.StopPlanned.Node, "node"),
-                LogReader.Life(wire.StopPlanned.Life, ref check),
+                LogReader.Boot(wire.StopPlanned.Life, ref check),
                 wire.StopPlanned.IsOff,
-                Warrant(wire.StopPlanned.Warrant, ref check)
+                Audit(wire.StopPlanned.Warrant, ref check)
             ),
             V1.EntryPayload.PayloadOneofCase.HandoverAsked => new EntryPayload.HandoverAsked(
                 wire.HandoverAsked.HasTo ? check.Node(true, wire.HandoverAsked.To, "to") : null,
-                Warrant(wire.HandoverAsked.Warrant, ref check)
+                Audit(wire.HandoverAsked.Warrant, ref check)
             ),
             V1.EntryPayload.PayloadOneofCase.Recovered => new EntryPayload.Recovered(
                 check.Epoch(wire.Recovered.Epoch),
                 check.Term(wire.Recovered.BaseTerm),
-                LogReader.Seat(wire.Recovered.Survivor, "survivor", ref check),
+                LogReader.Voter(wire.Recovered.Survivor, "survivor", ref check),
                 LogReader.Voters(wire.Recovered.Lost, ref check),
-                Warrant(wire.Recovered.Warrant, ref check)
+                Audit(wire.Recovered.Warrant, ref check)
             )
             {
                 IsRestore = wire.Recovered.IsRestore,
             },
             V1.EntryPayload.PayloadOneofCase.LedgerLost => new EntryPayload.LedgerLost(
-                wire.LedgerLost.Warrant is null ? null : Warrant(wire.LedgerLost.Warrant, ref check)
+                wire.LedgerLost.Warrant is null ? null : Audit(wire.LedgerLost.Warrant, ref check)
             ),
             V1.EntryPayload.PayloadOneofCase.LedgerLossAccepted => new EntryPayload.LedgerLossAccepted(
-                Warrant(wire.LedgerLossAccepted.Warrant, ref check)
+                Audit(wire.LedgerLossAccepted.Warrant, ref check)
             ),
-            V1.EntryPayload.PayloadOneofCase.MapChanged => MapChanges.Read(
+            V1.EntryPayload.PayloadOneofCase.MapChanged => TopologyChanges.Read(
                 wire.MapChanged,
-                Warrant(wire.MapChanged.Warrant, ref check),
+                Audit(wire.MapChanged.Warrant, ref check),
                 ref check
             ),
-            V1.EntryPayload.PayloadOneofCase.Notified => NoticeEntries.Read(wire.Notified, ref check),
-            V1.EntryPayload.PayloadOneofCase.ChannelDeclared => NoticeEntries.Read(wire.ChannelDeclared, ref check),
-            V1.EntryPayload.PayloadOneofCase.Muted => NoticeEntries.Read(
+            V1.EntryPayload.PayloadOneofCase.Notified => NotificationEntries.Read(wire.Notified, ref check),
+            V1.EntryPayload.PayloadOneofCase.ChannelDeclared => NotificationEntries.Read(
+                wire.ChannelDeclared,
+                ref check
+            ),
+            V1.EntryPayload.PayloadOneofCase.Muted => NotificationEntries.Read(
                 wire.Muted,
-                Warrant(wire.Muted.Warrant, ref check),
+                Audit(wire.Muted.Warrant, ref check),
                 ref check
             ),
             V1.EntryPayload.PayloadOneofCase.FeatureLevelRaised => FeatureLevelFields.Read(
@@ -197,17 +200,17 @@ internal static class PayloadReader
             ),
             V1.EntryPayload.PayloadOneofCase.AgentsRemoved => AgentEntries.Read(
                 wire.AgentsRemoved,
-                Warrant(wire.AgentsRemoved.Warrant, ref check),
+                Audit(wire.AgentsRemoved.Warrant, ref check),
                 ref check
             ),
             V1.EntryPayload.PayloadOneofCase.NodesLabelled => AgentEntries.Read(
                 wire.NodesLabelled,
-                Warrant(wire.NodesLabelled.Warrant, ref check),
+                Audit(wire.NodesLabelled.Warrant, ref check),
                 ref check
             ),
             V1.EntryPayload.PayloadOneofCase.NodesDeclared => InventoryEntries.Read(
                 wire.NodesDeclared,
-                Warrant(wire.NodesDeclared.Warrant, ref check),
+                Audit(wire.NodesDeclared.Warrant, ref check),
                 ref check
             ),
             V1.EntryPayload.PayloadOneofCase.Attached => AttachmentEntries.Read(wire.Attached, ref check),
@@ -216,51 +219,51 @@ internal static class PayloadReader
                 check.Text(wire.Audited.Action, "action"),
                 check.Monitored(true, wire.Audited.Node, "node"),
                 check.Text(wire.Audited.Detail, "detail"),
-                Warrant(wire.Audited.Warrant, ref check)
+                Audit(wire.Audited.Warrant, ref check)
             )
             {
                 MoreNodes = AgentEntries.Nodes(wire.Audited.MoreNodes, ref check),
             },
             V1.EntryPayload.PayloadOneofCase.Revoked => RevocationEntries.Read(
                 wire.Revoked,
-                wire.Revoked.Warrant is null ? null : Warrant(wire.Revoked.Warrant, ref check),
+                wire.Revoked.Warrant is null ? null : Audit(wire.Revoked.Warrant, ref check),
                 ref check
             ),
             V1.EntryPayload.PayloadOneofCase.SessionEnded => RevocationEntries.Read(wire.SessionEnded, ref check),
-            V1.EntryPayload.PayloadOneofCase.Unmuted => NoticeEntries.Read(
+            V1.EntryPayload.PayloadOneofCase.Unmuted => NotificationEntries.Read(
                 wire.Unmuted,
-                Warrant(wire.Unmuted.Warrant, ref check),
+                Audit(wire.Unmuted.Warrant, ref check),
                 ref check
             ),
             _ => null,
         };
 
-    private static Warrant Warrant(V1.Warrant? wire, ref FieldCheck check)
+    private static AuditDetails Audit(V1.Warrant? wire, ref FieldCheck check)
     {
         if (wire is null)
         {
             check.Refuse("warrant is not set");
-            return new Warrant("", "", 0);
+            return new AuditDetails("", "", 0);
         }
 
-        return new Warrant(
+        return new AuditDetails(
             check.Text(wire.By, "by"),
             check.Text(wire.Why, "why"),
             check.Index(wire.UnixMs, "unix_ms").Value
         );
     }
 
-    private static EntryPayload.Founded Founded(V1.Founded wire, ref FieldCheck check) =>
+    private static EntryPayload.Bootstrapped Bootstrapped(V1.Founded wire, ref FieldCheck check) =>
         new(
             LogReader.Cluster(wire.ClusterHigh, wire.ClusterLow),
             LogReader.Voters(wire.Voters, ref check),
-            wire.Warrant is null ? null : Warrant(wire.Warrant, ref check)
+            wire.Warrant is null ? null : Audit(wire.Warrant, ref check)
         );
 
     private static EntryPayload.GroupChanged GroupChanged(V1.GroupChanged wire, ref FieldCheck check) =>
         new(
             LogReader.Voters(wire.Voters, ref check),
-            LogReader.Seat(wire.Changed, "changed voter", ref check),
+            LogReader.Voter(wire.Changed, "changed voter", ref check),
             check.GroupCause(wire.Cause),
             wire.Incident == 0 ? null : check.Incident(wire.Incident)
         );
@@ -268,10 +271,10 @@ internal static class PayloadReader
     private static EntryPayload.Opened Opened(V1.Opened wire, ref FieldCheck check) =>
         new(
             check.Monitored(wire.HasVictim, wire.Victim, "victim"),
-            LogReader.Life(wire.Life, ref check),
+            LogReader.Boot(wire.Life, ref check),
             check.Count(wire.Claim, "claim"),
             check.Kind(wire.Kind),
-            LogReader.OptionalWords(wire.Words, ref check),
+            LogReader.OptionalReport(wire.Words, ref check),
             check.DurationMs(wire.AgeMs, "age"),
             check.DurationMs(wire.HasLeftMs, wire.LeftMs, "left"),
             LogReader.Handlers(wire.Handlers, ref check)
@@ -285,7 +288,7 @@ internal static class PayloadReader
         };
 
     private static Order Order(V1.Order? wire, ref FieldCheck check) =>
-        OrderEntries.Read(wire, Warrant(wire?.Warrant, ref check), ref check);
+        OrderEntries.Read(wire, Audit(wire?.Warrant, ref check), ref check);
 
     private static EntryPayload.HoldDecided HoldDecided(V1.HoldDecided wire, ref FieldCheck check)
     {
@@ -298,6 +301,6 @@ internal static class PayloadReader
             }
         }
 
-        return new([.. incidents], wire.Held, wire.Warrant is null ? null : Warrant(wire.Warrant, ref check));
+        return new([.. incidents], wire.Held, wire.Warrant is null ? null : Audit(wire.Warrant, ref check));
     }
 }

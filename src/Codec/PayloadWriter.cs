@@ -12,13 +12,13 @@ internal static class PayloadWriter
         payload switch
         {
             EntryPayload.NoOp => new() { NoOp = new V1.NoOp() },
-            EntryPayload.Founded founded => new() { Founded = Founded(founded) },
+            EntryPayload.Bootstrapped bootstrapped => new() { Founded = Bootstrapped(bootstrapped) },
             EntryPayload.Joined joined => new()
             {
                 Joined = new V1.Joined
                 {
                     Node = (uint)joined.Node.Value,
-                    Life = LogWriter.Write(joined.Life),
+                    Life = LogWriter.Write(joined.Boot),
                     DiskHigh = LogWriter.High(joined.Disk.Value),
                     DiskLow = LogWriter.Low(joined.Disk.Value),
                 },
@@ -27,13 +27,13 @@ internal static class PayloadWriter
             EntryPayload.Reported reported => new() { Reported = Reported(reported) },
             EntryPayload.Answered answered => new() { Answered = Answered(answered) },
             EntryPayload.Released released => new() { Released = Released(released) },
-            EntryPayload.SilenceSeen seen => new() { SilenceSeen = SilenceSights.Write(seen) },
+            EntryPayload.SilenceSeen seen => new() { SilenceSeen = SilenceContacts.Write(seen) },
             EntryPayload.FellSilent silent => new()
             {
                 FellSilent = new V1.FellSilent
                 {
                     Incident = (ulong)silent.Incident.Index.Value,
-                    Life = LogWriter.Write(silent.Life),
+                    Life = LogWriter.Write(silent.Boot),
                 },
             },
             EntryPayload.Closed closed => new()
@@ -56,7 +56,7 @@ internal static class PayloadWriter
                 HandlerDropped = new V1.HandlerDropped
                 {
                     Name = dropped.Name,
-                    Warrant = dropped.Warrant is { } by ? Write(by) : null,
+                    Warrant = dropped.Audit is { } by ? Write(by) : null,
                 },
             },
             EntryPayload.GroupChanged changed => new() { GroupChanged = GroupChanged(changed) },
@@ -76,34 +76,37 @@ internal static class PayloadWriter
                 StopPlanned = new V1.StopPlanned
                 {
                     Node = (uint)stop.Node.Value,
-                    Life = LogWriter.Write(stop.Life),
+                    Life = LogWriter.Write(stop.Boot),
                     IsOff = stop.IsOff,
-                    Warrant = Write(stop.Warrant),
+                    Warrant = Write(stop.Audit),
                 },
             },
             EntryPayload.HandoverAsked asked => new() { HandoverAsked = HandoverAsked(asked) },
             EntryPayload.Recovered recovered => new() { Recovered = Recovered(recovered) },
             EntryPayload.LedgerLost lost => new()
             {
-                LedgerLost = new() { Warrant = lost.Warrant is { } by ? Write(by) : null },
+                LedgerLost = new() { Warrant = lost.Audit is { } by ? Write(by) : null },
             },
             EntryPayload.LedgerLossAccepted accepted => new()
             {
-                LedgerLossAccepted = new() { Warrant = Write(accepted.Warrant) },
+                LedgerLossAccepted = new() { Warrant = Write(accepted.Audit) },
             },
-            EntryPayload.MapChanged changed => new() { MapChanged = MapChanges.Write(changed, Write(changed.Warrant)) },
-            EntryPayload.Notified notified => new() { Notified = NoticeEntries.Write(notified) },
-            EntryPayload.ChannelDeclared declared => new() { ChannelDeclared = NoticeEntries.Write(declared) },
+            EntryPayload.TopologyChanged changed => new()
+            {
+                MapChanged = TopologyChanges.Write(changed, Write(changed.Audit)),
+            },
+            EntryPayload.Notified notified => new() { Notified = NotificationEntries.Write(notified) },
+            EntryPayload.ChannelDeclared declared => new() { ChannelDeclared = NotificationEntries.Write(declared) },
             EntryPayload.Revoked revoked => new()
             {
                 Revoked = new V1.Revoked
                 {
                     Serials = { revoked.Serials },
-                    Warrant = revoked.Warrant is { } by ? Write(by) : null,
+                    Warrant = revoked.Audit is { } by ? Write(by) : null,
                 },
             },
             EntryPayload.SessionEnded end => new() { SessionEnded = RevocationEntries.Write(end) },
-            EntryPayload.Muted muted => new() { Muted = NoticeEntries.Write(muted, Write(muted.Warrant)) },
+            EntryPayload.Muted muted => new() { Muted = NotificationEntries.Write(muted, Write(muted.Audit)) },
             EntryPayload.FeatureLevelRaised raised => new()
             {
                 FeatureLevelRaised = new V1.FeatureLevelRaised { Level = (uint)raised.Level },
@@ -113,22 +116,22 @@ internal static class PayloadWriter
             EntryPayload.JoinRefused refused => new() { JoinRefused = JoinEntries.Write(refused) },
             EntryPayload.AgentsRemoved removed => new()
             {
-                AgentsRemoved = AgentEntries.Write(removed, Write(removed.Warrant)),
+                AgentsRemoved = AgentEntries.Write(removed, Write(removed.Audit)),
             },
             EntryPayload.NodesLabelled labelled => new()
             {
-                NodesLabelled = AgentEntries.Write(labelled, Write(labelled.Warrant)),
+                NodesLabelled = AgentEntries.Write(labelled, Write(labelled.Audit)),
             },
             EntryPayload.NodesDeclared declared => new()
             {
-                NodesDeclared = InventoryEntries.Write(declared, Write(declared.Warrant)),
+                NodesDeclared = InventoryEntries.Write(declared, Write(declared.Audit)),
             },
             EntryPayload.ConditionChanged change => new() { ConditionChanged = ConditionEntries.Write(change) },
             EntryPayload.OrderRequested request => new()
             {
                 OrderRequested = new()
                 {
-                    Order = OrderEntries.Write(request.Order, Write(request.Order.Warrant)),
+                    Order = OrderEntries.Write(request.Order, Write(request.Order.Audit)),
                     After = (ulong)request.After.Value,
                 },
             },
@@ -136,7 +139,7 @@ internal static class PayloadWriter
             {
                 Ordered = new()
                 {
-                    Order = OrderEntries.Write(ordered.Order, Write(ordered.Order.Warrant)),
+                    Order = OrderEntries.Write(ordered.Order, Write(ordered.Order.Audit)),
                     Refusal = (V1.OrderRefusal)ordered.Refusal,
                     Quarantined = { ordered.Quarantined.Select(static node => (uint)node.Value) },
                 },
@@ -152,7 +155,7 @@ internal static class PayloadWriter
                 {
                     Incidents = { hold.Incidents.Select(static id => (ulong)id.Index.Value) },
                     Held = hold.IsHeld,
-                    Warrant = hold.Warrant is { } warrant ? Write(warrant) : null,
+                    Warrant = hold.Audit is { } audit ? Write(audit) : null,
                 },
             },
             EntryPayload.Audited audited => new()
@@ -163,7 +166,7 @@ internal static class PayloadWriter
                     Node = (uint)audited.Node.Value,
                     Detail = audited.Detail,
                     MoreNodes = { audited.MoreNodes.Select(static node => (uint)node.Value) },
-                    Warrant = Write(audited.Warrant),
+                    Warrant = Write(audited.Audit),
                 },
             },
             EntryPayload.Unmuted unmuted => new()
@@ -171,7 +174,7 @@ internal static class PayloadWriter
                 Unmuted = new V1.Unmuted
                 {
                     Mute = (ulong)unmuted.Mute.Value,
-                    Warrant = Write(unmuted.Warrant),
+                    Warrant = Write(unmuted.Audit),
                     Nodes = { unmuted.Nodes.Select(static node => (uint)node.Value) },
                 },
             },
@@ -180,7 +183,7 @@ internal static class PayloadWriter
 
     private static V1.HandoverAsked HandoverAsked(EntryPayload.HandoverAsked asked)
     {
-        var wire = new V1.HandoverAsked { Warrant = Write(asked.Warrant) };
+        var wire = new V1.HandoverAsked { Warrant = Write(asked.Audit) };
         if (asked.To is { } to)
         {
             wire.To = (uint)to.Value;
@@ -196,7 +199,7 @@ internal static class PayloadWriter
             Epoch = (ulong)recovered.Epoch,
             BaseTerm = (ulong)recovered.BaseTerm.Value,
             Survivor = LogWriter.Write(recovered.Survivor),
-            Warrant = Write(recovered.Warrant),
+            Warrant = Write(recovered.Audit),
             IsRestore = recovered.IsRestore,
         };
         foreach (var voter in recovered.Lost.AsSpan())
@@ -207,24 +210,24 @@ internal static class PayloadWriter
         return wire;
     }
 
-    private static V1.Warrant Write(Warrant warrant) =>
+    private static V1.Warrant Write(AuditDetails audit) =>
         new()
         {
-            By = FreeText.Clip(warrant.By),
-            Why = FreeText.Clip(warrant.Why),
-            UnixMs = (ulong)Math.Max(0, warrant.UnixMs),
+            By = FreeText.Clip(audit.By),
+            Why = FreeText.Clip(audit.Why),
+            UnixMs = (ulong)Math.Max(0, audit.UnixMs),
         };
 
-    private static V1.Founded Founded(EntryPayload.Founded founded)
+    private static V1.Founded Bootstrapped(EntryPayload.Bootstrapped bootstrapped)
     {
         var wire = new V1.Founded
         {
-            ClusterHigh = LogWriter.High(founded.Cluster.Value),
-            ClusterLow = LogWriter.Low(founded.Cluster.Value),
-            Warrant = founded.Warrant is { } warrant ? Write(warrant) : null,
-            StartsEmpty = founded.StartsEmpty,
+            ClusterHigh = LogWriter.High(bootstrapped.Cluster.Value),
+            ClusterLow = LogWriter.Low(bootstrapped.Cluster.Value),
+            Warrant = bootstrapped.Audit is { } audit ? Write(audit) : null,
+            StartsEmpty = bootstrapped.StartsEmpty,
         };
-        foreach (var voter in founded.Voters.AsSpan())
+        foreach (var voter in bootstrapped.Voters.AsSpan())
         {
             wire.Voters.Add(LogWriter.Write(voter));
         }
@@ -253,10 +256,10 @@ internal static class PayloadWriter
         var wire = new V1.Opened
         {
             Victim = (uint)opened.Victim.Value,
-            Life = LogWriter.Write(opened.Life),
-            Claim = (uint)opened.Claim,
+            Life = LogWriter.Write(opened.Boot),
+            Claim = (uint)opened.SurvivedIncidents,
             Kind = (V1.EventKind)opened.Kind,
-            Words = opened.Words is { } words ? LogWriter.Write(words) : null,
+            Words = opened.Report is { } report ? LogWriter.Write(report) : null,
             AgeMs = LogWriter.Duration(opened.AgeMs),
             FoundAtBoot = opened.IsFoundAtBoot,
             AwaitsHoldDecision = opened.AwaitsHoldDecision,
@@ -281,7 +284,7 @@ internal static class PayloadWriter
         var wire = new V1.Reported
         {
             Incident = (ulong)reported.Incident.Index.Value,
-            Words = LogWriter.Write(reported.Words),
+            Words = LogWriter.Write(reported.Report),
             AgeMs = LogWriter.Duration(reported.AgeMs),
         };
         if (reported.LeftMs is { } leftMs)

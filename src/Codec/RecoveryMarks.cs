@@ -34,7 +34,7 @@ internal static class RecoveryMarks
                 check.Epoch(wire[i].Epoch),
                 check.Term(wire[i].BaseTerm),
                 check.Index(wire[i].BaseIndex, "base index"),
-                LogReader.Seat(wire[i].Survivor, "survivor", ref check),
+                LogReader.Voter(wire[i].Survivor, "survivor", ref check),
                 LogReader.Voters(wire[i].Lost, ref check)
             );
         }

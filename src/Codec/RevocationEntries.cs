@@ -6,7 +6,7 @@ namespace ClusterRas.Codec;
 /// <summary>Revocations on the wire and on disk.</summary>
 internal static class RevocationEntries
 {
-    public static EntryPayload.Revoked Read(V1.Revoked wire, Warrant? warrant, ref FieldCheck check)
+    public static EntryPayload.Revoked Read(V1.Revoked wire, AuditDetails? audit, ref FieldCheck check)
     {
         if (
             check.Fits(wire.Serials.Count, RevocationRecord.BatchMax, "serial numbers")
@@ -16,7 +16,7 @@ internal static class RevocationEntries
             check.Refuse("a serial number is not 1 to 64 hex digits");
         }
 
-        return new([.. wire.Serials]) { Warrant = warrant };
+        return new([.. wire.Serials]) { Audit = audit };
     }
 
     public static V1.SessionEnded Write(EntryPayload.SessionEnded end) =>

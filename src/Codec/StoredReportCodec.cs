@@ -16,7 +16,7 @@ public static class StoredReportCodec
     {
         var wire = new V1.StoredReport
         {
-            Words = LogWriter.Write(stored.Report.Words),
+            Words = LogWriter.Write(stored.Report.Event),
             RaisedAtNs = stored.Report.RaisedAt.Nanoseconds,
         };
         if (stored.Report.WindowEnds is { } ends)
@@ -55,7 +55,7 @@ public static class StoredReportCodec
 
         var read = new StoredReport(
             new Report(
-                LogReader.Words(wire.Words, ref check),
+                LogReader.Report(wire.Words, ref check),
                 new Instant(wire.RaisedAtNs),
                 wire.HasWindowEndsNs ? new Instant(wire.WindowEndsNs) : null
             ),

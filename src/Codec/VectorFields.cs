@@ -7,7 +7,7 @@ namespace ClusterRas.Codec;
 /// <summary>Whom a node hears, as packed numbers: two for each rail of each peer. Source: Heartbeat in link.proto.</summary>
 internal static class VectorFields
 {
-    private const int RoadBits = 2;
+    private const int RouteBits = 2;
     private const uint DieBit = 0b10;
     private const uint RefusedBit = 0b01;
 
@@ -17,7 +17,7 @@ internal static class VectorFields
         foreach (ref readonly var heard in vector)
         {
             fields.Add(
-                ((uint)heard.Node.Value << RoadBits)
+                ((uint)heard.Node.Value << RouteBits)
                     | (heard.Die.Value == 0 ? 0 : DieBit)
                     | (heard.Refused ? RefusedBit : 0)
             );
@@ -41,12 +41,12 @@ internal static class VectorFields
         var vector = new Heard[count];
         for (var i = 0; i < count; i++)
         {
-            var (road, ago) = (fields[2 * i], fields[(2 * i) + 1]);
+            var (route, ago) = (fields[2 * i], fields[(2 * i) + 1]);
             vector[i] = new Heard(
-                check.Node(isSet: true, road >> RoadBits, "node"),
-                new Die((road & DieBit) == 0 ? 0 : 1),
+                check.Node(isSet: true, route >> RouteBits, "node"),
+                new Die((route & DieBit) == 0 ? 0 : 1),
                 ago == 0 ? -1 : check.Count(ago - 1, "ago"),
-                (road & RefusedBit) != 0
+                (route & RefusedBit) != 0
             );
         }
 

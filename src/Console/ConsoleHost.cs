@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using ClusterRas.Console.Door;
+using ClusterRas.Console.Connections;
 using ClusterRas.Console.Stream;
 using ClusterRas.Console.View;
 using Microsoft.AspNetCore.Builder;
@@ -63,7 +63,7 @@ public sealed class ConsoleHost : IAsyncDisposable
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddRoutingCore();
         builder.Services.AddSingleton(logs);
-        builder.Services.AddSingleton<IHostLifetime, ToldLifetime>();
+        builder.Services.AddSingleton<IHostLifetime, ManualLifetime>();
         builder.WebHost.UseKestrelCore();
         builder.Services.AddSingleton<IConnectionListenerFactory>(Connections);
         builder.WebHost.ConfigureKestrel(kestrel =>
@@ -89,7 +89,7 @@ public sealed class ConsoleHost : IAsyncDisposable
         app.MapGet("/{file?}", PageAsync);
         foreach (var routes in source.Routes)
         {
-            routes.Map(app);
+            routes.Topology(app);
         }
     }
 

@@ -6,31 +6,31 @@ namespace ClusterRas.Evidence;
 /// <summary>What a collector may know of the cluster at one instant. Immutable.</summary>
 /// <param name="At">When it was true, on this node's clock.</param>
 /// <param name="Node">The node that the collector runs on.</param>
-/// <param name="Life">That node's boot.</param>
+/// <param name="Boot">That node's boot.</param>
 /// <param name="Master">Null: none is known.</param>
 /// <param name="Nodes">The monitored nodes.</param>
-/// <param name="Book">Their committed incidents and boots.</param>
+/// <param name="State">Their committed incidents and boots.</param>
 public sealed record ClusterView(
     Instant At,
     NodeId Node,
-    Life Life,
+    BootIdentity Boot,
     NodeId? Master,
     INodeDirectory Nodes,
-    IncidentBook Book
+    ClusterState State
 )
 {
-    /// <summary>An agent's <see cref="Book"/> does not show it.</summary>
-    public HistoryId History { get; init; } = HistoryId.Of(Book);
+    /// <summary>An agent's <see cref="State"/> does not show it.</summary>
+    public HistoryId History { get; init; } = HistoryId.Of(State);
 
     private NodeStatus? Status { get; init; }
 
     /// <summary>This node and the cluster members that it hears. Only members can run a job for another node.</summary>
     public IEnumerable<TopologyNode> LiveMembers =>
-        Status?.Map.Topology.Nodes.Where(node => node.Id == Node || IsHeard(node.Id)) ?? [];
+        Status?.TopologyStatus.Topology.Nodes.Where(node => node.Id == Node || IsHeard(node.Id)) ?? [];
 
     /// <summary>The view of a cluster member.</summary>
     public static ClusterView Of(NodeStatus status) =>
-        new(status.At, status.Node, status.Life, status.Master, status.Nodes, status.Book) { Status = status };
+        new(status.At, status.Node, status.Boot, status.Master, status.Nodes, status.State) { Status = status };
 
     /// <summary>How a node looks from here.</summary>
     public NodeHealth HealthOf(NodeId node) => Status?.HealthOf(node) ?? default;
@@ -40,8 +40,8 @@ public sealed record ClusterView(
 
     /// <summary>The boot of a node that is heard and has no open failure; null: it is not healthy.</summary>
     internal BootId? HealthyBoot(NodeId node) =>
-        IsHeard(node) && Book.OpenFatal(node) is not { IsDrill: false }
-            ? Book.Lives.GetValueOrDefault(node)?.Current.Boot
+        IsHeard(node) && State.OpenFatal(node) is not { IsDrill: false }
+            ? State.NodeBoots.GetValueOrDefault(node)?.Current.Id
             : null;
 
     /// <summary>When the node was last heard here; null: not by this process.</summary>

@@ -25,5 +25,5 @@ public interface IEvidenceSink
 
     /// <summary>Commits an audit record of an action on a node, such as "sysrq" with the detail "c".</summary>
     /// <returns>Why it was refused; null: committed.</returns>
-    Task<string?> AuditAsync(string action, NodeId node, string detail, Warrant warrant, CancellationToken stop);
+    Task<string?> AuditAsync(string action, NodeId node, string detail, AuditDetails audit, CancellationToken stop);
 }

@@ -7,19 +7,20 @@ namespace ClusterRas.Evidence;
 public static class IncidentMatch
 {
     /// <summary>A node's panic, reboot and silent incidents, newest first and without drills.</summary>
-    public static IEnumerable<Incident> Failures(IncidentBook book, NodeId node) =>
-        book.OutagesOf(node)
+    public static IEnumerable<Incident> Failures(ClusterState state, NodeId node) =>
+        state
+            .OutagesOf(node)
             .Where(static incident => incident.Kind.IsFatal() && !incident.IsDrill)
             .OrderByDescending(static incident => incident.Id.Index);
 
     /// <summary>The failure that the node has not come back from; null: none.</summary>
-    public static Incident? Open(IncidentBook book, NodeId node) =>
-        Failures(book, node).FirstOrDefault(static incident => incident.IsOpen);
+    public static Incident? Open(ClusterState state, NodeId node) =>
+        Failures(state, node).FirstOrDefault(static incident => incident.IsOpen);
 
     /// <summary>The failure that ended a boot, open or closed; null: none.</summary>
-    public static Incident? OfBoot(IncidentBook book, NodeId node, BootId boot) =>
-        Failures(book, node)
+    public static Incident? OfBoot(ClusterState state, NodeId node, BootId boot) =>
+        Failures(state, node)
             .FirstOrDefault(incident =>
-                incident.Life.Boot == boot && incident.Closed is null or CloseReason.Rebooted or CloseReason.Operator
+                incident.Boot.Id == boot && incident.Closed is null or CloseReason.Rebooted or CloseReason.Operator
             );
 }

@@ -20,7 +20,7 @@ public sealed class PendingEvidence(IEvidenceSink sink, Action<string> count)
     /// <summary>Queues an attachment for the boot that the node has in <paramref name="status"/>. Never blocks.</summary>
     public void Add(ClusterView status, NodeId node, Attachment attachment)
     {
-        if (node != status.Node && status.Book.Lives.GetValueOrDefault(node)?.Current.Boot is { } boot)
+        if (node != status.Node && status.State.NodeBoots.GetValueOrDefault(node)?.Current.Id is { } boot)
         {
             items.TryAdd((node, boot, attachment.Key), new(node, boot, attachment, status.At));
             wake.Writer.TryWrite(true);
@@ -47,7 +47,7 @@ public sealed class PendingEvidence(IEvidenceSink sink, Action<string> count)
     private async Task<bool> SettleAsync(Item item, ClusterView status, CancellationToken stop)
     {
         var (heardAt, isHeard) = (status.HeardAt(item.Node), status.IsHeard(item.Node));
-        var incident = IncidentMatch.OfBoot(status.Book, item.Node, item.Boot);
+        var incident = IncidentMatch.OfBoot(status.State, item.Node, item.Boot);
         var hasRebooted = incident is { Closed: CloseReason.Rebooted };
         if (!hasRebooted && heardAt > item.At + InFlight)
         {

@@ -5,14 +5,14 @@ namespace ClusterRas.Fabric;
 /// <param name="Word">For programs, options and flags. It never changes.</param>
 /// <param name="Text">For people.</param>
 /// <param name="Console">In the console's JSON, metrics and traces. It never changes.</param>
-/// <param name="Notice">In the summary of a notification.</param>
+/// <param name="Notification">In the summary of a notification.</param>
 /// <param name="Verb">What the node did, in the title of an incident.</param>
 public sealed record IncidentName(
     int Number,
     string Word,
     string Text,
     string Console,
-    string Notice,
+    string Notification,
     string Verb = ""
 );
 

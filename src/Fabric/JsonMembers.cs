@@ -132,7 +132,7 @@ public sealed class JsonMembers
     }
 
     /// <summary>The value as any whole number, with its place; null as for <see cref="Get"/>, or with a problem of its own.</summary>
-    public Said<int>? GetSaid(JsonMemberForm form, TopologyProblemCode code)
+    public Located<int>? GetLocated(JsonMemberForm form, TopologyProblemCode code)
     {
         if (Get<JsonTree.Number>(form) is not { } number)
         {
@@ -141,7 +141,7 @@ public sealed class JsonMembers
 
         if (number.TryGetInt(out var value))
         {
-            return new Said<int>(value, problems.At(number.Offset));
+            return new Located<int>(value, problems.At(number.Offset));
         }
 
         var found = $"{Owner}: {form.Name} is {number.Shown}";
@@ -150,7 +150,7 @@ public sealed class JsonMembers
     }
 
     /// <summary>The value as a rack's or switch's name; null as for <see cref="Get"/>, or with a problem of its own.</summary>
-    public Said<string>? GetSiteLabel(JsonMemberForm form)
+    public Located<string>? GetSiteLabel(JsonMemberForm form)
     {
         if (Get<JsonTree.Text>(form) is not { } text)
         {
@@ -159,7 +159,7 @@ public sealed class JsonMembers
 
         if (SiteLabel.IsValid(text.Value))
         {
-            return new Said<string>(text.Value, problems.At(text.Offset));
+            return new Located<string>(text.Value, problems.At(text.Offset));
         }
 
         problems.Add(

@@ -17,4 +17,4 @@ public readonly record struct Place(SourceText Text, int Offset)
 }
 
 /// <summary>A value with the place where it was said.</summary>
-public sealed record Said<T>(T Value, Place At);
+public sealed record Located<T>(T Value, Place At);

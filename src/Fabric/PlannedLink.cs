@@ -13,19 +13,19 @@ public readonly record struct PlannedLink(NodeId Lower, NodeId Higher, Die Die, 
     /// <remarks>
     /// gRPC runs between all; URMA where a jetty is said, but for the gaps; UVB between all that have a CNA.
     /// </remarks>
-    public static ImmutableArray<PlannedLink> AllOf(Topology map)
+    public static ImmutableArray<PlannedLink> AllOf(Topology topology)
     {
-        var gaps = map.Ub.Gaps.ToHashSet();
+        var gaps = topology.Ub.Gaps.ToHashSet();
         var links = ImmutableArray.CreateBuilder<PlannedLink>();
         foreach (var transport in Enum.GetValues<TransportKind>())
         {
-            for (var die = 0; die < map.DieCount; die++)
+            for (var die = 0; die < topology.DieCount; die++)
             {
                 links.AddRange(
-                    from at in Enumerable.Range(0, map.Nodes.Length)
-                    from other in map.Nodes.Skip(at + 1)
-                    let node = map.Nodes[at]
-                    where IsPlanned(map, gaps, node, other, new Die(die), transport)
+                    from at in Enumerable.Range(0, topology.Nodes.Length)
+                    from other in topology.Nodes.Skip(at + 1)
+                    let node = topology.Nodes[at]
+                    where IsPlanned(topology, gaps, node, other, new Die(die), transport)
                     select new PlannedLink(node.Id, other.Id, new Die(die), transport)
                 );
             }
@@ -35,7 +35,7 @@ public readonly record struct PlannedLink(NodeId Lower, NodeId Higher, Die Die, 
     }
 
     private static bool IsPlanned(
-        Topology map,
+        Topology topology,
         HashSet<LinkGap> gaps,
         TopologyNode node,
         TopologyNode other,
@@ -44,7 +44,8 @@ public readonly record struct PlannedLink(NodeId Lower, NodeId Higher, Die Die, 
     ) =>
         transport switch
         {
-            TransportKind.Urma => map.Ub.Jetty is not null && !gaps.Contains(LinkGap.Between(die, node.Id, other.Id)),
+            TransportKind.Urma => topology.Ub.Jetty is not null
+                && !gaps.Contains(LinkGap.Between(die, node.Id, other.Id)),
             TransportKind.Uvb => die.Value == 0 && node.Cna is not null && other.Cna is not null,
             _ => true,
         };

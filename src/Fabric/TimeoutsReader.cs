@@ -25,7 +25,7 @@ internal static class TimeoutsReader
         }
 
         var members = new JsonMembers(tree, owner.Owner, [Panic, Reboot], problems);
-        timeouts.PanicMs = members.GetSaid(Panic, TopologyProblemCode.Timeout);
-        timeouts.KernelRebootMs = members.GetSaid(Reboot, TopologyProblemCode.Timeout);
+        timeouts.PanicMs = members.GetLocated(Panic, TopologyProblemCode.Timeout);
+        timeouts.KernelRebootMs = members.GetLocated(Reboot, TopologyProblemCode.Timeout);
     }
 }

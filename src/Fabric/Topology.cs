@@ -202,7 +202,7 @@ public sealed class Topology : IEquatable<Topology>, INodeDirectory
         text.Append('\n').Append(Ub.Jetty is { } jetty ? $"jetty {jetty}\n" : "");
         text.Append(Ub.RasdJetty is { } own ? $"rasd_jetty {own}\n" : "");
         AppendTimeouts(text, Ub.Timeouts);
-        foreach (var (option, value) in Tuning.Said)
+        foreach (var (option, value) in Tuning.Overrides)
         {
             text.Append(culture, $"{option.Name} {value}\n");
         }

@@ -66,24 +66,24 @@ public sealed record TopologyDiff(
                 .Where(change => change.Before != change.After),
         ];
 
-    private static Dictionary<string, string?> ValuesOf(Topology map)
+    private static Dictionary<string, string?> ValuesOf(Topology topology)
     {
         var values = new Dictionary<string, string?>(StringComparer.Ordinal)
         {
-            ["cluster"] = map.Cluster,
-            ["control"] = string.Join(' ', map.ControlGroup.Select(id => map[id].Name)),
-            ["jetty"] = map.Ub.Jetty?.ToString(),
-            ["rasd_jetty"] = map.Ub.RasdJetty?.ToString(),
-            ["panic_ms"] = Text(map.Ub.Timeouts.PanicMs),
-            ["kernel_reboot_ms"] = Text(map.Ub.Timeouts.KernelRebootMs),
-            ["gaps"] = map.Ub.Gaps.IsEmpty
+            ["cluster"] = topology.Cluster,
+            ["control"] = string.Join(' ', topology.ControlGroup.Select(id => topology[id].Name)),
+            ["jetty"] = topology.Ub.Jetty?.ToString(),
+            ["rasd_jetty"] = topology.Ub.RasdJetty?.ToString(),
+            ["panic_ms"] = Text(topology.Ub.Timeouts.PanicMs),
+            ["kernel_reboot_ms"] = Text(topology.Ub.Timeouts.KernelRebootMs),
+            ["gaps"] = topology.Ub.Gaps.IsEmpty
                 ? null
                 : string.Join(
                     ' ',
-                    map.Ub.Gaps.Select(gap => $"{gap.Die}:{map[gap.Lower].Name}-{map[gap.Higher].Name}")
+                    topology.Ub.Gaps.Select(gap => $"{gap.Die}:{topology[gap.Lower].Name}-{topology[gap.Higher].Name}")
                 ),
         };
-        foreach (var (option, value) in map.Tuning.Said)
+        foreach (var (option, value) in topology.Tuning.Overrides)
         {
             values[option.Name] = Text(value);
         }
@@ -141,31 +141,31 @@ public sealed record TopologyDiff(
         : LinkFate.Remade;
 
     // The key is the link with its fate left open.
-    private static Dictionary<LinkChange, string> AddressesOf(Topology map) =>
+    private static Dictionary<LinkChange, string> AddressesOf(Topology topology) =>
         PlannedLink
-            .AllOf(map)
+            .AllOf(topology)
             .ToDictionary(
                 link =>
                 {
-                    string[] names = [map[link.Lower].Name, map[link.Higher].Name];
+                    string[] names = [topology[link.Lower].Name, topology[link.Higher].Name];
                     Array.Sort(names, StringComparer.Ordinal);
                     return new LinkChange(names[0], names[1], link.Die, link.Transport, LinkFate.Stays);
                 },
                 link =>
                 {
-                    string[] ends = [EndOf(map, link.Lower, link), EndOf(map, link.Higher, link)];
+                    string[] ends = [EndOf(topology, link.Lower, link), EndOf(topology, link.Higher, link)];
                     Array.Sort(ends, StringComparer.Ordinal);
                     return string.Join(' ', ends);
                 }
             );
 
-    private static string EndOf(Topology map, NodeId id, PlannedLink link)
+    private static string EndOf(Topology topology, NodeId id, PlannedLink link)
     {
-        var node = map[id];
+        var node = topology[id];
         var die = node.Dies[link.Die.Value];
         return link.Transport switch
         {
-            TransportKind.Urma => $"{die.Eid}/{map.Ub.Jetty}",
+            TransportKind.Urma => $"{die.Eid}/{topology.Ub.Jetty}",
             TransportKind.Uvb => $"{node.Cna}",
             _ => $"{die.Grpc}",
         };

@@ -22,7 +22,7 @@ public static class TopologyFile
         var text = new SourceText(path, utf8);
         var problems = new ProblemList(text);
         return TryDraft(text, utf8.Length, problems, nodeCountMax) is { } draft
-            ? MapBuilder.Build(draft, problems, options?.Limit)
+            ? TopologyBuilder.Build(draft, problems, options?.Limit)
             : new TopologyReading.Refused(problems.InOrderOfText());
     }
 
@@ -38,7 +38,7 @@ public static class TopologyFile
         var problems = new ProblemList(text);
         if (TryDraft(text, utf8.Length, problems, nodeCountMax) is { } draft)
         {
-            RuleBook.Check(draft, problems, nodeCountMax);
+            TopologyRules.Check(draft, problems, nodeCountMax);
         }
 
         return problems.InOrderOfText();
@@ -67,7 +67,7 @@ public static class TopologyFile
         );
 
     /// <summary>A draft of the topology, to be changed and built again.</summary>
-    public static MapDraft ToDraft(Topology topology, string path)
+    public static TopologyDraft ToDraft(Topology topology, string path)
     {
         var text = new SourceText(path, Encoding.UTF8.GetBytes(WriteShort(topology)));
         return TryDraft(text, text.Bytes.Length, new ProblemList(text), Limits.NodeCountMax)!;
@@ -83,7 +83,7 @@ public static class TopologyFile
         Func<NodeId, string> nameOf
     ) => new TopologyWriter(nameOf).Write(cluster, nodes, control, ub, tuning);
 
-    private static MapDraft? TryDraft(SourceText text, int lengthBytes, ProblemList problems, int nodeCountMax)
+    private static TopologyDraft? TryDraft(SourceText text, int lengthBytes, ProblemList problems, int nodeCountMax)
     {
         if (lengthBytes > LengthMaxBytes)
         {

@@ -1,5 +1,5 @@
 using ClusterRas.Fabric.Drafts;
-using static ClusterRas.Fabric.Rules.RuleBook;
+using static ClusterRas.Fabric.Rules.TopologyRules;
 
 namespace ClusterRas.Fabric;
 
@@ -75,15 +75,15 @@ internal sealed class TopologyNodeReader(ProblemList problems, int nodeCountMax)
         var draft = new DraftNode(node.Owner, problems.At(tree.Offset))
         {
             Id = needsId
-                ? node.GetSaid(id, TopologyProblemCode.NodeId)
-                : new Said<int>(place, problems.At(tree.Offset)),
+                ? node.GetLocated(id, TopologyProblemCode.NodeId)
+                : new Located<int>(place, problems.At(tree.Offset)),
         };
 
         // The problem of a bad name is made here, the name is kept: others may refer to it.
         node.GetLabel(Name);
         if (node.Get<JsonTree.Text>(Name) is { } nameAt)
         {
-            draft.Name = new Said<string>(nameAt.Value, problems.At(nameAt.Offset));
+            draft.Name = new Located<string>(nameAt.Value, problems.At(nameAt.Offset));
         }
 
         draft.Cna = ReadCna(node);
@@ -145,7 +145,7 @@ internal sealed class TopologyNodeReader(ProblemList problems, int nodeCountMax)
             : Invariant($"nodes[{place}]");
     }
 
-    private Said<Cna>? ReadCna(JsonMembers node)
+    private Located<Cna>? ReadCna(JsonMembers node)
     {
         if (node.Get<JsonTree.Number>(NodeCna) is not { } at)
         {
@@ -154,7 +154,7 @@ internal sealed class TopologyNodeReader(ProblemList problems, int nodeCountMax)
 
         return AddressReader.ReadCna(
             node.Owner,
-            new Said<string>(at.Shown, problems.At(at.Offset)),
+            new Located<string>(at.Shown, problems.At(at.Offset)),
             at.TryGetInt(out var value) ? value : null,
             problems,
             NodeCna.Expected,
@@ -175,7 +175,7 @@ internal sealed class TopologyNodeReader(ProblemList problems, int nodeCountMax)
         var die = new JsonMembers(tree, owner, [DieEid with { Required = !hasGrpc }, Grpc, Switch], problems);
         draft.Grpc = die.Get<JsonTree.Text>(Grpc) is { } grpcAt ? ReadGrpc(die, grpcAt) : null;
         draft.Eid = die.Get<JsonTree.Text>(DieEid) is { } eidAt
-            ? AddressReader.ReadEid(die.Owner, new Said<string>(eidAt.Value, problems.At(eidAt.Offset)), problems)
+            ? AddressReader.ReadEid(die.Owner, new Located<string>(eidAt.Value, problems.At(eidAt.Offset)), problems)
             : null;
         draft.Switch = die.GetSiteLabel(Switch);
         draft.IsAddressOnly = draft.Eid is { } given
@@ -190,7 +190,7 @@ internal sealed class TopologyNodeReader(ProblemList problems, int nodeCountMax)
         return draft;
     }
 
-    private Said<HostPort>? ReadGrpc(JsonMembers die, JsonTree.Text at)
+    private Located<HostPort>? ReadGrpc(JsonMembers die, JsonTree.Text at)
     {
         if (HostPort.Refusal(at.Value, out var grpc) is { } refusal)
         {
@@ -204,14 +204,14 @@ internal sealed class TopologyNodeReader(ProblemList problems, int nodeCountMax)
             return null;
         }
 
-        return new Said<HostPort>(grpc, problems.At(at.Offset));
+        return new Located<HostPort>(grpc, problems.At(at.Offset));
     }
 
-    private Said<HostPort>? DefaultGrpc(JsonMembers die, Said<Eid> eid)
+    private Located<HostPort>? DefaultGrpc(JsonMembers die, Located<Eid> eid)
     {
         if (TopologyDie.TryGetGrpcDefault(eid.Value, out var grpc))
         {
-            return new Said<HostPort>(grpc, eid.At);
+            return new Located<HostPort>(grpc, eid.At);
         }
 
         problems.Add(

@@ -1,5 +1,5 @@
 using ClusterRas.Fabric.Drafts;
-using static ClusterRas.Fabric.Rules.RuleBook;
+using static ClusterRas.Fabric.Rules.TopologyRules;
 
 namespace ClusterRas.Fabric;
 
@@ -75,9 +75,9 @@ internal sealed class TopologyReader
         nodeReader = new TopologyNodeReader(problems, nodeCountMax);
     }
 
-    public MapDraft Read(JsonTree root)
+    public TopologyDraft Read(JsonTree root)
     {
-        var draft = new MapDraft(problems.At(root.Offset));
+        var draft = new TopologyDraft(problems.At(root.Offset));
         if (root is not JsonTree.Object tree)
         {
             problems.Add(
@@ -94,8 +94,8 @@ internal sealed class TopologyReader
         var file = new JsonMembers(JsonMembers.WithoutSchema(tree, problems), "file", Forms, problems);
         CheckVersion(file);
         draft.Cluster = file.GetLabel(Cluster);
-        draft.Jetty = file.GetSaid(Jetty, TopologyProblemCode.JettyRange);
-        draft.RasdJetty = file.GetSaid(RasdJetty, TopologyProblemCode.JettyRange);
+        draft.Jetty = file.GetLocated(Jetty, TopologyProblemCode.JettyRange);
+        draft.RasdJetty = file.GetLocated(RasdJetty, TopologyProblemCode.JettyRange);
         TimeoutsReader.Read(file, draft.Timeouts, problems);
         TuningReader.Read(file, draft.Tuning, problems);
         ReadNodes(file, draft);
@@ -121,7 +121,7 @@ internal sealed class TopologyReader
         }
     }
 
-    private void ReadNodes(JsonMembers file, MapDraft draft)
+    private void ReadNodes(JsonMembers file, TopologyDraft draft)
     {
         if (file.Get<JsonTree.Array>(Nodes) is not { } list)
         {
@@ -144,7 +144,7 @@ internal sealed class TopologyReader
         }
     }
 
-    private void ReadControl(JsonMembers file, MapDraft draft)
+    private void ReadControl(JsonMembers file, TopologyDraft draft)
     {
         if (file.Get<JsonTree.Array>(Control) is { } group)
         {
@@ -153,7 +153,7 @@ internal sealed class TopologyReader
         }
     }
 
-    private void ReadGaps(JsonMembers file, MapDraft draft)
+    private void ReadGaps(JsonMembers file, TopologyDraft draft)
     {
         foreach (var item in (file.Get<JsonTree.Array>(Gaps)?.Items ?? []).TakeWhile(_ => !problems.IsFull))
         {
@@ -163,7 +163,7 @@ internal sealed class TopologyReader
             }
 
             var gap = new JsonMembers(tree, "a gap", [GapDie, GapBetween], problems);
-            var die = gap.GetSaid(GapDie, TopologyProblemCode.GapPair);
+            var die = gap.GetLocated(GapDie, TopologyProblemCode.GapPair);
             if (gap.Get<JsonTree.Array>(GapBetween) is { } between && die is not null)
             {
                 var names = ReadNames(gap, between, "an item of between");
@@ -175,14 +175,14 @@ internal sealed class TopologyReader
         }
     }
 
-    private List<Said<string>> ReadNames(JsonMembers owner, JsonTree.Array list, string what)
+    private List<Located<string>> ReadNames(JsonMembers owner, JsonTree.Array list, string what)
     {
-        var names = new List<Said<string>>();
+        var names = new List<Located<string>>();
         foreach (var item in list.Items.TakeWhile(_ => !problems.IsFull))
         {
             if (owner.As<JsonTree.Text>(item, what, NameItem) is { } name)
             {
-                names.Add(new Said<string>(name.Value, problems.At(name.Offset)));
+                names.Add(new Located<string>(name.Value, problems.At(name.Offset)));
             }
         }
 

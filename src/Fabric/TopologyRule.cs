@@ -12,7 +12,7 @@ namespace ClusterRas.Fabric;
 /// <param name="Why">What would fail at run time; a sentence without its full stop.</param>
 public sealed record TopologyRule(TopologyProblemCode Code, TopologySeverity Severity, string Why)
 {
-    private static readonly FrozenDictionary<TopologyProblemCode, TopologyRule> ByCode = Book()
+    private static readonly FrozenDictionary<TopologyProblemCode, TopologyRule> ByCode = AllRules()
         .ToFrozenDictionary(rule => rule.Code);
 
     /// <summary>Every rule, in the order of the codes.</summary>
@@ -34,7 +34,7 @@ public sealed record TopologyRule(TopologyProblemCode Code, TopologySeverity Sev
             _ => "unusable",
         };
 
-    private static TopologyRule[] Book() =>
+    private static TopologyRule[] AllRules() =>
         [
             new(Unreadable, Unusable, "rasd does not start if it cannot read its files"),
             new(Syntax, Unusable, "a file that cannot be parsed cannot be checked or used"),

@@ -40,7 +40,7 @@ internal sealed class TopologyWriter(Func<NodeId, string> nameOf, bool omitPlace
 
     private void WriteTuning(Tuning tuning)
     {
-        foreach (var member in tuning.Said.GroupBy(one => one.Option.Member))
+        foreach (var member in tuning.Overrides.GroupBy(one => one.Option.Member))
         {
             var values = member.Select(one => string.Create(Culture, $"\"{one.Option.Name}\": {one.Value}"));
             text.Append(Culture, $"  \"{member.Key}\": {{ {string.Join(", ", values)} }},\n");

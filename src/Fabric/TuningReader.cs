@@ -16,7 +16,7 @@ internal static class TuningReader
 
     public static readonly JsonMemberForm Limits = FormOf(ClusterOption.Limits, "limits");
 
-    public static void Read(JsonMembers file, Dictionary<ClusterOption, Said<int>> tuning, ProblemList problems)
+    public static void Read(JsonMembers file, Dictionary<ClusterOption, Located<int>> tuning, ProblemList problems)
     {
         foreach (var form in new[] { Timing, Limits })
         {
@@ -41,9 +41,9 @@ internal static class TuningReader
 
             foreach (var (option, one) in options.Zip(forms))
             {
-                if (members.GetSaid(one, TopologyProblemCode.TuningRange) is { } said)
+                if (members.GetLocated(one, TopologyProblemCode.TuningRange) is { } located)
                 {
-                    tuning[option] = said;
+                    tuning[option] = located;
                 }
             }
         }
@@ -52,7 +52,7 @@ internal static class TuningReader
     /// <summary>Its rhythms stand as if each were written where the profile is; what is written goes before them.</summary>
     private static void ReadProfile(
         JsonMembers timing,
-        Dictionary<ClusterOption, Said<int>> tuning,
+        Dictionary<ClusterOption, Located<int>> tuning,
         ProblemList problems
     )
     {
@@ -76,7 +76,7 @@ internal static class TuningReader
 
         foreach (var (option, value) in profile.Values)
         {
-            tuning[option] = new Said<int>(value, problems.At(said.Offset));
+            tuning[option] = new Located<int>(value, problems.At(said.Offset));
         }
     }
 

@@ -18,12 +18,12 @@ public static class LocalRegistration
     /// The caller registers <see cref="IHostReporter"/>, <see cref="ILocalNode"/>, <see cref="ILocalEvidenceSink"/>,
     /// <see cref="IConditionSink"/>, <see cref="LiveOptions"/> and <see cref="ShutdownWait"/>.
     /// </remarks>
-    /// <param name="readLife">Waits until this boot has its boot counter.</param>
+    /// <param name="readBoot">Waits until this boot has its boot counter.</param>
     /// <param name="isDataNew">The data directory was empty at the start.</param>
     public static IServiceCollection AddLocalSources(
         this IServiceCollection services,
         LocalOptions options,
-        Func<CancellationToken, Task<Life>> readLife,
+        Func<CancellationToken, Task<BootIdentity>> readBoot,
         bool isDataNew
     ) =>
         services
@@ -33,7 +33,7 @@ public static class LocalRegistration
                 provider.GetRequiredService<LiveOptions>().Follow(live => classifier.Use(live.KernelLogs.Rules));
                 return classifier;
             })
-            .AddUncleanBoots(options, readLife, isDataNew)
+            .AddUncleanBoots(options, readBoot, isDataNew)
             .AddPreviousBoot(options)
             .AddWatchdogBootStatus(options.WatchdogSysfs)
             .AddBootDetails()

@@ -45,7 +45,7 @@ internal static class Daemon
         var log = logs.CreateLogger("rasd");
         foreach (var warning in options.TopologyWarnings)
         {
-            log.MapWarning(warning.ToString());
+            log.TopologyWarning(warning.ToString());
         }
 
         using var signal = new StopSignal(log);
@@ -64,7 +64,7 @@ internal static class Daemon
                 reload,
                 logs
             );
-            names.Resolve = app.Services.GetRequiredService<CurrentMap>().Name;
+            names.Resolve = app.Services.GetRequiredService<CurrentTopology>().Name;
             int exitCode;
             await using (app)
             {
@@ -127,7 +127,7 @@ internal static class Daemon
             .AddDumpStores(options)
             .AddDumpAnalysis(options.DumpAnalysis)
             .AddKernelLogs(options, state.Listening)
-            .AddLocalSources(options, _ => Task.FromResult(state.Life), state.IsLedgerNew);
+            .AddLocalSources(options, _ => Task.FromResult(state.Boot), state.IsLedgerNew);
 
         var app = builder.Build();
         app.UseSecurity(options);

@@ -34,7 +34,7 @@ internal static class ChannelMembers
         isSecret: true
     );
 
-    private static readonly JsonMember<ImmutableArray<Said<string>>> Program = new(
+    private static readonly JsonMember<ImmutableArray<Located<string>>> Program = new(
         "command",
         "the program's path and its arguments, without a shell; it is run again if it fails",
         Command(NonEmptyText, """["/usr/bin/siren", "on"]"""),

@@ -236,7 +236,7 @@ public static class CoreOptions
         "a master that lacks a channel logs this and does not notify it"
     ).AsOptional(NodeOptionKind.Path);
 
-    public static readonly ValueOption<ImmutableArray<string>> Wires = new NodeOption(
+    public static readonly ValueOption<ImmutableArray<string>> Transports = new NodeOption(
         "wires",
         "--wires TRANSPORTS",
         "transports for links between nodes, in order of preference",
@@ -379,7 +379,7 @@ public static class CoreOptions
         .. SchedulerOptions.All,
         .. MachineOptions.Declarations,
         .. SerialConsoleOptions.All,
-        Wires,
+        Transports,
         UrmaLibrary,
         UvbLibrary,
         BootIdFile,

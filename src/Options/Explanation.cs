@@ -65,7 +65,7 @@ public sealed record Explanation(
             TimingProfile.Default.Name,
             TimingProfile.Expected,
             [],
-            [.. TimingProfile.All.Select(Told)]
+            [.. TimingProfile.All.Select(Describe)]
         ),
         .. ClusterOption.All.Select(Of),
         Window("panic_ms", "how long a kernel that panics waits for its ack"),
@@ -104,7 +104,7 @@ public sealed record Explanation(
             ?? All.FirstOrDefault(one => one.Where.Contains($"--{plain} ", StringComparison.Ordinal));
     }
 
-    private static string Told(TimingProfile profile)
+    private static string Describe(TimingProfile profile)
     {
         var values = ClusterOption
             .All.Where(profile.Values.ContainsKey)

@@ -28,7 +28,7 @@ internal static class HandlerMembers
         isRequired: true
     );
 
-    private static readonly JsonMember<ImmutableArray<Said<string>>> Program = new(
+    private static readonly JsonMember<ImmutableArray<Located<string>>> Program = new(
         "command",
         "the program's path and its arguments; no shell",
         Command(NonEmptyText, """["/usr/bin/fence", "now"]"""),
@@ -47,7 +47,7 @@ internal static class HandlerMembers
         Flag
     );
 
-    public static JsonType<ImmutableArray<Said<object>>> Handlers { get; } =
+    public static JsonType<ImmutableArray<Located<object>>> Handlers { get; } =
         ListOf(ObjectOf("handler", [Name, Events, DeadlineMs, Required, Idempotent, Silence, Program]))
             .Unique("handler", handler => handler.Value.Find(Name))
             .Build(handler => new HandlerSetting(

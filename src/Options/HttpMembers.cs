@@ -137,7 +137,7 @@ internal static class HttpMembers
     ];
 
     /// <summary>An empty path counts as none.</summary>
-    public static Said<string>? TokenFileOf(MemberValues channel) =>
+    public static Located<string>? TokenFileOf(MemberValues channel) =>
         channel.Find(TokenFile) is { Value.Length: > 0 } path ? path : null;
 
     public static void Check(MemberValues channel) =>

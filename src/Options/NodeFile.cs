@@ -5,7 +5,7 @@ namespace ClusterRas.Options;
 
 /// <summary>What the file of a node or an agent sets.</summary>
 /// <param name="Values">By option name. An item is a string, or a <see cref="ListenSetting"/>, <see cref="HandlerSetting"/>, <see cref="CheckSetting"/> or <see cref="CollectorSetting"/>.</param>
-public sealed record NodeFile(ImmutableDictionary<string, ImmutableArray<Said<object>>> Values)
+public sealed record NodeFile(ImmutableDictionary<string, ImmutableArray<Located<object>>> Values)
 {
     /// <summary>Where it is looked for where the command line names none.</summary>
     public const string PathDefault = "/etc/clusterras/rasd.json";
@@ -18,7 +18,7 @@ public sealed record NodeFile(ImmutableDictionary<string, ImmutableArray<Said<ob
 /// <summary>Where one DIE listens.</summary>
 /// <param name="Die">0 or 1.</param>
 /// <param name="Address">An address of this machine.</param>
-public sealed record ListenSetting(Said<int> Die, Said<HostPort> Address);
+public sealed record ListenSetting(Located<int> Die, Located<HostPort> Address);
 
 /// <summary>A program that is started for events.</summary>
 /// <param name="Name">A DNS label.</param>
@@ -29,11 +29,11 @@ public sealed record ListenSetting(Said<int> Die, Said<HostPort> Address);
 /// <param name="NeedsSilence">True: it is started only when the victim is silent.</param>
 /// <param name="Command">The program and its arguments; no shell.</param>
 public sealed record HandlerSetting(
-    Said<string> Name,
+    Located<string> Name,
     ImmutableArray<string> Events,
-    Said<int> DeadlineMs,
+    Located<int> DeadlineMs,
     bool IsRequired,
     bool IsIdempotent,
     bool NeedsSilence,
-    ImmutableArray<Said<string>> Command
+    ImmutableArray<Located<string>> Command
 );

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using ClusterRas.Fabric;
 using static ClusterRas.Options.JsonTypes;
-using Items = System.Collections.Immutable.ImmutableArray<ClusterRas.Fabric.Said<object>>;
+using Items = System.Collections.Immutable.ImmutableArray<ClusterRas.Fabric.Located<object>>;
 
 namespace ClusterRas.Options;
 
@@ -115,11 +115,11 @@ public static class NodeFileReader
     /// <summary>A value as its flag would give it.</summary>
     private static JsonType<Items> One<T>(JsonType<T> type) =>
         new(type.Expected, type.Example, type.Schema, input =>
-            type.Read(input) is { } said ? new([new($"{said.Value}", said.At)], said.At) : null
+            type.Read(input) is { } located ? new([new($"{located.Value}", located.At)], located.At) : null
         );
 
-    private static JsonType<Items> Many(JsonType<ImmutableArray<Said<string>>> list) =>
-        list.Select<Items>(texts => [.. texts.Select(text => new Said<object>(text.Value, text.At))]);
+    private static JsonType<Items> Many(JsonType<ImmutableArray<Located<string>>> list) =>
+        list.Select<Items>(texts => [.. texts.Select(text => new Located<object>(text.Value, text.At))]);
 
     private static string ParseName(string text) =>
         HostName.Validate(text) is null ? HostName.Normalize(text) : ParseLabel(text);

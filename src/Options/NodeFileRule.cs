@@ -12,42 +12,42 @@ internal static class NodeFileRule
     /// <summary>Every problem between the two.</summary>
     /// <param name="values">The file and the flags.</param>
     /// <param name="handlers">Those whose deadlines to check.</param>
-    /// <param name="map">Of the cluster.</param>
-    /// <param name="mapPath">Its name, for problems.</param>
+    /// <param name="topology">Of the cluster.</param>
+    /// <param name="topologyPath">Its name, for problems.</param>
     public static ImmutableArray<TopologyProblem> Check(
         OptionValues values,
         IEnumerable<HandlerSetting> handlers,
-        Topology map,
-        string mapPath
+        Topology topology,
+        string topologyPath
     )
     {
         var problems = new ProblemList();
-        var said = values.TextOf(CoreOptions.Node);
-        var node = said is null ? null : map.FindHost(said.Value);
-        if (said is not null && node is null)
+        var located = values.TextOf(CoreOptions.Node);
+        var node = located is null ? null : topology.FindHost(located.Value);
+        if (located is not null && node is null)
         {
-            var guess = Spelling.Closest(said.Value, map.Nodes.Select(known => known.Name));
+            var guess = Spelling.Closest(located.Value, topology.Nodes.Select(known => known.Name));
             problems.Add(
-                said.At,
+                located.At,
                 TopologyProblemCode.Option,
-                $"node {Spelling.Shown(said.Value)} is not in {mapPath}",
-                $"one of {string.Join(", ", map.Nodes.Select(known => known.Name))}",
+                $"node {Spelling.Shown(located.Value)} is not in {topologyPath}",
+                $"one of {string.Join(", ", topology.Nodes.Select(known => known.Name))}",
                 guess is null ? "use a node name from the topology" : $"did you mean \"{guess}\"?"
             );
         }
 
-        foreach (var listen in values.Get(CoreOptions.Listen).Where(listen => listen.Die.Value >= map.DieCount))
+        foreach (var listen in values.Get(CoreOptions.Listen).Where(listen => listen.Die.Value >= topology.DieCount))
         {
             problems.Add(
                 listen.Die.At,
                 TopologyProblemCode.Option,
-                $"listen names die {listen.Die.Value}, but the nodes in {mapPath} have only die 0",
+                $"listen names die {listen.Die.Value}, but the nodes in {topologyPath} have only die 0",
                 "a DIE from the topology",
                 "remove it"
             );
         }
 
-        var windows = node is null ? map.Ub.Timeouts : map.TimeoutsOf(node);
+        var windows = node is null ? topology.Ub.Timeouts : topology.TimeoutsOf(node);
         foreach (var handler in handlers.Where(handler => handler.IsRequired))
         {
             var window = handler.Events.Min(word => WindowOf(word, windows));

@@ -31,13 +31,13 @@ public sealed record NotificationFile(ImmutableArray<ChannelSetting> Channels)
 /// <param name="TimeoutMs">Of one try.</param>
 /// <param name="GiveUpMs">How long a message is retried; null: while its incident is open.</param>
 public sealed record ChannelSetting(
-    Said<string> Name,
+    Located<string> Name,
     ImmutableArray<string> Events,
     bool TellsEnd,
     Uri? Webhook,
     string Format,
-    Said<string>? TokenFile,
-    ImmutableArray<Said<string>> Command,
+    Located<string>? TokenFile,
+    ImmutableArray<Located<string>> Command,
     int TimeoutMs,
     int? GiveUpMs
 )
@@ -80,7 +80,7 @@ public sealed record ChannelSetting(
 /// <param name="Values">The strings of the channel and of its sections by member name, such as <c>ca_file</c>.</param>
 /// <param name="Headers">In the file's order.</param>
 public sealed record ChannelHttpSetting(
-    ImmutableDictionary<string, Said<string>> Values,
+    ImmutableDictionary<string, Located<string>> Values,
     ImmutableArray<HeaderSetting> Headers
 );
 

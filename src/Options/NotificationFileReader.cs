@@ -7,7 +7,7 @@ namespace ClusterRas.Options;
 /// <summary>Reads the file of notification channels.</summary>
 public static class NotificationFileReader
 {
-    private static readonly JsonMember<ImmutableArray<Said<MemberValues>>> Channels = new(
+    private static readonly JsonMember<ImmutableArray<Located<MemberValues>>> Channels = new(
         "channels",
         "webhooks, and programs on the master's machine",
         ListOf(

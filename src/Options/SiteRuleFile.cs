@@ -11,7 +11,7 @@ public static class SiteRuleFile
 {
     private const int MaxRules = 200;
 
-    private static readonly JsonMember<ImmutableArray<Said<MemberValues>>> Rules = new(
+    private static readonly JsonMember<ImmutableArray<Located<MemberValues>>> Rules = new(
         "rules",
         "the rules",
         JsonTypes
@@ -107,7 +107,7 @@ public static class SiteRuleFile
         };
     }
 
-    private static Regex? Compile(Said<string> pattern, bool isBuiltIn, ProblemList problems)
+    private static Regex? Compile(Located<string> pattern, bool isBuiltIn, ProblemList problems)
     {
         // The built-in patterns are anchored and tested. Automata for all of them would cost every agent megabytes.
         if (isBuiltIn)

@@ -20,10 +20,10 @@ public abstract record Effect
     public sealed record CloseLink(LinkId Link, string Reason) : Effect;
 
     /// <summary>Another map is in force, or who has left it is let go: these links and no others are to be there.</summary>
-    /// <param name="Map">The map, with every address.</param>
+    /// <param name="Topology">The map, with every address.</param>
     /// <param name="Links">In order. Some may lead to nodes that are leaving; those keep the address that they had.</param>
-    public sealed record MapTaken(
-        Topology Map,
+    public sealed record TopologyTaken(
+        Topology Topology,
         long Version,
         EquatableArray<FormerNode> Former,
         EquatableArray<LinkId> Links
@@ -73,7 +73,7 @@ public abstract record Effect
     public sealed record Granted(ulong Nonce, string Refusal, RefusalCode Code = RefusalCode.Final) : Effect;
 
     /// <summary>A fact for logs, metrics and tests; never an instruction.</summary>
-    public sealed record Note(Fact Fact) : Effect;
+    public sealed record Note(DiagnosticEvent Diagnostic) : Effect;
 }
 
 /// <summary>One write: all of it or nothing. Null and empty mean "unchanged".</summary>

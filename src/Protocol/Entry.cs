@@ -18,7 +18,7 @@ public sealed record Entry(LogIndex Index, Term Term, EntryPayload Payload)
     internal static Entry After(LogIndex last, Term term, EntryPayload payload, long? unixMs)
     {
         var entry = payload is EntryPayload.LedgerLost lost
-            ? LostHistory.FirstEntryAfter(last, term, payload, unixMs ?? lost.Warrant?.UnixMs ?? 0)
+            ? LostHistory.FirstEntryAfter(last, term, payload, unixMs ?? lost.Audit?.UnixMs ?? 0)
             : new Entry(last.Next, term, payload);
         return entry with { UnixMs = unixMs };
     }
@@ -38,8 +38,8 @@ public abstract record EntryPayload
 
     /// <summary>The first entry of a cluster: its id and first control group (B2, B3).</summary>
     /// <param name="Voters">All seeded control nodes. One without a disk was missing: its seat says nothing until it is taken away.</param>
-    /// <param name="Warrant">An operator had it founded without them; null: nobody was missing.</param>
-    public sealed record Founded(ClusterId Cluster, EquatableArray<Voter> Voters, Warrant? Warrant = null)
+    /// <param name="Audit">An operator had it founded without them; null: nobody was missing.</param>
+    public sealed record Bootstrapped(ClusterId Cluster, EquatableArray<Voter> Voters, AuditDetails? Audit = null)
         : EntryPayload
     {
         /// <summary>The operator has given up a lost ledger. From feature level 10.</summary>
@@ -51,23 +51,23 @@ public abstract record EntryPayload
     }
 
     /// <summary>A node is up in this life.</summary>
-    public sealed record Joined(NodeId Node, Life Life, DiskId Disk) : EntryPayload;
+    public sealed record Joined(NodeId Node, BootIdentity Boot, DiskId Disk) : EntryPayload;
 
     /// <summary>An incident begins. Its id is this entry's index.</summary>
     /// <param name="Victim">Whom it is about.</param>
-    /// <param name="Life">The life it ends; boot zero: not registered yet (F2) or unknown.</param>
-    /// <param name="Claim">Number of claims that this life survived before: 0 for the first.</param>
+    /// <param name="Boot">The life it ends; boot zero: not registered yet (F2) or unknown.</param>
+    /// <param name="SurvivedIncidents">Number of claims that this life survived before: 0 for the first.</param>
     /// <param name="Kind">First kind; grows with later reports.</param>
-    /// <param name="Words">The word that opened it; null: declared silent by the master.</param>
+    /// <param name="Report">The word that opened it; null: declared silent by the master.</param>
     /// <param name="AgeMs">Age of the word when the master appended this.</param>
     /// <param name="LeftMs">What was left of its window then; null: no window.</param>
     /// <param name="Handlers">The handlers of this incident, frozen (H2).</param>
     public sealed record Opened(
         NodeId Victim,
-        Life Life,
-        int Claim,
+        BootIdentity Boot,
+        int SurvivedIncidents,
         EventKind Kind,
-        Words? Words,
+        EventReport? Report,
         long AgeMs,
         long? LeftMs,
         EquatableArray<HandlerDeclaration> Handlers
@@ -90,15 +90,16 @@ public abstract record EntryPayload
     }
 
     /// <summary>The automatic actions of these incidents are held, or may start.</summary>
-    /// <param name="Warrant">The operator who released them; null: the master decided.</param>
-    public sealed record HoldDecided(EquatableArray<IncidentId> Incidents, bool IsHeld, Warrant? Warrant) : EntryPayload
+    /// <param name="Audit">The operator who released them; null: the master decided.</param>
+    public sealed record HoldDecided(EquatableArray<IncidentId> Incidents, bool IsHeld, AuditDetails? Audit)
+        : EntryPayload
     {
         /// <summary>Most incidents of one entry.</summary>
         public const int IncidentsMax = 256;
     }
 
     /// <summary>A further word on an incident; stored even when it is closed (F4).</summary>
-    public sealed record Reported(IncidentId Incident, Words Words, long AgeMs, long? LeftMs) : EntryPayload;
+    public sealed record Reported(IncidentId Incident, EventReport Report, long AgeMs, long? LeftMs) : EntryPayload;
 
     /// <summary>The handlers' verdict (H4).</summary>
     public sealed record Answered(
@@ -119,15 +120,15 @@ public abstract record EntryPayload
     ) : EntryPayload;
 
     /// <summary>The victim of an open incident has also fallen silent on our own links.</summary>
-    public sealed record FellSilent(IncidentId Incident, Life Life) : EntryPayload;
+    public sealed record FellSilent(IncidentId Incident, BootIdentity Boot) : EntryPayload;
 
     /// <summary>What the master knew when it found a node silent: who had heard it last, when, and over which rail.</summary>
     /// <param name="Asked">Peers through whom the node was asked in vain whether it lives.</param>
-    /// <param name="Sights">Of the master, and of every node that it heard then; in order of node and DIE.</param>
+    /// <param name="Contacts">Of the master, and of every node that it heard then; in order of node and DIE.</param>
     public sealed record SilenceSeen(
         IncidentId Incident,
         EquatableArray<NodeId> Asked,
-        EquatableArray<LastSight> Sights
+        EquatableArray<LastContact> Contacts
     ) : EntryPayload;
 
     /// <summary>An incident ends.</summary>
@@ -168,11 +169,11 @@ public abstract record EntryPayload
 
     /// <summary>A live node is to give up its seat, since somebody will stop it (G5). Void once it starts anew.</summary>
     /// <param name="IsOff">The plan is taken back.</param>
-    public sealed record StopPlanned(NodeId Node, Life Life, bool IsOff, Warrant Warrant) : EntryPayload;
+    public sealed record StopPlanned(NodeId Node, BootIdentity Boot, bool IsOff, AuditDetails Audit) : EntryPayload;
 
     /// <summary>An operator, or a node that is stopped, wishes another master. What comes of it is the next term's.</summary>
     /// <param name="To">The wished one; null: whoever can.</param>
-    public sealed record HandoverAsked(NodeId? To, Warrant Warrant) : EntryPayload;
+    public sealed record HandoverAsked(NodeId? To, AuditDetails Audit) : EntryPayload;
 
     /// <summary>A majority of the group is lost, and an operator has one survivor go on alone, with what its log holds.</summary>
     /// <remarks>The only change of the group that nobody votes for. What it may break: docs/internals/adr/0012-recovery.md.</remarks>
@@ -185,7 +186,7 @@ public abstract record EntryPayload
         Term BaseTerm,
         Voter Survivor,
         EquatableArray<Voter> Lost,
-        Warrant Warrant
+        AuditDetails Audit
     ) : EntryPayload
     {
         /// <summary>The survivor's log is a backup. From feature level 10.</summary>
@@ -193,11 +194,11 @@ public abstract record EntryPayload
     }
 
     /// <summary>This cluster replaces one whose ledger was lost. The entry's index is above all of that ledger's. From feature level 10.</summary>
-    /// <param name="Warrant">How the servers noticed the loss; null: an operator ordered the empty start, as <see cref="Founded"/> records.</param>
-    public sealed record LedgerLost(Warrant? Warrant) : EntryPayload;
+    /// <param name="Audit">How the servers noticed the loss; null: an operator ordered the empty start, as <see cref="Bootstrapped"/> records.</param>
+    public sealed record LedgerLost(AuditDetails? Audit) : EntryPayload;
 
     /// <summary>An admin gives up the ledger whose loss the servers have noticed. From feature level 10.</summary>
-    public sealed record LedgerLossAccepted(Warrant Warrant) : EntryPayload;
+    public sealed record LedgerLossAccepted(AuditDetails Audit) : EntryPayload;
 
     /// <summary>The cluster's map from here on, whole: who there is and where (protocol.md 15). Counts when it is committed.</summary>
     /// <remarks>As a wish it has version 0, no former nodes, and the map that it was made for as its only ancestor.</remarks>
@@ -205,12 +206,12 @@ public abstract record EntryPayload
     /// <param name="Ancestors">Digests of earlier maps, oldest first; the last one is that of the map before.</param>
     /// <param name="Text">The map, as a topology file.</param>
     /// <param name="Former">Nodes that earlier maps had and this one has not, by id.</param>
-    public sealed record MapChanged(
+    public sealed record TopologyChanged(
         long Version,
         EquatableArray<string> Ancestors,
         string Text,
         EquatableArray<FormerNode> Former,
-        Warrant Warrant
+        AuditDetails Audit
     ) : EntryPayload;
 
     /// <summary>A handler is declared, or declared anew.</summary>
@@ -220,7 +221,7 @@ public abstract record EntryPayload
     public sealed record HandlerDropped(string Name) : EntryPayload
     {
         /// <summary>The operator who dropped it, from feature level 9. With it, this is an audit entry.</summary>
-        public Warrant? Warrant { get; init; }
+        public AuditDetails? Audit { get; init; }
     }
 
     /// <summary>Notices go to this channel too, of incidents that come after this entry.</summary>
@@ -238,8 +239,8 @@ public abstract record EntryPayload
     public sealed record Notified(
         IncidentId Incident,
         string Channel,
-        NoticeMoment Moment,
-        NoticeStage Stage,
+        NotificationMoment Moment,
+        NotificationStage Stage,
         int Attempt,
         NodeId By,
         ulong Process,
@@ -260,7 +261,7 @@ public abstract record EntryPayload
         EquatableArray<EventKind> Kinds,
         long UntilUnixMs,
         bool IsMaintenance,
-        Warrant Warrant
+        AuditDetails Audit
     ) : EntryPayload
     {
         /// <summary>Further nodes, ascending and above <see cref="Node"/>.</summary>
@@ -279,7 +280,7 @@ public abstract record EntryPayload
 
     /// <summary>A mute ends before its time.</summary>
     /// <param name="Mute">Its entry.</param>
-    public sealed record Unmuted(LogIndex Mute, Warrant Warrant) : EntryPayload
+    public sealed record Unmuted(LogIndex Mute, AuditDetails Audit) : EntryPayload
     {
         /// <summary>From feature level 9: the nodes for which it ends, ascending; empty: all. It continues for the others.</summary>
         public EquatableArray<NodeId> Nodes { get; init; }
@@ -296,7 +297,7 @@ public abstract record EntryPayload
     public sealed record Attached(IncidentId Incident, Attachment Attachment, LogIndex Replaces) : EntryPayload;
 
     /// <summary>An action on a node, for the audit only.</summary>
-    public sealed record Audited(string Action, NodeId Node, string Detail, Warrant Warrant) : EntryPayload
+    public sealed record Audited(string Action, NodeId Node, string Detail, AuditDetails Audit) : EntryPayload
     {
         /// <summary>Further nodes.</summary>
         public EquatableArray<NodeId> MoreNodes { get; init; }
@@ -306,7 +307,7 @@ public abstract record EntryPayload
     public sealed record Revoked(EquatableArray<string> Serials) : EntryPayload
     {
         /// <summary>The server whose revocation list has them, from feature level 9. With it, this is an audit entry.</summary>
-        public Warrant? Warrant { get; init; }
+        public AuditDetails? Audit { get; init; }
     }
 
     /// <summary>A user has signed out of the console.</summary>
@@ -366,7 +367,7 @@ public abstract record EntryPayload
     }
 
     /// <summary>These agents are no longer monitored, and their names are free.</summary>
-    public sealed record AgentsRemoved(EquatableArray<NodeId> Nodes, Warrant Warrant) : EntryPayload
+    public sealed record AgentsRemoved(EquatableArray<NodeId> Nodes, AuditDetails Audit) : EntryPayload
     {
         /// <summary>The master removed them, so it is not in the audit log.</summary>
         public bool IsExpiry { get; init; }
@@ -377,8 +378,11 @@ public abstract record EntryPayload
 
     /// <summary>These members and agents have exactly these labels from here on.</summary>
     /// <param name="Labels">Sorted by key.</param>
-    public sealed record NodesLabelled(EquatableArray<NodeId> Nodes, EquatableArray<NodeLabel> Labels, Warrant Warrant)
-        : EntryPayload
+    public sealed record NodesLabelled(
+        EquatableArray<NodeId> Nodes,
+        EquatableArray<NodeLabel> Labels,
+        AuditDetails Audit
+    ) : EntryPayload
     {
         /// <summary>The <see cref="Ordered"/> entry that it carries out, and that the audit log has instead; zero: none.</summary>
         public LogIndex Order { get; init; }
@@ -386,7 +390,8 @@ public abstract record EntryPayload
 
     /// <summary>These agents are expected, and have not joined yet.</summary>
     /// <param name="First">The id of the first; the others follow. Zero in a request for new nodes, since the master assigns the ids. Those of expected agents correct their addresses.</param>
-    public sealed record NodesDeclared(NodeId First, EquatableArray<DeclaredNode> Nodes, Warrant Warrant) : EntryPayload
+    public sealed record NodesDeclared(NodeId First, EquatableArray<DeclaredNode> Nodes, AuditDetails Audit)
+        : EntryPayload
     {
         /// <summary>Most nodes of one entry.</summary>
         public const int NodesPerEntryMax = 4096;

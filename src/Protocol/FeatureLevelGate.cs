@@ -6,7 +6,7 @@ namespace ClusterRas.Protocol;
 /// <param name="Level">Null: unknown, because the node is not connected.</param>
 public readonly record struct FeatureSupport(NodeId Node, int? Level);
 
-/// <summary>What one node knows about support for feature levels. The committed level is in the <see cref="IncidentBook"/>.</summary>
+/// <summary>What one node knows about support for feature levels. The committed level is in the <see cref="ClusterState"/>.</summary>
 /// <param name="Supported">The highest level that this node supports.</param>
 /// <param name="Nodes">Every node that has to support a level before it is raised.</param>
 public sealed record FeatureLevelStatus(int Supported, EquatableArray<FeatureSupport> Nodes)
@@ -17,14 +17,19 @@ public sealed record FeatureLevelStatus(int Supported, EquatableArray<FeatureSup
 }
 
 /// <summary>Raises the cluster's feature level once every node supports it, and keeps out nodes that do not.</summary>
-internal sealed class FeatureLevelGate(NodeIdentity self, MapInForce map, Backend backend, PeerView peers)
+internal sealed class FeatureLevelGate(
+    NodeIdentity self,
+    ActiveTopology activeTopology,
+    Backend backend,
+    PeerView peers
+)
 {
     /// <summary>Covers the topology, and voters that were removed from it but whose votes still count.</summary>
     public FeatureLevelStatus Status() =>
         new(
             self.SupportedFeatureLevel,
             [
-                .. map
+                .. activeTopology
                     .Topology.Nodes.Select(static node => node.Id)
                     .Union(backend.RequiredNodes)
                     .Select(node => new FeatureSupport(
@@ -36,7 +41,7 @@ internal sealed class FeatureLevelGate(NodeIdentity self, MapInForce map, Backen
 
     /// <summary>On the master, proposes the highest level that every node supports.</summary>
     /// <param name="appended">The state including uncommitted entries.</param>
-    public void RaiseIfSupported(IncidentBook appended)
+    public void RaiseIfSupported(ClusterState appended)
     {
         if (!backend.Log.IsLeader || appended.FeatureLevel >= self.SupportedFeatureLevel)
         {
@@ -53,7 +58,7 @@ internal sealed class FeatureLevelGate(NodeIdentity self, MapInForce map, Backen
     /// <summary>Why a peer cannot join a cluster at this level; null: it can.</summary>
     public string? RefusalOf(Message.Hello hello, int level)
     {
-        var (name, supported) = (map.Name(hello.Node), hello.SupportedFeatureLevel);
+        var (name, supported) = (activeTopology.Name(hello.Node), hello.SupportedFeatureLevel);
         if (supported < FeatureLevels.LastRelease)
         {
             return $"{name} runs a release before {FeatureLevels.LastReleaseVersion}, which cannot share a cluster with this one: stop all servers and upgrade them together";
@@ -64,16 +69,16 @@ internal sealed class FeatureLevelGate(NodeIdentity self, MapInForce map, Backen
             : null;
     }
 
-    private int CommonLevel(IncidentBook appended)
+    private int CommonLevel(ClusterState appended)
     {
         // No node has joined a new cluster yet, so an absent one has no older release to return with.
-        if (appended is { FeatureLevel: FeatureLevels.Initial, Lives.Count: 0 })
+        if (appended is { FeatureLevel: FeatureLevels.Initial, NodeBoots.Count: 0 })
         {
             return Status().Nodes.Min(node => node.Level ?? peers.LevelOf(node.Node) ?? self.SupportedFeatureLevel);
         }
 
         // An uncommitted topology change may add a node.
-        return backend.Log.IsReady && appended.Map.Version == map.Version
+        return backend.Log.IsReady && appended.TopologyRecord.Version == activeTopology.Version
             ? Status().Nodes.Min(static node => node.Level ?? FeatureLevels.LastRelease)
             : FeatureLevels.LastRelease;
     }

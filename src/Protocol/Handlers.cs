@@ -23,23 +23,23 @@ public sealed record HandlerDeclaration(
 }
 
 /// <summary>One start of one handler. The incident id is the idempotency key.</summary>
-/// <param name="Words">The first word; null: declared silent, nobody said anything.</param>
+/// <param name="Report">The first word; null: declared silent, nobody said anything.</param>
 /// <param name="Term">The master's term: a fencing token for outside agents. Zero: made by the node itself, for a task that waits for memory.</param>
 public sealed record HandlerCall(
     IncidentId Incident,
     string Handler,
     NodeId Victim,
     EventKind Kind,
-    Words? Words,
+    EventReport? Report,
     TimeSpan Deadline,
     Term Term
 )
 {
-    /// <summary>The incident's message, which may come from a later report than <see cref="Words"/>; empty: none.</summary>
+    /// <summary>The incident's message, which may come from a later report than <see cref="Report"/>; empty: none.</summary>
     public string Message
     {
-        get => field ?? EventDetail.TextOf(Words);
-        init => field = value.Length == 0 || value == EventDetail.TextOf(Words) ? null : value;
+        get => field ?? EventDetail.TextOf(Report);
+        init => field = value.Length == 0 || value == EventDetail.TextOf(Report) ? null : value;
     }
 
     /// <summary>The best known cause when the call was made; empty: none.</summary>

@@ -72,40 +72,45 @@ public readonly record struct ClusterId(UInt128 Value)
 }
 
 /// <summary>One boot of a node as the cluster speaks of it: boot id and tag.</summary>
-/// <param name="Boot">The kernel's boot id; zero where only the tag is known.</param>
-/// <param name="Tag">1 to 999, one more than at the last boot of its disk; 0: armed by somebody else than <c>rasd</c>.</param>
-public readonly record struct Life(BootId Boot, int Tag)
+/// <param name="Id">The kernel's boot id; zero where only the tag is known.</param>
+/// <param name="Counter">1 to 999, one more than at the last boot of its disk; 0: armed by somebody else than <c>rasd</c>.</param>
+public readonly record struct BootIdentity(BootId Id, int Counter)
 {
     /// <summary>The largest tag; the next is 1 again.</summary>
-    public const int TagMax = 999;
+    public const int CounterMax = 999;
 
     /// <summary>Nobody boots more often than this without being registered once.</summary>
     private const int BootsUnseenMax = 8;
 
     /// <summary>That life, or one that is known by its tag alone, and that tag is its.</summary>
-    internal bool Means(Life life) => this == life || (Boot == default && Tag == life.Tag);
+    internal bool Means(BootIdentity boot) => this == boot || (Id == default && Counter == boot.Counter);
 
     /// <summary>It is known by a tag alone, and that life has this tag (F2).</summary>
-    internal bool IsOnlyTagOf(Life life) => Boot == default && Tag != 0 && Tag == life.Tag;
+    internal bool IsOnlyCounterOf(BootIdentity boot) => Id == default && Counter != 0 && Counter == boot.Counter;
 
     /// <summary>By their tags, which count up, and from 1 with another disk: this one was before that one. False where either has none.</summary>
-    public bool IsBefore(Life other) =>
-        Tag != 0
-        && other.Tag != 0
-        && (CountsAnew(other.Tag) || (!other.CountsAnew(Tag) && BootsTo(other.Tag) is >= 1 and < TagMax / 2));
+    public bool IsBefore(BootIdentity other) =>
+        Counter != 0
+        && other.Counter != 0
+        && (
+            IsAfterCounterReset(other.Counter)
+            || (!other.IsAfterCounterReset(Counter) && BootsTo(other.Counter) is >= 1 and < CounterMax / 2)
+        );
 
     /// <summary>A tag is this life's, or one so few boots before or after it that it may be of the same machine.</summary>
-    internal bool IsNear(int tag) => IsOfOneCount(tag) || CountsAnew(tag);
+    internal bool IsNear(int bootCounter) => IsOfOneCount(bootCounter) || IsAfterCounterReset(bootCounter);
 
-    private int BootsTo(int tag) => (tag - Tag + TagMax) % TagMax;
+    private int BootsTo(int bootCounter) => (bootCounter - Counter + CounterMax) % CounterMax;
 
-    private bool IsOfOneCount(int tag) => BootsTo(tag) is <= BootsUnseenMax or >= TagMax - BootsUnseenMax;
+    private bool IsOfOneCount(int bootCounter) =>
+        BootsTo(bootCounter) is <= BootsUnseenMax or >= CounterMax - BootsUnseenMax;
 
     // The ledger keeps the count, and a new disk has none. Where this tag is itself one of the first, nothing tells that (protocol.md 13).
-    private bool CountsAnew(int tag) => tag is >= 1 and <= BootsUnseenMax && !IsOfOneCount(tag);
+    private bool IsAfterCounterReset(int bootCounter) =>
+        bootCounter is >= 1 and <= BootsUnseenMax && !IsOfOneCount(bootCounter);
 
     /// <inheritdoc />
-    public override string ToString() => $"{Boot}/{Tag}";
+    public override string ToString() => $"{Id}/{Counter}";
 }
 
 /// <summary>A seat in the control group: who, and with which disk. Another disk of the same node is not the voter.</summary>

@@ -79,7 +79,7 @@ public abstract record Input
 
     /// <summary>An operator or program wishes an entry; answered by <see cref="Effect.Granted"/>.</summary>
     /// <param name="Nonce">A new one for each try: a master that has refused one refuses it again.</param>
-    public sealed record Asked(ulong Nonce, EntryPayload Wish) : Input
+    public sealed record Asked(ulong Nonce, EntryPayload Proposal) : Input
     {
         /// <summary>It is meant for the master of this term, and refused in any other. Default: for whoever is master.</summary>
         public Term OnlyIn { get; init; }
@@ -90,7 +90,7 @@ public abstract record Input
 
     /// <summary>An operator has this node found the cluster although control nodes are missing; answered by <see cref="Effect.Granted"/>.</summary>
     /// <param name="Without">All who are missing.</param>
-    public sealed record FoundingOrdered(ulong Nonce, EquatableArray<NodeId> Without, Warrant Warrant) : Input
+    public sealed record BootstrapOrdered(ulong Nonce, EquatableArray<NodeId> Without, AuditDetails Audit) : Input
     {
         /// <summary>The operator gives up the lost ledger of an earlier cluster (B8).</summary>
         public bool StartsEmpty { get; init; }

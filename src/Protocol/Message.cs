@@ -9,7 +9,7 @@ public abstract record Message
 
     /// <summary>First on every connection, in both directions; nothing else counts before it is accepted.</summary>
     /// <param name="Node">Who speaks.</param>
-    /// <param name="Life">In which life.</param>
+    /// <param name="Boot">In which life.</param>
     /// <param name="Disk">With which disk.</param>
     /// <param name="Cluster">Of which cluster; none: a fresh disk.</param>
     /// <param name="TopologyDigest">Digest of the map it follows: 64 hex digits.</param>
@@ -18,7 +18,7 @@ public abstract record Message
     /// <param name="WantsAnswer">The speaker has not yet been answered by this process of the receiver.</param>
     public sealed record Hello(
         NodeId Node,
-        Life Life,
+        BootIdentity Boot,
         DiskId Disk,
         ClusterId Cluster,
         string TopologyDigest,
@@ -34,13 +34,13 @@ public abstract record Message
         public EquatableArray<RecoveryMark> Recoveries { get; init; }
 
         /// <summary>Digests of the other maps that the speaker's log knows: whoever runs with one of them is of this cluster.</summary>
-        public EquatableArray<string> MapKin { get; init; }
+        public EquatableArray<string> RelatedDigests { get; init; }
 
         /// <summary>Version of the speaker's program, for people; empty: it is too old to tell.</summary>
         public string Version { get; init; } = "";
 
         /// <summary>The speaker's; all zero: it is too old to tell.</summary>
-        public Rhythm Rhythm { get; init; }
+        public HeartbeatTiming Timing { get; init; }
 
         /// <summary>The highest feature level that the sender supports.</summary>
         public int SupportedFeatureLevel { get; init; } = FeatureLevels.Supported;
@@ -56,10 +56,10 @@ public abstract record Message
     public sealed record Refused(string Reason) : Message;
 
     /// <summary>"I am here", with what I hear of everybody.</summary>
-    public sealed record Heartbeat(Life Life, EquatableArray<Heard> Vector) : Message
+    public sealed record Heartbeat(BootIdentity Boot, EquatableArray<Heard> Vector) : Message
     {
         /// <summary>Version of the map that the speaker runs with; 0: the one of its file.</summary>
-        public long MapVersion { get; init; }
+        public long TopologyVersion { get; init; }
 
         /// <summary>The speaker's rails take turns: the next one on this link comes when all others of that peer have had theirs.</summary>
         public bool TakesTurns { get; init; }
@@ -94,10 +94,10 @@ public abstract record Message
 
     /// <summary>"Do you live? Nobody has told me so for a while." Through peers, and over every rail.</summary>
     /// <param name="Number">Of this suspicion; comes back, so that an old answer refutes no new one.</param>
-    public sealed record LifeProbe(ulong Number) : Message;
+    public sealed record LivenessProbe(ulong Number) : Message;
 
-    /// <summary>Answer to <see cref="LifeProbe"/>: the suspect itself says that it lives, and in which life.</summary>
-    public sealed record LifeReply(ulong Number, Life Life) : Message;
+    /// <summary>Answer to <see cref="LivenessProbe"/>: the suspect itself says that it lives, and in which life.</summary>
+    public sealed record LivenessReply(ulong Number, BootIdentity Boot) : Message;
 
     /// <summary>Asks the master whether an incident proves its node dead.</summary>
     /// <param name="MaxAgeMs">The node must have been heard this recently.</param>
@@ -129,7 +129,7 @@ public abstract record Message
     }
 
     /// <summary>A cluster's first entry, for a node whose disk knows no cluster.</summary>
-    public sealed record Adopt(Entry Founding) : Message;
+    public sealed record Adopt(Entry BootstrapEntry) : Message;
 
     /// <summary>A witness's word, on its way to the master and the control nodes.</summary>
     public sealed record Reporting(Report Report) : Message
@@ -161,7 +161,8 @@ public abstract record Message
     /// <summary>A node asks the master to write down its life, declare handlers, or close an incident.</summary>
     /// <param name="Handlers">Names of the handlers connected here now.</param>
     /// <param name="Process">The speaker's nonce of this process.</param>
-    public sealed record Presence(Life Life, DiskId Disk, ulong Process, EquatableArray<string> Handlers) : Message
+    public sealed record Presence(BootIdentity Boot, DiskId Disk, ulong Process, EquatableArray<string> Handlers)
+        : Message
     {
         /// <summary>How long it was held on its way so far, by those who took it in.</summary>
         public TimeSpan Held { get; init; }
@@ -178,7 +179,7 @@ public abstract record Message
     }
 
     /// <summary>A wish of an operator or program, on its way to the master. Repeated by the asker, so it must be idempotent.</summary>
-    public sealed record Asking(ulong Nonce, EntryPayload Wish) : Message
+    public sealed record Asking(ulong Nonce, EntryPayload Proposal) : Message
     {
         /// <summary>Of the master that is meant: in another term nobody looks at it.</summary>
         public Term Term { get; init; }

@@ -8,14 +8,14 @@ public sealed partial class NodeMachine
 
     private readonly CallsHere calls = new();
 
-    long? ILogListener.EntryTime() => entryClock.UnixMs(outlet.Now);
+    long? ILogListener.EntryTime() => entryClock.UnixMs(step.Now);
 
     void ILogListener.OnAppended(Entry entry) => master.OnAppended(entry);
 
     void ILogListener.OnLeadership(bool leads)
     {
         master.OnLeadership(leads);
-        features.RaiseIfSupported(state.Appended);
+        features.RaiseIfSupported(states.Appended);
         SkipAheadAfterEmptyStart();
     }
 
@@ -24,7 +24,7 @@ public sealed partial class NodeMachine
     {
         if (
             raft.IsLeader
-            && state.Appended is { LostHistory.MustSkipAhead: true, FeatureLevel: >= FeatureLevels.HistoryLoss }
+            && states.Appended is { LostHistory.MustSkipAhead: true, FeatureLevel: >= FeatureLevels.HistoryLoss }
         )
         {
             raft.Propose(new EntryPayload.LedgerLost(null));
@@ -36,13 +36,13 @@ public sealed partial class NodeMachine
         List<IncidentId> dropped = [];
         foreach (var entry in entries)
         {
-            var before = Book;
+            var before = State;
             dropped.AddRange(RetentionRule.DroppedBy(entry, before, options.ClosedIncidentsMax));
-            state.Committed = Book.Apply(entry, outlet.Now);
-            outlet.Note(new Fact.EntryCommitted(entry));
-            foreach (var over in Book.ClosedBy(entry, before))
+            states.Committed = State.Apply(entry, step.Now);
+            step.Note(new DiagnosticEvent.EntryCommitted(entry));
+            foreach (var over in State.ClosedBy(entry, before))
             {
-                outlet.Note(new Fact.IncidentClosed(over.Id, entry.Term, over.Closed!.Value, over.ClosedBy));
+                step.Note(new DiagnosticEvent.IncidentClosed(over.Id, entry.Term, over.Closed!.Value, over.ClosedBy));
             }
 
             backend.OnApplied(entry);
@@ -57,8 +57,8 @@ public sealed partial class NodeMachine
             }
         }
 
-        outlet.EmitAfterWrite(new Effect.Committed(entries, raft.CommitIndex));
-        TakeCommittedMap();
+        step.EmitAfterWrite(new Effect.Committed(entries, raft.CommitIndex));
+        TakeCommittedTopology();
         master.OnCommitted(entries);
         GrantCommitted();
         if (dropped.Count > 0)
@@ -71,21 +71,21 @@ public sealed partial class NodeMachine
 
     void ILogListener.OnRestored(Snapshot snapshot)
     {
-        var before = Book;
-        state.Committed = replayer.BookOf(snapshot);
+        var before = State;
+        states.Committed = replayer.StateOf(snapshot);
         compactor.OnRestored();
         deaths.NoteBoots(before);
         master.OnRestored(before);
-        master.NoteLives(snapshot.Entries);
-        outlet.EmitAfterWrite(new Effect.Restored(snapshot));
-        TakeCommittedMap();
+        master.NoteBoots(snapshot.Entries);
+        step.EmitAfterWrite(new Effect.Restored(snapshot));
+        TakeCommittedTopology();
         GrantCommitted();
     }
 
     private void Drop(IEnumerable<IncidentId> closed)
     {
-        master.Forget(Book, [.. closed.Select(Book.Incidents.GetValueOrDefault).OfType<Incident>()]);
-        state.Committed = Book.Without(closed);
+        master.Forget(State, [.. closed.Select(State.Incidents.GetValueOrDefault).OfType<Incident>()]);
+        states.Committed = State.Without(closed);
         GrantCommitted();
     }
 
@@ -102,7 +102,7 @@ public sealed partial class NodeMachine
             backend.OnMessage(from, install);
             if (install.Term == raft.Term && raft.CommitIndex.Value <= install.Snapshot.LastIndex.Value)
             {
-                copyLag.NoteSnapshot(outlet.Now);
+                copyLag.NoteSnapshot(step.Now);
             }
         });
     }
@@ -125,12 +125,12 @@ public sealed partial class NodeMachine
     private void OnHandlersPresent(EquatableArray<string> names)
     {
         handlersHere = names;
-        declaredHere.Retain(names, Book);
+        declaredHere.Retain(names, State);
         if (names.Count > HandlerDeclaration.CountMax)
         {
             // A frame with all of them is refused, and then the master knows of none.
             handlersHere = new([.. names.Take(HandlerDeclaration.CountMax)]);
-            outlet.Note(new Fact.HandlersUntold(handlersHere.Count, names.Count - handlersHere.Count));
+            step.Note(new DiagnosticEvent.HandlersUnannounced(handlersHere.Count, names.Count - handlersHere.Count));
         }
 
         SendPresence();
@@ -148,8 +148,8 @@ public sealed partial class NodeMachine
     /// <summary>What is done in the rhythm of presence. One that is sent out of turn puts nothing off, or a node with much to tell would never come to it.</summary>
     private void MakeRound()
     {
-        var isJoined = Book.Lives.GetValueOrDefault(self)?.Current == identity.Life;
-        presenceDue = outlet.Now + (isJoined ? PresenceEvery : options.HeartbeatEvery);
+        var isJoined = State.NodeBoots.GetValueOrDefault(self)?.Current == identity.Boot;
+        presenceDue = step.Now + (isJoined ? PresenceEvery : options.HeartbeatEvery);
         SendPresence();
         DeclareDropped();
         RepeatHellos();
@@ -160,19 +160,19 @@ public sealed partial class NodeMachine
     /// <summary>Tells the master our life and the handlers that are connected here.</summary>
     private void SendPresence(Spread spread = Spread.One)
     {
-        var presence = new Message.Presence(identity.Life, disk, nonce, handlersHere);
+        var presence = new Message.Presence(identity.Boot, disk, nonce, handlersHere);
         if (raft.IsLeader)
         {
-            master.OnPresence(self, presence, outlet.Now);
+            master.OnPresence(self, presence, step.Now);
         }
         else if (raft.Leader is { } leader)
         {
-            outlet.Send(leader, presence, spread);
+            step.Send(leader, presence, spread);
         }
     }
 
     /// <summary>This process stood still, and has not taken all that came meanwhile: nobody can tell how old it is, on a connection that was opened in that time.</summary>
-    private bool IsCatchingUp => echo.TakenUpTo < pausedUntil && outlet.Now < pausedUntil + PauseTold;
+    private bool IsCatchingUp => echo.TakenUpTo < pausedUntil && step.Now < pausedUntil + ReportedPauseMin;
 
     /// <summary>Nothing has come quickly by its road yet, and it may have been held for all of its time.</summary>
     private bool MayBeLongOver(HandlerCall call, TimeSpan doubt) =>
@@ -196,13 +196,13 @@ public sealed partial class NodeMachine
         if (calls.AnswerTo(call) is { } answer)
         {
             // To whoever asks: where a master's beats come late, its voters know of none.
-            outlet.Send(from, answer, Spread.All);
+            step.Send(from, answer, Spread.All);
         }
         else if (!IsOverruled(call) && !IsCatchingUp && !MayBeLongOver(call, doubt) && calls.Begin(call))
         {
             if (call.Deadline > TimeSpan.Zero)
             {
-                outlet.Emit(new Effect.StartHandler(call, new Decision(call.Term, outlet.Now)));
+                step.Emit(new Effect.StartHandler(call, new Decision(call.Term, step.Now)));
             }
             else
             {
@@ -236,13 +236,13 @@ public sealed partial class NodeMachine
         }
         else if (raft.Leader is { } leader)
         {
-            outlet.Send(leader, answer, Spread.All);
+            step.Send(leader, answer, Spread.All);
         }
     }
 
     private void TellHealth()
     {
-        foreach (var node in map.Topology.Nodes)
+        foreach (var node in activeTopology.Topology.Nodes)
         {
             TellHealth(node.Id);
         }
@@ -250,11 +250,11 @@ public sealed partial class NodeMachine
 
     private void TellHealth(NodeId node)
     {
-        var health = links.HealthOf(outlet.Now, node);
-        if (node != self && map.Has(node) && healthTold.GetValueOrDefault(node) != health)
+        var health = links.HealthOf(step.Now, node);
+        if (node != self && activeTopology.Has(node) && reportedHealth.GetValueOrDefault(node) != health)
         {
-            healthTold[node] = health;
-            outlet.Note(new Fact.HealthChanged(node, health));
+            reportedHealth[node] = health;
+            step.Note(new DiagnosticEvent.HealthChanged(node, health));
         }
     }
 }

@@ -9,8 +9,8 @@ public sealed partial class NodeMachine
     private readonly Dictionary<LinkId, string> refusedBy = [];
     private Instant repeatsFrom;
     private ClusterId clusterJudged;
-    private Lineage lineageTold;
-    private long retiredTold;
+    private Lineage announcedLineage;
+    private long retiredReported;
     private int featureLevelJudged = FeatureLevels.Initial;
 
     private void OnLinkOpened(LinkId id)
@@ -19,7 +19,7 @@ public sealed partial class NodeMachine
         {
             // Still "refused" until its hello is through: an agent that starts is neither heard nor silent (S9).
             link.State = LinkState.Opening;
-            link.OpenedAt = outlet.Now;
+            link.OpenedAt = step.Now;
             SendHello(link);
         }
     }
@@ -31,7 +31,7 @@ public sealed partial class NodeMachine
             return;
         }
 
-        link.NoteLoss(outlet.Now, closed.Loss, options.SilentAfter * 2);
+        link.NoteLoss(step.Now, closed.Loss, options.SilentAfter * 2);
         if (closed.Loss == LinkLoss.Refused)
         {
             // The rasd that could not join has ended.
@@ -42,8 +42,8 @@ public sealed partial class NodeMachine
         if (link.State != LinkState.Down)
         {
             link.State = LinkState.Down;
-            outlet.Note(new Fact.LinkDown(link.Id, closed.Loss));
-            links.TakeElsewhere(outlet.Now, link, outlet);
+            step.Note(new DiagnosticEvent.LinkDown(link.Id, closed.Loss));
+            links.TakeElsewhere(step.Now, link, step);
             link.Reset();
             backend.OnLinkDown(link.Id.Peer);
         }
@@ -84,7 +84,7 @@ public sealed partial class NodeMachine
 
         if (link is null or { State: LinkState.Down })
         {
-            outlet.Note(new Fact.FrameDropped(arrived.Link, "no such link, or not open"));
+            step.Note(new DiagnosticEvent.FrameDropped(arrived.Link, "no such link, or not open"));
             return;
         }
 
@@ -104,7 +104,7 @@ public sealed partial class NodeMachine
         if (!link.IsUsable)
         {
             // Not let in yet: bytes that fail at the door change nothing but counters (S11).
-            outlet.Note(new Fact.FrameDropped(link.Id, "before its hello"));
+            step.Note(new DiagnosticEvent.FrameDropped(link.Id, "before its hello"));
             return;
         }
 
@@ -120,12 +120,12 @@ public sealed partial class NodeMachine
             link.IsRefused &= !refusedBy.Remove(link.Id);
         }
 
-        var held = arrived.Frame.SentAt is { } sentAt ? link.Transit.Note(outlet.Now, sentAt) : TimeSpan.Zero;
+        var held = arrived.Frame.SentAt is { } sentAt ? link.Transit.Note(step.Now, sentAt) : TimeSpan.Zero;
         var wasSuspect = link.State == LinkState.Suspect;
-        links.NoteFrame(outlet.Now, link, arrived.Frame, outlet);
+        links.NoteFrame(step.Now, link, arrived.Frame, step);
         // A link that loses much is suspect and sound by turns, the faster the more is said again over it (S12). Nothing waits for
         // that: if the last round was lost, the link is suspect once more when its acknowledgement is due.
-        if (wasSuspect && link.State == LinkState.Up && outlet.Now >= repeatsFrom)
+        if (wasSuspect && link.State == LinkState.Up && step.Now >= repeatsFrom)
         {
             NoteCarries(link);
         }
@@ -136,14 +136,14 @@ public sealed partial class NodeMachine
     }
 
     /// <summary>A node that answers is not silent, whatever keeps the link from coming up.</summary>
-    private void NoteRejected(Link link) => link.NoteLoss(outlet.Now, LinkLoss.Rejected, options.SilentAfter * 2);
+    private void NoteRejected(Link link) => link.NoteLoss(step.Now, LinkLoss.Rejected, options.SilentAfter * 2);
 
     private void OnRefused(LinkId link, string reason)
     {
         if (refusedBy.GetValueOrDefault(link) != reason)
         {
             refusedBy[link] = reason;
-            outlet.Note(new Fact.RefusedByPeer(link, reason));
+            step.Note(new DiagnosticEvent.RefusedByPeer(link, reason));
         }
     }
 
@@ -151,7 +151,7 @@ public sealed partial class NodeMachine
     private bool IsOfAnotherProcess(Link? link, Frame frame) =>
         frame.Message switch
         {
-            Message.Hello hello => processes.IsFormer(outlet.Now, hello, frame.SentAt),
+            Message.Hello hello => processes.IsFormer(step.Now, hello, frame.SentAt),
             // Who refuses need not have said hello.
             Message.Refused => false,
             _ => link is { State: not LinkState.Down } && frame.Process != link.Process,
@@ -159,11 +159,11 @@ public sealed partial class NodeMachine
 
     private void DropOfAnotherProcess(Input.Arrived arrived)
     {
-        outlet.Note(new Fact.FrameDropped(arrived.Link, Fact.FrameDropped.OfAnotherProcess));
+        step.Note(new DiagnosticEvent.FrameDropped(arrived.Link, DiagnosticEvent.FrameDropped.OfAnotherProcess));
         if (
             arrived.Frame.Message is not Message.Hello
             && links.Find(arrived.Link) is { IsUsable: true } link
-            && outlet.Now - link.HelloSentAt >= options.HeartbeatEvery
+            && step.Now - link.HelloSentAt >= options.HeartbeatEvery
         )
         {
             // It may be the next one, whose hello was lost behind a late one of the former. Whoever runs there answers.
@@ -176,12 +176,12 @@ public sealed partial class NodeMachine
     {
         if (link.Id.Peer == raft.Leader)
         {
-            repeatsFrom = outlet.Now + options.LinkAckWithin;
+            repeatsFrom = step.Now + options.LinkAckWithin;
 
             // After a while without a word of them, the handlers here count as gone.
             TellHandlers();
             reporter.OnMasterReached();
-            presenceDue = outlet.Now;
+            presenceDue = step.Now;
         }
     }
 
@@ -195,13 +195,13 @@ public sealed partial class NodeMachine
                 reporting.Report with
                 {
                     // The wait in this node's queue is part of held, and the decoded instant has aged by it already.
-                    RaisedAt = reporting.Report.RaisedAt - held + (outlet.Now - (reporting.ReadAt ?? outlet.Now)),
+                    RaisedAt = reporting.Report.RaisedAt - held + (step.Now - (reporting.ReadAt ?? step.Now)),
                     Doubt = doubt,
                 }
             ),
             Message.Presence presence => presence with { Held = presence.Held + held },
             // On a relay, the codec adds the wait from now until it is passed on.
-            Message.AgentsObserved observed => observed with { Held = observed.Held + held, ObservedAt = outlet.Now },
+            Message.AgentsObserved observed => observed with { Held = observed.Held + held, ObservedAt = step.Now },
             Message.AppendEntries append when held >= options.BeatEvery => append with { Held = append.Held + held },
             Message.HandlerStart start => start with
             {
@@ -225,7 +225,7 @@ public sealed partial class NodeMachine
 
             if (!IsForAnyLineage(message))
             {
-                outlet.Note(new Fact.FrameDropped(link, "from a different cluster or recovery"));
+                step.Note(new DiagnosticEvent.FrameDropped(link, "from a different cluster or recovery"));
                 return;
             }
         }
@@ -235,31 +235,31 @@ public sealed partial class NodeMachine
             case Message.LinkAck:
                 break;
             case Message.Heartbeat heartbeat:
-                NoteMapOf(from, heartbeat.MapVersion);
-                links.NoteVector(outlet.Now, from, heartbeat.Vector);
-                peers.Restarts.NoteVector(outlet.Now, from, heartbeat.Vector);
+                NoteTopologyVersion(from, heartbeat.TopologyVersion);
+                links.NoteVector(step.Now, from, heartbeat.Vector);
+                peers.Restarts.NoteVector(step.Now, from, heartbeat.Vector);
                 if (from == link.Peer)
                 {
-                    links.NoteBeat(outlet.Now, link, heartbeat.TakesTurns);
+                    links.NoteBeat(step.Now, link, heartbeat.TakesTurns);
                     if (from == raft.Leader)
                     {
-                        links.FollowMaster(outlet.Now, link, heartbeat.TakesTurns);
+                        links.FollowMaster(step.Now, link, heartbeat.TakesTurns);
                     }
                 }
 
                 ReviewSuspects();
                 break;
-            case Message.LifeProbe probe:
+            case Message.LivenessProbe probe:
                 OnProbe(link, from, probe);
                 break;
-            case Message.LifeReply reply:
+            case Message.LivenessReply reply:
                 watch.OnReply(from, reply, link.Peer);
                 break;
             case Message.DeathQuery or Message.DeathReply or Message.SignsQuery or Message.SignsReply:
                 deaths.OnMessage(from, message);
                 break;
             case Message.Relayed relayed:
-                if (links.Unwrap(outlet.Now, link.Peer, relayed, outlet) is { } inner)
+                if (links.Unwrap(step.Now, link.Peer, relayed, step) is { } inner)
                 {
                     Deliver(link, relayed.Origin, inner, relayed.Lineage);
                 }
@@ -278,11 +278,11 @@ public sealed partial class NodeMachine
                 master.OnReleasing(releasing);
                 break;
             case Message.Presence presence:
-                master.OnPresence(from, presence, outlet.Now - presence.Held);
+                master.OnPresence(from, presence, step.Now - presence.Held);
                 backend.OnMessage(from, message);
                 break;
             case Message.AgentsObserved observed:
-                agents.Note(from, observed.Seen, outlet.Now - observed.Held);
+                agents.Note(from, observed.Seen, step.Now - observed.Held);
                 break;
             case Message.Asking asking:
                 OnAsking(from, asking);
@@ -300,7 +300,7 @@ public sealed partial class NodeMachine
                 backend.OnMessage(from, message);
                 if (append.Term == raft.Term)
                 {
-                    copyLag.NoteMasterCommit(append.CommitIndex, raft.CommitIndex, outlet.Now);
+                    copyLag.NoteMasterCommit(append.CommitIndex, raft.CommitIndex, step.Now);
                 }
 
                 break;
@@ -317,13 +317,13 @@ public sealed partial class NodeMachine
 
     private void SendHello(Link link, bool wantsAnswer)
     {
-        link.HelloSentAt = outlet.Now;
+        link.HelloSentAt = step.Now;
         var hello = new Message.Hello(
             self,
-            identity.Life,
+            identity.Boot,
             disk,
             raft.Cluster,
-            map.Digest,
+            activeTopology.Digest,
             nonce,
             link.PeerNonceSeen,
             wantsAnswer
@@ -331,14 +331,14 @@ public sealed partial class NodeMachine
         {
             AnswersSentAt = link.PeerHelloSentAt,
             Recoveries = backend.Recoveries,
-            MapKin = map.Kin,
+            RelatedDigests = activeTopology.Kin,
             Version = identity.Version,
             SupportedFeatureLevel = identity.SupportedFeatureLevel,
-            Rhythm = options.Rhythm,
+            Timing = options.Timing,
             VotePreference = identity.VotePreference,
             HasLostLedger = identity.HasLostLedger && raft.Cluster.IsNone,
         };
-        LinkTable.Emit(outlet.Now, link, hello, outlet);
+        LinkTable.Emit(step.Now, link, hello, step);
     }
 
     private void OnHello(Link link, Message.Hello hello, Frame frame)
@@ -394,13 +394,13 @@ public sealed partial class NodeMachine
         var isNewProcess = peers.Hellos.GetValueOrDefault(hello.Node)?.Nonce != hello.Nonce;
         if (isNewProcess)
         {
-            links.NoteListensAnew(hello.Node);
-            peers.Restarts.NoteHello(outlet.Now, hello.Node, hello.Nonce);
+            links.ResetListening(hello.Node);
+            peers.Restarts.NoteHello(step.Now, hello.Node, hello.Nonce);
         }
 
         peers.Hellos[hello.Node] = hello;
-        links.NoteRhythm(hello.Node, hello.Rhythm);
-        processes.Note(outlet.Now, hello, sentAt);
+        links.NoteTiming(hello.Node, hello.Timing);
+        processes.Note(step.Now, hello, sentAt);
         backend.OnPeerAccepted(hello, isNewProcess);
         if (!link.IsUsable)
         {
@@ -408,12 +408,12 @@ public sealed partial class NodeMachine
             link.PeerNonce = hello.Nonce;
             refusals.Remove(link.Id);
             refusedBy.Remove(link.Id);
-            outlet.Note(new Fact.LinkUp(link.Id));
+            step.Note(new DiagnosticEvent.LinkUp(link.Id));
             NoteCarries(link);
         }
 
-        link.Measure(outlet.Now, hello, sentAt);
-        link.NoteHello(outlet.Now);
+        link.Measure(step.Now, hello, sentAt);
+        link.NoteHello(step.Now);
         link.IsRefused = false;
         backend.OnPeerLinked(link, hello);
     }
@@ -422,23 +422,23 @@ public sealed partial class NodeMachine
     {
         if (hello.Node != link.Id.Peer)
         {
-            return $"expected {map.Name(link.Id.Peer)} on this link, but {map.Name(hello.Node)} answered: check the addresses in the topology";
+            return $"expected {activeTopology.Name(link.Id.Peer)} on this link, but {activeTopology.Name(hello.Node)} answered: check the addresses in the topology";
         }
 
-        if (map.WhyForeign(hello) is { } foreign)
+        if (activeTopology.WhyForeign(hello) is { } foreign)
         {
             return foreign;
         }
 
-        if (map.IsTakenOut && hello.Cluster.IsNone)
+        if (activeTopology.IsTakenOut && hello.Cluster.IsNone)
         {
             // It would tell a new cluster the log of the one that it was taken out of.
-            return $"{map.Name(self)} was removed from cluster {raft.Cluster}: stop rasd there";
+            return $"{activeTopology.Name(self)} was removed from cluster {raft.Cluster}: stop rasd there";
         }
 
         return !hello.Cluster.IsNone && !raft.Cluster.IsNone && hello.Cluster != raft.Cluster
             ? $"cluster id mismatch: theirs {hello.Cluster}, ours {raft.Cluster}; check that both nodes use the right data directory, or repeat an interrupted rasctl ledger restore"
-            : backend.RefusalOf(hello) ?? features.RefusalOf(hello, Book.FeatureLevel);
+            : backend.RefusalOf(hello) ?? features.RefusalOf(hello, State.FeatureLevel);
     }
 
     private void Refuse(Link link, string reason)
@@ -446,13 +446,13 @@ public sealed partial class NodeMachine
         if (refusals.GetValueOrDefault(link.Id) != reason)
         {
             refusals[link.Id] = reason;
-            outlet.Note(new Fact.PeerRefused(link.Id, reason));
+            step.Note(new DiagnosticEvent.PeerRefused(link.Id, reason));
         }
 
         // Who is out answers no hello. It would be heard with each new connection, and a master waits for the vector of whom it hears.
         link.PeerNonceSeen = backend.RetiredBy == 0 ? link.PeerNonceSeen : 0;
-        LinkTable.Emit(outlet.Now, link, new Message.Refused(reason), outlet);
-        outlet.Emit(new Effect.CloseLink(link.Id, reason));
+        LinkTable.Emit(step.Now, link, new Message.Refused(reason), step);
+        step.Emit(new Effect.CloseLink(link.Id, reason));
         if (link.IsUsable)
         {
             // It was let in before: nothing counts any more that comes before the connection has ended.
@@ -483,17 +483,17 @@ public sealed partial class NodeMachine
     private void JudgePeers()
     {
         if (
-            (raft.Cluster, backend.Lineage, backend.RetiredBy) == (clusterJudged, lineageTold, retiredTold)
-            && Book.FeatureLevel == featureLevelJudged
+            (raft.Cluster, backend.Lineage, backend.RetiredBy) == (clusterJudged, announcedLineage, retiredReported)
+            && State.FeatureLevel == featureLevelJudged
         )
         {
             return;
         }
 
-        featureLevelJudged = Book.FeatureLevel;
+        featureLevelJudged = State.FeatureLevel;
         LearnFromPeers();
-        var isRecovery = backend.Lineage != lineageTold;
-        (clusterJudged, lineageTold, retiredTold) = (raft.Cluster, backend.Lineage, backend.RetiredBy);
+        var isRecovery = backend.Lineage != announcedLineage;
+        (clusterJudged, announcedLineage, retiredReported) = (raft.Cluster, backend.Lineage, backend.RetiredBy);
         foreach (var link in links.All)
         {
             if (!link.IsUsable || !peers.Hellos.TryGetValue(link.Id.Peer, out var hello))
@@ -532,7 +532,7 @@ public sealed partial class NodeMachine
     /// <summary>One side lacks the other's recoveries: repeats the hello, at most once per heartbeat interval.</summary>
     private void TellRecoveryAgain(LinkId id)
     {
-        if (links.Find(id) is { IsUsable: true } link && outlet.Now - link.HelloSentAt >= options.HeartbeatEvery)
+        if (links.Find(id) is { IsUsable: true } link && step.Now - link.HelloSentAt >= options.HeartbeatEvery)
         {
             SendHello(link);
         }
@@ -544,8 +544,8 @@ public sealed partial class NodeMachine
         message
             is Message.Heartbeat
                 or Message.LinkAck
-                or Message.LifeProbe
-                or Message.LifeReply
+                or Message.LivenessProbe
+                or Message.LivenessReply
                 or Message.Relayed
                 or Message.Reporting
                 or Message.Adopt;

@@ -20,12 +20,12 @@ public sealed partial class NodeMachine
     private void BeatToSelf()
     {
         selfBeatNumber = links.BeatNumber;
-        echo.Send(outlet.Now, identity.Life, outlet);
+        echo.Send(step.Now, identity.Boot, step);
     }
 
     private void OnSelfBeat(ulong number)
     {
-        if (echo.OnArrived(outlet.Now, number) is not { } took)
+        if (echo.OnArrived(step.Now, number) is not { } took)
         {
             return;
         }
@@ -33,11 +33,11 @@ public sealed partial class NodeMachine
         if (took >= PauseNoticed)
         {
             // What peers have sent has waited as long in the same queue: that is not their silence.
-            links.OnPaused(outlet.Now, took);
+            links.OnPaused(step.Now, took);
             watch.OnPaused(took, echo.TakenUpTo);
-            if (took >= PauseTold)
+            if (took >= ReportedPauseMin)
             {
-                outlet.Note(new Fact.Starved(took));
+                step.Note(new DiagnosticEvent.Starved(took));
             }
         }
 
@@ -66,24 +66,27 @@ public sealed partial class NodeMachine
         if (raft.Leader is { } leader && leader != self)
         {
             // An observation that waited in this node's queue is as old as one that waited in the network.
-            if (outlet.Now - observed.At < PauseTold)
+            if (step.Now - observed.At < ReportedPauseMin)
             {
-                outlet.Send(leader, new Message.AgentsObserved(observed.Seen) { ObservedAt = observed.At });
+                step.Send(leader, new Message.AgentsObserved(observed.Seen) { ObservedAt = observed.At });
             }
         }
     }
 
-    private void OnProbe(LinkId cameBy, NodeId asker, Message.LifeProbe probe) =>
-        links.Reply(outlet.Now, cameBy, asker, new Message.LifeReply(probe.Number, identity.Life), outlet);
+    private void OnProbe(LinkId cameBy, NodeId asker, Message.LivenessProbe probe) =>
+        links.Reply(step.Now, cameBy, asker, new Message.LivenessReply(probe.Number, identity.Boot), step);
 
     /// <summary>What this node hears, for the master only; the other peers wait for the next beat.</summary>
-    private void TellVector()
+    private void SendVector()
     {
         if (raft.Leader is { } leader && leader != self)
         {
-            outlet.Send(
+            step.Send(
                 leader,
-                new Message.Heartbeat(identity.Life, links.Vector(outlet.Now)) { MapVersion = map.Version }
+                new Message.Heartbeat(identity.Boot, links.Vector(step.Now))
+                {
+                    TopologyVersion = activeTopology.Version,
+                }
             );
         }
     }

@@ -4,9 +4,9 @@ namespace ClusterRas.Protocol;
 
 /// <summary>Who this process is.</summary>
 /// <param name="Node">Its node in the topology.</param>
-/// <param name="Life">This boot: id and tag.</param>
+/// <param name="Boot">This boot: id and tag.</param>
 /// <param name="Seed">For all chance of this process; the same seed and inputs give the same effects.</param>
-public sealed record NodeIdentity(NodeId Node, Life Life, ulong Seed)
+public sealed record NodeIdentity(NodeId Node, BootIdentity Boot, ulong Seed)
 {
     /// <summary>Of the program, told to peers for people to compare; decides nothing. Empty: it has none.</summary>
     public string Version { get; init; } = "";
@@ -32,21 +32,21 @@ public sealed record NodeIdentity(NodeId Node, Life Life, ulong Seed)
 public sealed partial class NodeMachine : IBackendHost, IMasterHost
 {
     private static readonly TimeSpan PauseNoticed = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan PauseTold = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ReportedPauseMin = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan WakeWhileCopiesCome = TimeSpan.FromMilliseconds(100);
 
     private readonly NodeIdentity identity;
     private readonly NodeId self;
-    private readonly MapInForce map;
+    private readonly ActiveTopology activeTopology;
     private readonly ProtocolOptions options;
     private readonly DiskId disk;
     private readonly ulong nonce;
     private readonly LinkTable links;
     private readonly SelfLink echo;
     private readonly SilenceWatch watch;
-    private readonly Outlet outlet;
+    private readonly StepContext step;
     private readonly PeerView peers;
-    private readonly ClusterState state = new();
+    private readonly StateVersions states = new();
     private readonly LiveDirectory nodes;
     private readonly AgentLiveness agents;
     private readonly Backend backend;
@@ -58,14 +58,14 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
     private readonly MasterMachine master;
     private readonly LogCompactor compactor;
     private readonly SnapshotReplayer replayer;
-    private readonly DeathJudge deaths;
+    private readonly DeathVerifier deaths;
     private readonly AgentAdmission admission;
     private readonly AgentExpiry expiry;
-    private readonly MapDesk mapDesk;
+    private readonly TopologyChanger topologyChanger;
     private readonly FeatureLevelGate features;
     private readonly LocalReclaim reclaim;
-    private readonly SortedList<ulong, PendingWish> wishes = [];
-    private readonly Dictionary<NodeId, NodeHealth> healthTold = [];
+    private readonly SortedList<ulong, PendingProposal> proposals = [];
+    private readonly Dictionary<NodeId, NodeHealth> reportedHealth = [];
     private EquatableArray<string> handlersHere;
     private Instant presenceDue;
     private (NodeId Master, Term Term)? followed;
@@ -80,7 +80,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
     {
         identity = self;
         this.self = self.Node;
-        map = new MapInForce(self.Node, topology);
+        activeTopology = new ActiveTopology(self.Node, topology);
         this.options = options;
         disk = stored.Disk;
         steppedAt = now;
@@ -92,66 +92,77 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         {
             SayHello = SendHello,
             Heartbeat = (vector, takesTurns) =>
-                new Message.Heartbeat(identity.Life, vector) { MapVersion = map.Version, TakesTurns = takesTurns },
+                new Message.Heartbeat(identity.Boot, vector)
+                {
+                    TopologyVersion = activeTopology.Version,
+                    TakesTurns = takesTurns,
+                },
         };
-        outlet = new Outlet(links) { Process = ProcessMark.Of(nonce) };
-        outlet.Begin(now, []);
-        peers = new PeerView(self, disk, links, outlet);
-        var context = new BackendContext(self, disk, map, options, state, peers, outlet, this);
+        step = new StepContext(links) { Process = ProcessMark.Of(nonce) };
+        step.Begin(now, []);
+        peers = new PeerView(self, disk, links, step);
+        var context = new BackendContext(self, disk, activeTopology, options, states, peers, step, this);
         backend = Backend.Create(context, stored, prng.Fork(), bootstrapPrng);
         raft = backend.Log;
-        outlet.Lineage = () => backend.Lineage;
+        step.Lineage = () => backend.Lineage;
         echo = new SelfLink(self.Node);
-        watch = new SilenceWatch(links, echo, options, outlet, nonce)
+        watch = new SilenceWatch(links, echo, options, step, nonce)
         {
             IsMaster = () => raft.IsReady,
             ProbeGrace = context.ProbeGrace,
             IsKnown = node => master!.IsKnownSilent(node),
-            TellVector = TellVector,
+            SendVector = SendVector,
             BeatToSelf = BeatToSelf,
         };
-        (clusterJudged, lineageTold, retiredTold) = (raft.Cluster, backend.Lineage, backend.RetiredBy);
-        nodes = new LiveDirectory(map, state);
-        agents = new AgentLiveness(self.Node, map, state, peers, outlet);
+        (clusterJudged, announcedLineage, retiredReported) = (raft.Cluster, backend.Lineage, backend.RetiredBy);
+        nodes = new LiveDirectory(activeTopology, states);
+        agents = new AgentLiveness(self.Node, activeTopology, states, peers, step);
         var liveness = new SiteLiveness(new MemberLiveness(context, watch, backend), agents);
-        master = new MasterMachine(self.Node, map, nodes, liveness, options, outlet, raft, state, this);
-        compactor = new LogCompactor(new SnapshotSchedule(self.Node, map, options), options, raft, state, outlet, Drop);
-        replayer = new SnapshotReplayer(options, raft, outlet);
-        deaths = new DeathJudge(self.Node, map, peers, raft, state, liveness, entryClock, outlet, nonce);
-        admission = new AgentAdmission(state, map, raft, agents, entryClock, outlet);
-        expiry = new AgentExpiry(state, raft, agents, admission.PresenceOf, entryClock, outlet);
-        features = new FeatureLevelGate(self, map, backend, peers);
-        mapDesk = new MapDesk(map, raft, state, backend.TopologyRules);
-        reporter = new ReporterMachine(self.Node, self.Life, stored, options, outlet, now)
+        master = new MasterMachine(self.Node, activeTopology, nodes, liveness, options, step, raft, states, this);
+        compactor = new LogCompactor(
+            new SnapshotSchedule(self.Node, activeTopology, options),
+            options,
+            raft,
+            states,
+            step,
+            Drop
+        );
+        replayer = new SnapshotReplayer(options, raft, step);
+        deaths = new DeathVerifier(self.Node, activeTopology, peers, raft, states, liveness, entryClock, step, nonce);
+        admission = new AgentAdmission(states, activeTopology, raft, agents, entryClock, step);
+        expiry = new AgentExpiry(states, raft, agents, admission.PresenceOf, entryClock, step);
+        features = new FeatureLevelGate(self, activeTopology, backend, peers);
+        topologyChanger = new TopologyChanger(activeTopology, raft, states, backend.TopologyRules);
+        reporter = new ReporterMachine(self.Node, self.Boot, stored, options, step, now)
         {
-            Route = new ReportRoute(backend, master, nodes, state, outlet),
+            Route = new ReportRoute(backend, master, nodes, states, step),
         };
-        reclaim = new LocalReclaim(outlet, now, nonce)
+        reclaim = new LocalReclaim(step, now, nonce)
         {
-            Handlers = () => Book.Handlers.Values.Select(known => known.Handler),
+            Handlers = () => State.Handlers.Values.Select(known => known.Handler),
         };
         foreach (var entry in raft.EntriesUpTo(raft.CommitIndex))
         {
-            state.Committed = Book.Apply(entry, now);
+            states.Committed = State.Apply(entry, now);
         }
 
-        master.NoteLives(raft.EntriesUpTo(raft.CommitIndex));
+        master.NoteBoots(raft.EntriesUpTo(raft.CommitIndex));
 
         // A restore also stops rasd in order, but its log is a backup, which has a new disk id.
         if (
             self.WasStoppedInOrder
-            && Book.Lives.GetValueOrDefault(self.Node) is { } own
-            && own.Current != self.Life
+            && State.NodeBoots.GetValueOrDefault(self.Node) is { } own
+            && own.Current != self.Boot
             && own.Disk == disk
         )
         {
-            master.Shutdown = new SiteShutdown(self, raft.LastIndex, liveness, outlet);
+            master.Shutdown = new SiteShutdown(self, raft.LastIndex, liveness, step);
         }
 
         var appended = stored.Entries.Where(entry => entry.Index.CompareTo(raft.CommitIndex) > 0);
-        FileStanding = map.Begin(
-            Book.Map,
-            appended.Select(entry => entry.Payload).OfType<EntryPayload.MapChanged>(),
+        TopologyFileStatus = activeTopology.Begin(
+            State.TopologyRecord,
+            appended.Select(entry => entry.Payload).OfType<EntryPayload.TopologyChanged>(),
             IsRequired(self.Node)
         );
         BeginLinks(now);
@@ -169,7 +180,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
     public string? StorageStalled => storageStalled;
 
     /// <summary>The committed state, as at the last step.</summary>
-    public IncidentBook Book => state.Committed;
+    public ClusterState State => states.Committed;
 
     /// <summary>The members and agents, as at the last step.</summary>
     public SiteDirectory Nodes => nodes.Current;
@@ -187,7 +198,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
     /// <param name="isFollowed">Another input is there already: new entries travel with what that one brings.</param>
     public void Step(Instant now, Input input, List<Effect> effects, bool isFollowed = false)
     {
-        outlet.Begin(now, effects);
+        step.Begin(now, effects);
         NoticePause(now);
         steppedAt = now;
         deaths.Note(input);
@@ -207,7 +218,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
             raft.Replicate();
         }
 
-        outlet.End();
+        step.End();
 
         // What is overdue waits a millisecond, or a loop would spin. But only once: inputs that come faster must not put it off for ever (S12).
         var soonest = now + TimeSpan.FromMilliseconds(1);
@@ -242,19 +253,19 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
                 break;
             case Input.Raised raised:
                 copiesUntil = raised.Device is { KeepsCopies: true }
-                    ? outlet.Now + ReporterMachine.CopyWithin
+                    ? step.Now + ReporterMachine.CopyWithin
                     : copiesUntil;
                 OnRaised(raised);
                 backend.OnReportRaised();
                 break;
             case Input.DeviceReopened reopened:
-                copiesUntil = outlet.Now + ReporterMachine.CopyWithin;
+                copiesUntil = step.Now + ReporterMachine.CopyWithin;
                 reporter.OnDeviceReopened(reopened.Device);
                 reclaim.OnDeviceReopened(reopened.Device);
                 break;
             case Input.Released released:
                 copiesUntil =
-                    released.Outcome == ReleaseOutcome.Acked ? outlet.Now + ReporterMachine.CopyWithin : copiesUntil;
+                    released.Outcome == ReleaseOutcome.Acked ? step.Now + ReporterMachine.CopyWithin : copiesUntil;
                 if (!reclaim.OnReleased(released.Report, released.Outcome))
                 {
                     reporter.OnReleased(released.Report, released.Outcome);
@@ -275,7 +286,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
                 break;
             case Input.StorageStalled stalled:
                 storageStalled = stalled.Reason;
-                outlet.Note(new Fact.StorageStalled(stalled.Reason));
+                step.Note(new DiagnosticEvent.StorageStalled(stalled.Reason));
                 break;
             case Input.HandlersPresent present:
                 OnHandlersPresent(present.Names);
@@ -286,7 +297,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
             case Input.Asked asked:
                 OnAsked(asked);
                 break;
-            case Input.FoundingOrdered ordered:
+            case Input.BootstrapOrdered ordered:
                 backend.OnBootstrapOrdered(ordered);
                 break;
             case Input.RecoveryOrdered ordered:
@@ -299,10 +310,10 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
                 OnAgentsObserved(observed);
                 break;
             case Input.NameClaimed:
-                // DeathJudge has noted it.
+                // DeathVerifier has noted it.
                 break;
             case Input.Withdrawn withdrawn:
-                wishes.Remove(withdrawn.Nonce);
+                proposals.Remove(withdrawn.Nonce);
                 backend.OnWithdrawn(withdrawn.Nonce);
                 break;
             case Input.Returned returned:
@@ -324,7 +335,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
             master.Shutdown?.OnMasterKnown();
             TellHandlers();
             reporter.OnMasterChanged();
-            presenceDue = outlet.Now;
+            presenceDue = step.Now;
             watch.OnMasterChanged();
         }
 
@@ -346,10 +357,10 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         reporter.OnPaused(now - steppedAt);
         reclaim.OnPaused(now - steppedAt);
         copiesUntil += now - steppedAt;
-        if (pause >= PauseTold)
+        if (pause >= ReportedPauseMin)
         {
             pausedUntil = now;
-            outlet.Note(new Fact.Paused(pause));
+            step.Note(new DiagnosticEvent.Paused(pause));
         }
     }
 
@@ -360,12 +371,12 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         master.Wake();
         compactor.Wake();
         backend.ReviewMembers();
-        features.RaiseIfSupported(state.Appended);
+        features.RaiseIfSupported(states.Appended);
         SkipAheadAfterEmptyStart();
         reclaim.Wake();
-        var isHeartbeat = links.BeatsAt <= outlet.Now;
+        var isHeartbeat = links.BeatsAt <= step.Now;
         backend.Wake(isHeartbeat);
-        links.Wake(outlet.Now, outlet);
+        links.Wake(step.Now, step);
         WatchSilence();
         if (isHeartbeat)
         {
@@ -373,12 +384,12 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         }
 
         // It goes with the last heartbeat before it is due.
-        if (outlet.Now + (isHeartbeat ? options.HeartbeatEvery : TimeSpan.Zero) >= presenceDue)
+        if (step.Now + (isHeartbeat ? options.HeartbeatEvery : TimeSpan.Zero) >= presenceDue)
         {
             MakeRound();
         }
 
-        RepeatWishes();
+        RepeatProposals();
     }
 
     private void OnPersisted(Ticket ticket)
@@ -386,10 +397,10 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         if (storageStalled is not null)
         {
             storageStalled = null;
-            outlet.Note(new Fact.StorageResumed());
+            step.Note(new DiagnosticEvent.StorageResumed());
         }
 
-        outlet.OnPersisted(ticket);
+        step.OnPersisted(ticket);
         raft.OnPersisted(ticket);
     }
 
@@ -402,9 +413,9 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         else
         {
             // The reclaiming task is answered here and now; the cluster only gets to know of it.
-            var words = raised.Report.Words with { Waiter = Waiter.Nobody };
+            var report = raised.Report.Event with { Waiter = Waiter.Nobody };
             TellHandlers();
-            reporter.OnRaised(raised.Report with { Words = words, WindowEnds = null }, null);
+            reporter.OnRaised(raised.Report with { Event = report, WindowEnds = null }, null);
         }
     }
 
@@ -424,7 +435,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
                 return;
             }
 
-            if (outlet.Now < start.Decision.At + start.Call.Deadline)
+            if (step.Now < start.Decision.At + start.Call.Deadline)
             {
                 calls.Forget(start.Call);
             }
@@ -445,15 +456,15 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         wake = Instant.Min(wake, Instant.Min(reporter.NextWake, master.NextWake));
         wake = Instant.Min(wake, Instant.Min(reclaim.NextWake, presenceDue));
         wake = Instant.Min(wake, Instant.Min(watch.NextWake, compactor.NextWake));
-        if (outlet.Now < copiesUntil)
+        if (step.Now < copiesUntil)
         {
             // A standstill shows by what was due in it, and heartbeats may be rare: by one that nobody noticed a copy would seem too late (D3).
-            wake = Instant.Min(wake, outlet.Now + WakeWhileCopiesCome);
+            wake = Instant.Min(wake, step.Now + WakeWhileCopiesCome);
         }
 
-        for (var at = 0; at < wishes.Count; at++)
+        for (var at = 0; at < proposals.Count; at++)
         {
-            wake = Instant.Min(wake, wishes.GetValueAtIndex(at).RepeatAt);
+            wake = Instant.Min(wake, proposals.GetValueAtIndex(at).RepeatAt);
         }
 
         return wake;

@@ -29,7 +29,7 @@ public sealed record LinkStatus(
 /// <param name="By">The peer.</param>
 /// <param name="Ago">Since it said so.</param>
 /// <param name="Heard">Per node and rail, as it was then.</param>
-public readonly record struct PeerSights(NodeId By, TimeSpan Ago, EquatableArray<Heard> Heard);
+public readonly record struct PeerContacts(NodeId By, TimeSpan Ago, EquatableArray<Heard> Heard);
 
 /// <summary>Which version of the program a peer runs, by its last hello.</summary>
 /// <param name="Version">Empty: one that is too old to tell.</param>
@@ -40,19 +40,19 @@ public readonly record struct ProgramOfPeer(NodeId Node, string Version);
 /// <param name="Master">Null: nobody known.</param>
 /// <param name="MasterHeardAgo">Since the master's last beat; null: no master is known.</param>
 /// <param name="IsReady">This node is master and what it says stands.</param>
-/// <param name="Book">The committed incidents, lives and handlers.</param>
+/// <param name="State">The committed incidents, lives and handlers.</param>
 /// <param name="Health">How every node looks from here.</param>
-/// <param name="Sights">Whom every peer hears, by its last heartbeat; in order of the peers.</param>
+/// <param name="Contacts">Whom every peer hears, by its last heartbeat; in order of the peers.</param>
 /// <param name="HandlersHere">Handlers that are connected to this node.</param>
 /// <param name="Outbox">Words of this node that no master has answered.</param>
 /// <param name="StorageStalled">Why the disk takes no writes; null: it does.</param>
 /// <param name="Out">Why this node takes part no more, and what to do; null: it takes part.</param>
-/// <param name="Map">The map that it runs with; <paramref name="Health"/> is in the order of its nodes.</param>
+/// <param name="TopologyStatus">The map that it runs with; <paramref name="Health"/> is in the order of its nodes.</param>
 /// <param name="File">What the file that it was started with is to the ledger's maps.</param>
 public sealed record NodeStatus(
     Instant At,
     NodeId Node,
-    Life Life,
+    BootIdentity Boot,
     DiskId Disk,
     ClusterId Cluster,
     RaftRole Role,
@@ -63,16 +63,16 @@ public sealed record NodeStatus(
     LogIndex CommitIndex,
     LogIndex LastIndex,
     EquatableArray<Voter> Voters,
-    IncidentBook Book,
+    ClusterState State,
     EquatableArray<NodeHealth> Health,
     EquatableArray<LinkStatus> Links,
-    EquatableArray<PeerSights> Sights,
+    EquatableArray<PeerContacts> Contacts,
     EquatableArray<string> HandlersHere,
     int Outbox,
     string? StorageStalled,
     string? Out,
-    MapStatus Map,
-    FileStanding File
+    TopologyStatus TopologyStatus,
+    TopologyFileStatus File
 )
 {
     /// <summary>What the peers run, as far as they were heard directly in this process; by node.</summary>
@@ -81,7 +81,7 @@ public sealed record NodeStatus(
     /// <summary>The failures among the reports that <see cref="Outbox"/> counts.</summary>
     public EquatableArray<PendingReport> PendingReports { get; init; } = [];
 
-    /// <summary>How old <see cref="Book"/> can be; null: no master is known, or <see cref="IsCatchingUp"/>.</summary>
+    /// <summary>How old <see cref="State"/> can be; null: no master is known, or <see cref="IsCatchingUp"/>.</summary>
     public TimeSpan? CopyAge => MasterHeardAgo + CopyLag;
 
     /// <summary>It knows a master, but has not yet had all that the master has committed.</summary>
@@ -112,7 +112,8 @@ public sealed record NodeStatus(
     public EquatableArray<string> MissingHandlers { get; init; } = [];
 
     /// <summary>There is a master, and its log has this boot of this node.</summary>
-    public bool IsBootRegistered => Master is not null && Book.Lives.GetValueOrDefault(Node)?.Current.Boot == Life.Boot;
+    public bool IsBootRegistered =>
+        Master is not null && State.NodeBoots.GetValueOrDefault(Node)?.Current.Id == Boot.Id;
 
     /// <summary>Which feature levels the nodes support.</summary>
     public FeatureLevelStatus Features { get; init; } = new(FeatureLevels.Initial, []);
@@ -142,10 +143,10 @@ public sealed record NodeStatus(
     {
         get =>
             field is { } known
-            && ReferenceEquals(known.Members, Map.Topology)
-            && ReferenceEquals(known.Agents, Book.Agents)
+            && ReferenceEquals(known.Members, TopologyStatus.Topology)
+            && ReferenceEquals(known.Agents, State.Agents)
                 ? known
-                : new(Map.Topology, Map.Former, Book.Agents);
+                : new(TopologyStatus.Topology, TopologyStatus.Former, State.Agents);
         init;
     }
 
@@ -157,8 +158,8 @@ public sealed record NodeStatus(
 
     /// <summary>How a member or agent looks from here.</summary>
     public NodeHealth HealthOf(NodeId node) =>
-        Map.Topology.FindNode(node) is { } member
-            ? Health[Map.Topology.Nodes.IndexOf(member)]
+        TopologyStatus.Topology.FindNode(node) is { } member
+            ? Health[TopologyStatus.Topology.Nodes.IndexOf(member)]
             : AgentsSeen?.HealthOf(node, BootsOfAgent(node)) ?? NodeHealth.Unknown;
 
     /// <summary>Since a node was last heard here, on any rail; null: not by this process. For an agent it may be 2 s too long.</summary>
@@ -167,8 +168,8 @@ public sealed record NodeStatus(
             ? AgentsSeen?.HeardAgo(node, BootsOfAgent(node)) + AgentsSeenAgo
             : Links.Where(link => link.Link.Peer == node).Min(static link => link.HeardAgo);
 
-    private NodeLives? BootsOfAgent(NodeId node) =>
-        Book.Agents.Active.ContainsKey(node) ? Book.Lives.GetValueOrDefault(node) : null;
+    private NodeBoots? BootsOfAgent(NodeId node) =>
+        State.Agents.Active.ContainsKey(node) ? State.NodeBoots.GetValueOrDefault(node) : null;
 }
 
 public sealed partial class NodeMachine
@@ -179,7 +180,7 @@ public sealed partial class NodeMachine
             new(
                 now,
                 self,
-                identity.Life,
+                identity.Boot,
                 disk,
                 raft.Cluster,
                 raft.Role,
@@ -190,8 +191,8 @@ public sealed partial class NodeMachine
                 raft.CommitIndex,
                 raft.LastIndex,
                 [],
-                Book,
-                new([.. map.Topology.Nodes.Select(node => links.HealthOf(now, node.Id))]),
+                State,
+                new([.. activeTopology.Topology.Nodes.Select(node => links.HealthOf(now, node.Id))]),
                 new([
                     .. links.All.Select(link => new LinkStatus(
                         link.Id,
@@ -206,22 +207,28 @@ public sealed partial class NodeMachine
                 ]),
                 new([
                     .. links
-                        .Vectors.OrderBy(said => said.Key)
-                        .Select(said => new PeerSights(said.Key, now - said.Value.At, said.Value.Vector)),
+                        .Vectors.OrderBy(reported => reported.Key)
+                        .Select(reported => new PeerContacts(
+                            reported.Key,
+                            now - reported.Value.At,
+                            reported.Value.Vector
+                        )),
                 ]),
                 handlersHere,
                 reporter.OutboxCount,
                 storageStalled,
                 WhyRemoved,
-                new MapStatus(
-                    map.Topology,
-                    map.Version,
-                    map.Former,
+                new TopologyStatus(
+                    activeTopology.Topology,
+                    activeTopology.Version,
+                    activeTopology.Former,
                     new([
-                        .. mapsHeard.OrderBy(heard => heard.Key).Select(heard => new MapOfPeer(heard.Key, heard.Value)),
+                        .. peerTopologyVersions
+                            .OrderBy(heard => heard.Key)
+                            .Select(heard => new PeerTopologyVersion(heard.Key, heard.Value)),
                     ])
                 ),
-                FileStanding
+                TopologyFileStatus
             )
             {
                 Programs = new([

@@ -64,11 +64,11 @@ public sealed record ProtocolOptions
     public TimeSpan SuspectAfter => new(HeartbeatEvery.Ticks * HeartbeatsMissed);
 
     /// <summary>The silence time: nobody heard a node for this long on a rail.</summary>
-    public TimeSpan SilentAfter => Rhythm.SilentAfter;
+    public TimeSpan SilentAfter => Timing.SilentAfter;
 
     /// <summary>One rail of a peer was not heard for this long: a beat more than the silence time, for its turn is every other one.</summary>
-    public TimeSpan RailSilentAfter => Rhythm.RailSilentAfter;
+    public TimeSpan RailSilentAfter => Timing.RailSilentAfter;
 
     /// <summary>What peers must know of all this to judge this node's silence.</summary>
-    public Rhythm Rhythm => new(HeartbeatEvery, SuspectAfter, ProbeWithin);
+    public HeartbeatTiming Timing => new(HeartbeatEvery, SuspectAfter, ProbeWithin);
 }

@@ -4,7 +4,7 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>How a word came into the cluster.</summary>
-public enum ReportDoor
+public enum ReportOrigin
 {
     /// <summary>Not set; refused.</summary>
     None = 0,
@@ -50,14 +50,14 @@ public enum Waiter
 /// <summary>Names one witness's word; the same through every resend and after a restart of the witness.</summary>
 /// <param name="Witness">The node that says it.</param>
 /// <param name="Boot">The witness's boot, so that two boots never collide.</param>
-/// <param name="Door">How it came in.</param>
+/// <param name="Origin">How it came in.</param>
 /// <param name="Kind">What is claimed; another kind under the same numbers is another report.</param>
 /// <param name="High">Device: msgid. Said: upper half of a 128-bit nonce.</param>
 /// <param name="Low">Device: start_send_time in ns. Said: lower half of the nonce.</param>
 public readonly record struct ReportId(
     NodeId Witness,
     BootId Boot,
-    ReportDoor Door,
+    ReportOrigin Origin,
     EventKind Kind,
     ulong High,
     ulong Low
@@ -65,11 +65,11 @@ public readonly record struct ReportId(
 {
     /// <summary>Computed from the device record alone, so that a restarted <c>rasd</c> gives the same id.</summary>
     public static ReportId ForDevice(NodeId witness, BootId boot, EventKind kind, ulong msgid, ulong startSendTimeNs) =>
-        new(witness, boot, ReportDoor.Device, kind, msgid, startSendTimeNs);
+        new(witness, boot, ReportOrigin.Device, kind, msgid, startSendTimeNs);
 
     /// <summary>For words said by user space: the nonce is the sender's, kept through resends.</summary>
-    public static ReportId ForNonce(NodeId witness, BootId boot, ReportDoor door, EventKind kind, UInt128 nonce) =>
-        new(witness, boot, door, kind, (ulong)(nonce >> 64), (ulong)nonce);
+    public static ReportId ForNonce(NodeId witness, BootId boot, ReportOrigin origin, EventKind kind, UInt128 nonce) =>
+        new(witness, boot, origin, kind, (ulong)(nonce >> 64), (ulong)nonce);
 
     /// <summary>As in logs: <c>#3:2f0c1a9b:Panic:19</c>.</summary>
     public override string ToString() =>
@@ -82,7 +82,7 @@ public abstract record EventDetail
     private EventDetail() { }
 
     /// <summary>The text that a report carries; empty: none.</summary>
-    public static string TextOf(Words? report) => report?.Detail is Text text ? text.Value : "";
+    public static string TextOf(EventReport? report) => report?.Detail is Text text ? text.Value : "";
 
     /// <summary>Out of memory. Nodes: NUMA node ids; Sync: a reclaiming task waits for pages to be freed.</summary>
     public sealed record OutOfMemory(EquatableArray<int> NumaNodes, bool Sync, int TimeoutMs, int Reason) : EventDetail;
@@ -106,17 +106,17 @@ public abstract record EventDetail
 /// <param name="VictimCna">The victim's CNA as the kernel says it; null: none.</param>
 /// <param name="VictimNode">The victim where user space named it, or it is the witness; null: by address.</param>
 /// <param name="VictimBoot">The victim's boot where the sender knows it; zero: unknown.</param>
-/// <param name="Tag">Life tag from the last three digits of the window; 0: none.</param>
+/// <param name="BootCounter">Life tag from the last three digits of the window; 0: none.</param>
 /// <param name="Waiter">Who waits for the answer.</param>
 /// <param name="WindowMs">The whole window as the sender set it, in ms; null: no window.</param>
 /// <param name="Detail">More about it; null: nothing.</param>
-public sealed record Words(
+public sealed record EventReport(
     ReportId Id,
     Eid? VictimEid,
     Cna? VictimCna,
     NodeId? VictimNode,
     BootId VictimBoot,
-    int Tag,
+    int BootCounter,
     Waiter Waiter,
     long? WindowMs,
     EventDetail? Detail
@@ -126,18 +126,18 @@ public sealed record Words(
     public EventKind Kind => Id.Kind;
 
     /// <summary>An operator tries the whole road: it is not true.</summary>
-    public bool IsDrill => Id.Door == ReportDoor.Drill;
+    public bool IsDrill => Id.Origin == ReportOrigin.Drill;
 }
 
 /// <summary>Words with their times on this node's clock. On a wire the times travel as age and remaining duration.</summary>
-/// <param name="Words">What was said.</param>
+/// <param name="Event">What was said.</param>
 /// <param name="RaisedAt">When the kernel or sender first said it.</param>
 /// <param name="WindowEnds">The last instant at which somebody waits; null: no window.</param>
 /// <param name="AgeIsAtLeast">Its witness has rebooted since: it was said at <paramref name="RaisedAt"/> or any time before.</param>
-public sealed record Report(Words Words, Instant RaisedAt, Instant? WindowEnds, bool AgeIsAtLeast = false)
+public sealed record Report(EventReport Event, Instant RaisedAt, Instant? WindowEnds, bool AgeIsAtLeast = false)
 {
     /// <summary>Names it.</summary>
-    public ReportId Id => Words.Id;
+    public ReportId Id => Event.Id;
 
     /// <summary>So much older it may be, as all that came by its last road may have been held alike. Never on the wire.</summary>
     public TimeSpan Doubt { get; init; }
@@ -147,14 +147,14 @@ public sealed record Report(Words Words, Instant RaisedAt, Instant? WindowEnds, 
     public Instant WindowOverAt => WindowEnds?.Next ?? Instant.Never;
 
     /// <summary>Somebody is held up until it is answered. A lack of memory has a window also where no task waits.</summary>
-    internal bool IsWaitedFor => Words.Waiter != Waiter.Nobody && WindowEnds is not null;
+    internal bool IsWaitedFor => Event.Waiter != Waiter.Nobody && WindowEnds is not null;
 
     /// <summary>The answer must leave by then to reach who waits (protocol.md 3); <see cref="Instant.Never"/>: no window.</summary>
     public Instant AckBy =>
         WindowEnds is { } ends
             ? ends
                 - (
-                    Words.Waiter switch
+                    Event.Waiter switch
                     {
                         Waiter.StockRemote => TimeSpan.FromMilliseconds(1500),
                         Waiter.StockLocal => TimeSpan.FromMilliseconds(1000),

@@ -6,10 +6,10 @@ namespace ClusterRas.Protocol;
 public static class TunedProtocol
 {
     /// <summary>What the core goes by under this map. Whose nodes have a CNA, their kernels send over UVB, too.</summary>
-    public static ProtocolOptions Of(Topology map) =>
-        Of(map.Tuning) with
+    public static ProtocolOptions Of(Topology topology) =>
+        Of(topology.Tuning) with
         {
-            UvbEnabled = map.Nodes.Any(static node => node.Cna is not null),
+            UvbEnabled = topology.Nodes.Any(static node => node.Cna is not null),
         };
 
     /// <summary>What the core goes by under this tuning.</summary>

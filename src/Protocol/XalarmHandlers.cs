@@ -28,6 +28,7 @@ public static class XalarmHandlers
         ];
 
     /// <summary>The clients have left since the incident opened, which is no failure.</summary>
-    internal static bool IsExcused(HandlerResult result, IncidentBook book) =>
-        result.Outcome == HandlerOutcome.Absent && IsTentative(book.Handlers.GetValueOrDefault(result.Handler).Handler);
+    internal static bool IsExcused(HandlerResult result, ClusterState state) =>
+        result.Outcome == HandlerOutcome.Absent
+        && IsTentative(state.Handlers.GetValueOrDefault(result.Handler).Handler);
 }

@@ -19,7 +19,7 @@ internal static class Preconditions
     /// <returns>Why the step must wait; null: it may go ahead.</returns>
     public static Task<string?> ObjectionAsync(
         Step step,
-        IClusterState cluster,
+        IClusterAccess cluster,
         SchedulerSettings settings,
         CancellationToken stop
     ) =>
@@ -49,7 +49,7 @@ internal static class Preconditions
     // Kubernetes starts the pods of an evicted node elsewhere without asking it, so doubt means no.
     private static async Task<string?> DoubtOfDeathAsync(
         Step step,
-        IClusterState cluster,
+        IClusterAccess cluster,
         SchedulerSettings settings,
         CancellationToken stop
     )
@@ -97,7 +97,7 @@ internal static class Preconditions
 
     private static async Task<string?> DoubtOfReportAsync(
         Step step,
-        IClusterState cluster,
+        IClusterAccess cluster,
         TimeSpan maxAge,
         CancellationToken stop
     )

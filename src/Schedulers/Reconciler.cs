@@ -4,7 +4,7 @@ namespace ClusterRas.Schedulers;
 /// <param name="ended">Called when a step has ended; not if it failed or waits for the same reason as before.</param>
 public sealed class Reconciler(
     IScheduler scheduler,
-    IClusterState cluster,
+    IClusterAccess cluster,
     TimeProvider time,
     Action<StepResult> ended,
     IWorkloads workloads

@@ -18,7 +18,7 @@ public enum Outcome
 public sealed record StepResult(Step Step, Outcome Outcome, string Message = "");
 
 /// <summary>Applies steps, each only if a fresh look at both sides still calls for it. Thread-safe.</summary>
-internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IWorkloads workloads) : IDisposable
+internal sealed class StepRunner(IScheduler scheduler, IClusterAccess cluster, IWorkloads workloads) : IDisposable
 {
     private const int StepsAtOnce = 16;
     private const int AttemptsMax = 8;

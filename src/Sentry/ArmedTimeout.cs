@@ -10,30 +10,30 @@ namespace ClusterRas.Sentry;
 public readonly record struct ArmedTimeout
 {
     /// <summary>The largest tag.</summary>
-    public const int TagMax = 999;
+    public const int BootCounterMax = 999;
 
     /// <summary>Arms so many seconds for a life.</summary>
     /// <param name="seconds">1 to 3599; 3600 with tag 0 only, for the kernel takes no more than one hour.</param>
-    /// <param name="tag">0 to <see cref="TagMax"/>.</param>
+    /// <param name="bootCounter">0 to <see cref="BootCounterMax"/>.</param>
     /// <exception cref="ArgumentOutOfRangeException">The kernel would refuse it, or never send.</exception>
-    public ArmedTimeout(int seconds, int tag)
+    public ArmedTimeout(int seconds, int bootCounter)
     {
-        ArgumentOutOfRangeException.ThrowIfNegative(tag);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(tag, TagMax);
+        ArgumentOutOfRangeException.ThrowIfNegative(bootCounter);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(bootCounter, BootCounterMax);
         ArgumentOutOfRangeException.ThrowIfLessThan(seconds, 1);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(seconds, (Limits.WindowMsMax - tag) / 1000);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(seconds, (Limits.WindowMsMax - bootCounter) / 1000);
         Seconds = seconds;
-        Tag = tag;
+        BootCounter = bootCounter;
     }
 
     /// <summary>How long the kernel really waits.</summary>
     public int Seconds { get; }
 
     /// <summary>Which life armed it; 0: not armed by <c>rasd</c>.</summary>
-    public int Tag { get; }
+    public int BootCounter { get; }
 
     /// <summary>The number to set, and the one that comes back in records.</summary>
-    public int Ms => (Seconds * 1000) + Tag;
+    public int Ms => (Seconds * 1000) + BootCounter;
 
     /// <summary>Reads the number of a record.</summary>
     /// <returns>False where no kernel could have sent it: no window, under 1 s, over one hour.</returns>

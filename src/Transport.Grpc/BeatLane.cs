@@ -19,7 +19,7 @@ internal sealed class BeatLane(GrpcTransportOptions options, Fabric.NodeId node)
 
     private readonly Lock gate = new();
     private readonly SmallTalk talk = new(QuietAfter);
-    private BeatDoor? door;
+    private HeartbeatSocket? socket;
     private SocketAddress? peer;
     private ulong peerKey;
     private Instant? heardAt;
@@ -44,11 +44,11 @@ internal sealed class BeatLane(GrpcTransportOptions options, Fabric.NodeId node)
     /// <summary>The peer has told its key, on a connection that is the newest now.</summary>
     /// <param name="key">0: it takes no datagrams.</param>
     /// <param name="at">Where it listens; null: not known as a number.</param>
-    public void Begin(BeatDoor? through, IPEndPoint? at, ulong key)
+    public void Begin(HeartbeatSocket? through, IPEndPoint? at, ulong key)
     {
         lock (gate)
         {
-            (door, peer, peerKey) = (through, at?.Serialize(), key);
+            (socket, peer, peerKey) = (through, at?.Serialize(), key);
             (heardAt, provenAt) = (null, null);
         }
     }
@@ -67,14 +67,14 @@ internal sealed class BeatLane(GrpcTransportOptions options, Fabric.NodeId node)
     public bool TrySend(Frame frame)
     {
         var now = options.Clock();
-        BeatDoor through;
+        HeartbeatSocket through;
         SocketAddress to;
         Beat beat;
         bool isProven;
         lock (gate)
         {
             var mayFly = talk.MayFly(frame, now);
-            if (!mayFly || door is null || peer is null || peerKey == 0 || IsRecent(doubtedAt, now))
+            if (!mayFly || socket is null || peer is null || peerKey == 0 || IsRecent(doubtedAt, now))
             {
                 return false;
             }
@@ -85,7 +85,7 @@ internal sealed class BeatLane(GrpcTransportOptions options, Fabric.NodeId node)
                 return false;
             }
 
-            (through, to) = (door, peer);
+            (through, to) = (socket, peer);
             beat = new Beat
             {
                 Key = peerKey,

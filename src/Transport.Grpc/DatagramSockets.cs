@@ -6,15 +6,15 @@ namespace ClusterRas.Transport.Grpc;
 /// <remarks>For one transport at a time. The first one's addresses and kernel datagram receiver stay in force.</remarks>
 public sealed class DatagramSockets : IDisposable
 {
-    private BeatDoors? doors;
+    private HeartbeatSockets? sockets;
 
     /// <inheritdoc />
-    public void Dispose() => doors?.Dispose();
+    public void Dispose() => sockets?.Dispose();
 
-    internal BeatDoors For(GrpcTransportOptions options, ILogger log)
+    internal HeartbeatSockets For(GrpcTransportOptions options, ILogger log)
     {
-        doors ??= new BeatDoors(options, log);
-        doors.Gather = options.BeatsGather;
-        return doors;
+        sockets ??= new HeartbeatSockets(options, log);
+        sockets.Gather = options.BeatsGather;
+        return sockets;
     }
 }

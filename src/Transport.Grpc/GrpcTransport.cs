@@ -30,7 +30,7 @@ public sealed class GrpcTransport : ITransport
     private readonly ConcurrentDictionary<LinkId, GrpcLink> guests = [];
     private volatile FrozenDictionary<LinkId, (GrpcLink Link, LinkDialler Dialler)> links;
     private readonly CancellationTokenSource ending = new();
-    private readonly SelfRoad selfRoad;
+    private readonly SelfRoute selfRoute;
     private readonly SelfLane selfLane;
     private CancellationTokenRegistration stopping;
     private ITransportSink? sink;
@@ -52,8 +52,8 @@ public sealed class GrpcTransport : ITransport
         Log = log ?? NullLogger.Instance;
         Resolver = Options.Resolver ?? new PeerResolver(Log);
         LinkService = new LinkService(this);
-        selfRoad = new SelfRoad(Options.Clock);
-        Beats = Options.Sockets?.For(Options, Log) ?? new BeatDoors(Options, Log);
+        selfRoute = new SelfRoute(Options.Clock);
+        Beats = Options.Sockets?.For(Options, Log) ?? new HeartbeatSockets(Options, Log);
         selfLane = new SelfLane(self, this);
         this.links = links.Select(NewLink).ToFrozenDictionary(link => link.Link.Id);
     }
@@ -77,7 +77,7 @@ public sealed class GrpcTransport : ITransport
 
     internal RunningTasks Running { get; } = new();
 
-    internal BeatDoors Beats { get; }
+    internal HeartbeatSockets Beats { get; }
 
     internal CancellationToken Ending => ending.Token;
 
@@ -96,7 +96,7 @@ public sealed class GrpcTransport : ITransport
             Beats.Open();
             this.sink = sink;
             selfLane.Begin();
-            Running.Add(Task.Run(() => selfRoad.RunAsync(sink, Ending), CancellationToken.None));
+            Running.Add(Task.Run(() => selfRoute.RunAsync(sink, Ending), CancellationToken.None));
             foreach (var (_, dialler) in links.Values)
             {
                 Running.Add(Task.Run(dialler.RunAsync, CancellationToken.None));
@@ -251,7 +251,7 @@ public sealed class GrpcTransport : ITransport
     private SendOutcome SendToSelf(LinkId link, Frame frame) =>
         links.Values.All(known => !known.Link.IsOpen || known.Link.Beats.IsProven) && selfLane.TrySend(frame)
             ? SendOutcome.Queued
-            : selfRoad.Send(link, frame);
+            : selfRoute.Send(link, frame);
 
     private (GrpcLink Link, LinkDialler Dialler) NewLink(GrpcLinkAddress address)
     {

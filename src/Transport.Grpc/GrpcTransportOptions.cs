@@ -24,7 +24,7 @@ public sealed record GrpcTransportOptions
     public TimeSpan RedialMax { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>A connection lost sooner counts as a failed attempt: its peer may refuse us. The pause behind it is <see cref="StandInAfter"/> at most. Default 1 s.</summary>
-    public TimeSpan LivesFor { get; init; } = TimeSpan.FromSeconds(1);
+    public TimeSpan Lifetime { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>After so long without a connection the higher of two nodes dials too: so late it is told that nobody listens any more. Default 0.5 s.</summary>
     public TimeSpan StandInAfter { get; init; } = TimeSpan.FromMilliseconds(500);
@@ -36,7 +36,7 @@ public sealed record GrpcTransportOptions
     public TimeSpan BulkStallsAfter { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>Where beats come in as datagrams, die0 first: the same addresses and port numbers as the streams'. Default: nowhere, they take the streams.</summary>
-    public ImmutableArray<IPEndPoint> BeatDoors { get; init; } = [];
+    public ImmutableArray<IPEndPoint> HeartbeatSockets { get; init; } = [];
 
     /// <summary>The owner of those sockets. Default: the transport, which closes them when it ends.</summary>
     public DatagramSockets? Sockets { get; init; }

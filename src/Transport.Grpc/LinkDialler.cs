@@ -10,15 +10,15 @@ namespace ClusterRas.Transport.Grpc;
 internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
 {
     // The wish is repeated each second while there is reason for it.
-    private static readonly TimeSpan WishFor = TimeSpan.FromMilliseconds(2500);
+    private static readonly TimeSpan RequestDial = TimeSpan.FromMilliseconds(2500);
 
     // One attempt at a time, so that a later one is a newer one at the peer too.
     private readonly SemaphoreSlim dialling = new(1);
     private readonly ResiliencePipeline<Attempt> redial = Redial(transport.Options);
     private readonly Lock gate = new();
-    private Instant wishedAt;
-    private LinkConnection? wishedBeside;
-    private bool isWishUnread;
+    private Instant requestedAt;
+    private LinkConnection? requestedBeside;
+    private bool isProposalUnread;
     private bool isDiallingBeside;
 
     /// <summary>Dials whenever the link has no connection, until the link ends.</summary>
@@ -48,10 +48,10 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
     {
         lock (gate)
         {
-            wishedAt = link.Now;
+            requestedAt = link.Now;
             // Also while dialling: the connection that has come meanwhile may be the one that is doubted now.
-            wishedBeside = link.Newest;
-            isWishUnread = true;
+            requestedBeside = link.Newest;
+            isProposalUnread = true;
             BeginDialBeside();
         }
     }
@@ -108,13 +108,13 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
         }
 
         // A peer that lets us in and throws us out again is not dialled at full speed.
-        await Task.WhenAny(connection.Ended, Task.Delay(transport.Options.LivesFor, stop));
+        await Task.WhenAny(connection.Ended, Task.Delay(transport.Options.Lifetime, stop));
         return connection.Ended.IsCompleted ? Attempt.ShortLived : Attempt.Done;
     }
 
     private void BeginDialBeside()
     {
-        if (!isDiallingBeside && wishedBeside is not null)
+        if (!isDiallingBeside && requestedBeside is not null)
         {
             isDiallingBeside = true;
             transport.Running.Add(Task.Run(DialBesideAsync));
@@ -137,7 +137,7 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
             {
                 isDiallingBeside = false;
                 // A wish that came after the last attempt began has been left to this task.
-                if (isWishUnread && !link.Ending.IsCancellationRequested)
+                if (isProposalUnread && !link.Ending.IsCancellationRequested)
                 {
                     BeginDialBeside();
                 }
@@ -149,8 +149,8 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
     {
         lock (gate)
         {
-            isWishUnread = false;
-            if (link.Now - wishedAt > WishFor || link.Newest != wishedBeside)
+            isProposalUnread = false;
+            if (link.Now - requestedAt > RequestDial || link.Newest != requestedBeside)
             {
                 return Attempt.Done;
             }

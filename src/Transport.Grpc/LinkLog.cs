@@ -57,7 +57,7 @@ internal static partial class LinkLog
         EventName = "beats.streamed",
         Message = "Cannot open UDP port {Door}: {Reason}. Heartbeats use TCP instead, and kernel module reports are not received there"
     )]
-    public static partial void NoBeatDoor(this ILogger log, IPEndPoint door, string reason);
+    public static partial void NoHeartbeatSocket(this ILogger log, IPEndPoint door, string reason);
 
     /// <summary group="Links">An incoming peer connection was rejected.</summary>
     /// <remarks>If it came from a cluster member, check that node's topology file.</remarks>

@@ -19,7 +19,7 @@ internal sealed class SelfLane(NodeId self, GrpcTransport transport)
         var key = transport.Beats.KeyFor(id.Die, lane, Take);
         if (key != 0)
         {
-            lane.Begin(transport.Beats.Of(id.Die), transport.Options.BeatDoors[id.Die.Value], key);
+            lane.Begin(transport.Beats.Of(id.Die), transport.Options.HeartbeatSockets[id.Die.Value], key);
         }
     }
 

@@ -16,7 +16,7 @@ internal sealed class ReceiveLane(UrmaSession session, bool isBulk, int window) 
     private readonly StagingBuffer whole = new();
     private uint next;
     private uint taken;
-    private uint told;
+    private uint reported;
     private uint total;
     private int gapLooks;
     private bool isRunning;
@@ -42,7 +42,7 @@ internal sealed class ReceiveLane(UrmaSession session, bool isBulk, int window) 
     public uint Tell()
     {
         var now = Taken;
-        Volatile.Write(ref told, now);
+        Volatile.Write(ref reported, now);
         return now;
     }
 
@@ -150,7 +150,7 @@ internal sealed class ReceiveLane(UrmaSession session, bool isBulk, int window) 
 
             if (ended is not OperationCanceledException || !session.Stop.IsCancellationRequested)
             {
-                Link.End(session, LinkLoss.Closed, "a received frame could not be processed", isTold: true);
+                Link.End(session, LinkLoss.Closed, "a received frame could not be processed", isReported: true);
                 throw;
             }
         }
@@ -204,7 +204,12 @@ internal sealed class ReceiveLane(UrmaSession session, bool isBulk, int window) 
         var had = whole.Length;
         if (total > (uint)(isBulk ? CodecLimits.BulkBytesMax : CodecLimits.FrameBytesMax) || had + piece.Length > total)
         {
-            Link.End(session, LinkLoss.Closed, "a frame exceeds its declared length or the size limit", isTold: true);
+            Link.End(
+                session,
+                LinkLoss.Closed,
+                "a frame exceeds its declared length or the size limit",
+                isReported: true
+            );
             return null;
         }
 
@@ -238,7 +243,7 @@ internal sealed class ReceiveLane(UrmaSession session, bool isBulk, int window) 
     private void NoteTaken(bool isWhole)
     {
         Volatile.Write(ref taken, taken + 1);
-        if (taken - Volatile.Read(ref told) >= Math.Max(1, window / 2))
+        if (taken - Volatile.Read(ref reported) >= Math.Max(1, window / 2))
         {
             session.TellTaken();
         }

@@ -38,7 +38,7 @@ internal sealed partial class UrmaLink
                 {
                     var began = Now;
                     await SeekAsync(port, stop);
-                    pause = Now - began >= transport.Options.LivesFor ? transport.Options.RedialFirst : pause;
+                    pause = Now - began >= transport.Options.Lifetime ? transport.Options.RedialFirst : pause;
                 }
 
                 await Task.Delay(Jittered(pause), stop);
@@ -266,7 +266,7 @@ internal sealed partial class UrmaLink
                 present,
                 LinkLoss.Closed,
                 transport.IsEnding ? "this node is stopping" : "the device is gone",
-                isTold: true
+                isReported: true
             );
             if (session == present)
             {

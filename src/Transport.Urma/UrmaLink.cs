@@ -30,7 +30,7 @@ internal sealed partial class UrmaLink(UrmaTransport transport, UrmaLinkAddress 
     private volatile UrmaSession? session;
     private LinkLoss endedBy;
     private LinkLoss? lastLoss;
-    private int wishes;
+    private int proposals;
 
     public LinkId Id { get; } = address.Link;
 
@@ -136,7 +136,7 @@ internal sealed partial class UrmaLink(UrmaTransport transport, UrmaLinkAddress 
 
         if (present.LookForGap())
         {
-            Watch(EndAfterAsync(present, TimeSpan.Zero, "a piece of a frame is missing", isTold: true));
+            Watch(EndAfterAsync(present, TimeSpan.Zero, "a piece of a frame is missing", isReported: true));
         }
         else if (present.Quiet >= transport.Options.ProbeAfter)
         {
@@ -160,13 +160,13 @@ internal sealed partial class UrmaLink(UrmaTransport transport, UrmaLinkAddress 
         {
             transport.Log.LinkClosing(Id, reason);
             present.Finish();
-            Watch(EndAfterAsync(present, LingerMax, "closed here", isTold: true));
+            Watch(EndAfterAsync(present, LingerMax, "closed here", isReported: true));
         }
     }
 
     /// <summary>Ends a session: nothing goes on in it, and when all has stopped the sink is told.</summary>
-    /// <param name="isTold">Whether the peer is told, too.</param>
-    public void End(UrmaSession which, LinkLoss loss, string reason, bool isTold)
+    /// <param name="isReported">Whether the peer is told, too.</param>
+    public void End(UrmaSession which, LinkLoss loss, string reason, bool isReported)
     {
         lock (gate)
         {
@@ -175,7 +175,7 @@ internal sealed partial class UrmaLink(UrmaTransport transport, UrmaLinkAddress 
                 return;
             }
 
-            if (isTold && which.PeerTag != 0)
+            if (isReported && which.PeerTag != 0)
             {
                 which.SayBye();
             }
@@ -220,18 +220,18 @@ internal sealed partial class UrmaLink(UrmaTransport transport, UrmaLinkAddress 
         var seen = 1;
         do
         {
-            seen = Volatile.Read(ref wishes);
+            seen = Volatile.Read(ref proposals);
             while (news.TryDequeue(out var one))
             {
                 Follow(one);
             }
-        } while (Interlocked.Add(ref wishes, -seen) != 0);
+        } while (Interlocked.Add(ref proposals, -seen) != 0);
     }
 
     private void Note(LinkNews one)
     {
         news.Enqueue(one);
-        if (Interlocked.Increment(ref wishes) == 1)
+        if (Interlocked.Increment(ref proposals) == 1)
         {
             ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
         }
@@ -264,7 +264,7 @@ internal sealed partial class UrmaLink(UrmaTransport transport, UrmaLinkAddress 
                     break;
                 case PacketKind.Bye when packet.To == present.Tag:
                     present.NoteBye(one.Events, one.Bulk, (packet.Flags & PieceFlags.Link) != 0);
-                    Watch(EndAfterAsync(present, LingerMax, "the peer closed the session", isTold: false));
+                    Watch(EndAfterAsync(present, LingerMax, "the peer closed the session", isReported: false));
                     break;
                 case PacketKind.Data or PacketKind.Taken or PacketKind.Probe when packet.To != present.Tag:
                     present.Say(new Packet(PacketKind.Bye, 0, 0, present.Tag, packet.From, 0, 0, 0, 0));
@@ -291,7 +291,7 @@ internal sealed partial class UrmaLink(UrmaTransport transport, UrmaLinkAddress 
 
         if (present.IsOpen && present.PeerTag != packet.From)
         {
-            End(present, LinkLoss.Closed, "the peer started a new session", isTold: false);
+            End(present, LinkLoss.Closed, "the peer started a new session", isReported: false);
             return;
         }
 
@@ -311,7 +311,7 @@ internal sealed partial class UrmaLink(UrmaTransport transport, UrmaLinkAddress 
         var reason = $"a message was not delivered (completion status {(int)failed.Status})";
         if (present.IsOpen)
         {
-            End(present, LinkLoss.Closed, reason, isTold: false);
+            End(present, LinkLoss.Closed, reason, isReported: false);
         }
         else
         {
@@ -354,10 +354,10 @@ internal sealed partial class UrmaLink(UrmaTransport transport, UrmaLinkAddress 
         transport.Sink.Closed(Id, loss);
     }
 
-    private async Task EndAfterAsync(UrmaSession which, TimeSpan time, string reason, bool isTold)
+    private async Task EndAfterAsync(UrmaSession which, TimeSpan time, string reason, bool isReported)
     {
         // Never on the caller's thread, which may be the port's.
         await Task.WhenAny(Task.Delay(time, which.Stop)).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        End(which, LinkLoss.Closed, reason, isTold);
+        End(which, LinkLoss.Closed, reason, isReported);
     }
 }

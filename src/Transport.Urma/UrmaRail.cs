@@ -8,7 +8,7 @@ namespace ClusterRas.Transport.Urma;
 
 /// <summary>One eid of this node: shares its port's buffers out, and gives each message to whom it is for.</summary>
 internal sealed class UrmaRail(UrmaTransport transport, Die die, Eid local)
-    : NativeRail<UrmaLink, UrmaPort>(transport.Options.LivesFor, transport.Options.LookAgainAfter),
+    : NativeRail<UrmaLink, UrmaPort>(transport.Options.Lifetime, transport.Options.LookAgainAfter),
         IUrmaPortOwner
 {
     private const int BulkWindowMax = 8;

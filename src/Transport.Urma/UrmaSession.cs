@@ -218,7 +218,7 @@ internal sealed class UrmaSession : IDisposable
     {
         if (isLeftByPeer && receives[0].Taken == finalSequences[0] && receives[1].Taken == finalSequences[1])
         {
-            Link.End(this, LinkLoss.Closed, "the peer closed the session", isTold: false);
+            Link.End(this, LinkLoss.Closed, "the peer closed the session", isReported: false);
         }
     }
 
@@ -247,7 +247,7 @@ internal sealed class UrmaSession : IDisposable
         }
         else if (isFinishing && IsDrained)
         {
-            Link.End(this, LinkLoss.Closed, "closed here", isTold: true);
+            Link.End(this, LinkLoss.Closed, "closed here", isReported: true);
         }
     }
 

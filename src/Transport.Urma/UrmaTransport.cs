@@ -13,7 +13,7 @@ namespace ClusterRas.Transport.Urma;
 /// Where the library, a device with our eid or the jetty is missing the links of that DIE stay closed, one line says why,
 /// and it is looked for again; nothing else waits for it. Rules of sessions and windows: docs/internals/formats.md.
 /// </remarks>
-public sealed class UrmaTransport : INativeWire
+public sealed class UrmaTransport : INativeTransport
 {
     private readonly NativeLinks<UrmaLinkAddress, UrmaLink, (Die Die, Eid Local), UrmaRail> links;
     private ITransportSink? sink;

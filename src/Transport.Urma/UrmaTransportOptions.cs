@@ -28,7 +28,7 @@ public sealed record UrmaTransportOptions
     public TimeSpan RedialMax { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>A session or a port that ends sooner counts as a failed attempt. Default 1 s.</summary>
-    public TimeSpan LivesFor { get; init; } = TimeSpan.FromSeconds(1);
+    public TimeSpan Lifetime { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>An open link on which nothing was sent for so long sends something, to see whether it arrives. Default 500 ms.</summary>
     public TimeSpan ProbeAfter { get; init; } = TimeSpan.FromMilliseconds(500);

@@ -35,7 +35,7 @@ internal sealed partial class UvbLink
             }
 
             End(made, reason);
-            if (Now - began >= transport.Options.LivesFor)
+            if (Now - began >= transport.Options.Lifetime)
             {
                 pause = transport.Options.RedialFirst;
             }

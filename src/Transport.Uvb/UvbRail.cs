@@ -6,7 +6,7 @@ namespace ClusterRas.Transport.Uvb;
 
 /// <summary>One CNA of this node: finds its windows, answers calls to it, and runs its links on it.</summary>
 internal sealed class UvbRail(UvbTransport transport, Cna local)
-    : NativeRail<UvbLink, UvbPort>(transport.Options.LivesFor, transport.Options.LookAgainAfter)
+    : NativeRail<UvbLink, UvbPort>(transport.Options.Lifetime, transport.Options.LookAgainAfter)
 {
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
 

@@ -17,7 +17,7 @@ internal sealed class UvbReceiveLane(UvbSession session, bool isBulk, int window
     private ArrayBufferWriter<byte> whole = new();
     private uint next;
     private uint taken;
-    private uint told;
+    private uint reported;
     private int lengthRead;
     private int readTo;
     private bool isRunning;
@@ -47,7 +47,7 @@ internal sealed class UvbReceiveLane(UvbSession session, bool isBulk, int window
     }
 
     /// <summary>So much has been taken since the peer was told that it shall hear of it now.</summary>
-    public bool IsNewsDue => Volatile.Read(ref taken) - Volatile.Read(ref told) >= Math.Max(1, window / 2);
+    public bool IsNewsDue => Volatile.Read(ref taken) - Volatile.Read(ref reported) >= Math.Max(1, window / 2);
 
     private int MaxBytes => isBulk ? CodecLimits.BulkBytesMax : CodecLimits.FrameBytesMax;
 
@@ -55,7 +55,7 @@ internal sealed class UvbReceiveLane(UvbSession session, bool isBulk, int window
     public uint Tell()
     {
         var now = Volatile.Read(ref taken);
-        Volatile.Write(ref told, now);
+        Volatile.Write(ref reported, now);
         return now;
     }
 

@@ -11,7 +11,7 @@ namespace ClusterRas.Transport.Uvb;
 /// simulated. Where the library or its windows are missing the links stay closed, one line says why, and it is looked for again;
 /// nothing else waits for it. Rules and what a driver must offer: native/uvb-shim/README.md.
 /// </remarks>
-public sealed class UvbTransport : INativeWire
+public sealed class UvbTransport : INativeTransport
 {
     private readonly NativeLinks<UvbLinkAddress, UvbLink, Cna, UvbRail> links;
     private ITransportSink? sink;

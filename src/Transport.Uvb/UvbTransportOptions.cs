@@ -31,7 +31,7 @@ public sealed record UvbTransportOptions
     public TimeSpan RedialMax { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>A session or a port that ends sooner counts as a failed attempt. Default 1 s.</summary>
-    public TimeSpan LivesFor { get; init; } = TimeSpan.FromSeconds(1);
+    public TimeSpan Lifetime { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>An open link on which nothing was said for so long says something, to see whether it is answered. Default 500 ms.</summary>
     public TimeSpan ProbeAfter { get; init; } = TimeSpan.FromMilliseconds(500);

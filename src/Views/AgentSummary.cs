@@ -33,8 +33,8 @@ public sealed record AgentSummary(
     /// <summary>Null: the cluster has no agents and takes none.</summary>
     public static AgentSummary? Of(NodeStatus status)
     {
-        var book = status.Book;
-        if (book.Agents.Count == 0 && status.Map.Topology.Tuning[ClusterOption.AgentPort] == 0)
+        var state = status.State;
+        if (state.Agents.Count == 0 && status.TopologyStatus.Topology.Tuning[ClusterOption.AgentPort] == 0)
         {
             return null;
         }
@@ -42,22 +42,22 @@ public sealed record AgentSummary(
         var absences = new PlannedAbsences(status);
         object?[] inputs =
         [
-            book.Lives,
-            book.Incidents,
+            state.NodeBoots,
+            state.Incidents,
             status.AgentsSeen,
             status.PanicReporting.Agents,
             status.PanicReporting.AgentPaths,
-            status.Map.Topology,
-            book.NoticeRules,
-            book.NoticeRules.Active(ClusterTime.UnixMs).LastOrDefault().Mute,
+            status.TopologyStatus.Topology,
+            state.NotificationRules,
+            state.NotificationRules.Active(ClusterTime.UnixMs).LastOrDefault().Mute,
         ];
         if (
-            !Last.TryGetValue(book.Agents, out var cached)
+            !Last.TryGetValue(state.Agents, out var cached)
             || (status.At - cached.At).Duration() > CachedFor
             || !cached.Inputs.SequenceEqual(inputs, ReferenceEqualityComparer.Instance)
         )
         {
-            Last.AddOrUpdate(book.Agents, cached = new(inputs, status.At, Summarize(status, absences)));
+            Last.AddOrUpdate(state.Agents, cached = new(inputs, status.At, Summarize(status, absences)));
         }
 
         return cached.Summary;
@@ -95,7 +95,7 @@ public sealed record AgentSummary(
         var unarmed = PanicReporting
             .Where(static group => group.Hosts.Length > 0)
             .OrderByDescending(static group => group.Count)
-            .Select(static group => (group.Count, group.Hosts, View: PanicReportingPicture.OfAgents(group.State)))
+            .Select(static group => (group.Count, group.Hosts, View: PanicReportingViewBuilder.OfAgents(group.State)))
             .ToList();
         if (unarmed is [{ View: var most }, ..])
         {
@@ -171,7 +171,7 @@ public sealed record AgentSummary(
         var states = new Tally<NodeState>(static state => state != NodeState.Up);
         var reporting = new Tally<NodeCapture>(static capture => capture.IsImpaired);
         var knownDown = new List<string>();
-        foreach (var (node, agent) in status.Book.Agents.Active.Concat(status.Book.Agents.Expected))
+        foreach (var (node, agent) in status.State.Agents.Active.Concat(status.State.Agents.Expected))
         {
             var state = status.StateOf(node);
             states.Add(state, agent.Name, absences.Covers(node, state));
@@ -181,8 +181,8 @@ public sealed record AgentSummary(
             }
             else if (
                 state == NodeState.Unreachable
-                && status.Book.OutagesOf(node).LastOrDefault() is { Closed: CloseReason.Operator } outage
-                && status.Book.IsPresentLife(outage, told: null)
+                && status.State.OutagesOf(node).LastOrDefault() is { Closed: CloseReason.Operator } outage
+                && status.State.IsCurrentBoot(outage, applyPayload: null)
             )
             {
                 knownDown.Add(agent.Name);
@@ -190,7 +190,7 @@ public sealed record AgentSummary(
         }
 
         return new(
-            status.Book.Agents.Count,
+            status.State.Agents.Count,
             states.Groups(static state => state),
             reporting.Groups(static one => (one.Module, one.Paths))
         )

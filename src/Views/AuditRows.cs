@@ -5,20 +5,23 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Views;
 
 /// <summary>Audit entries with their nodes. An entry names a mute or an incident only by its id, so those are looked up.</summary>
-/// <param name="findAct">By log index; null: it is no longer kept.</param>
+/// <param name="findAuditEntry">By log index; null: it is no longer kept.</param>
 /// <param name="findIncident">Likewise.</param>
-public sealed class AuditRows(StatusView names, Func<long, Entry?> findAct, Func<long, Incident?> findIncident)
+public sealed class AuditRows(StatusView names, Func<long, Entry?> findAuditEntry, Func<long, Incident?> findIncident)
 {
     public V1.Act Of(Entry entry)
     {
-        var act = ActView.Of(entry, names);
-        act.IncidentHosts = HostList.Compress(VictimsOf(entry.Payload).Select(names.Name), ActNodes.ShortLength);
+        var auditEntry = AuditView.Of(entry, names);
+        auditEntry.IncidentHosts = HostList.Compress(
+            VictimsOf(entry.Payload).Select(names.Name),
+            AuditNodes.ShortLength
+        );
         if (entry.Payload is EntryPayload.Unmuted end && MuteOf(end) is { } mute)
         {
-            act.EndedMute = MuteMessages.Of(end.Mute, mute, ActNodes.Of(mute, names.Name));
+            auditEntry.EndedMute = MuteMessages.Of(end.Mute, mute, AuditNodes.Of(mute, names.Name));
         }
 
-        return act;
+        return auditEntry;
     }
 
     /// <summary>All that it is about, also those that its sentence leaves out of a long list.</summary>
@@ -28,17 +31,17 @@ public sealed class AuditRows(StatusView names, Func<long, Entry?> findAct, Func
             EntryPayload.Unmuted { Nodes.Count: 0 } end => MuteOf(end)?.AllNodes ?? [],
             EntryPayload.StopPlanned stop => [stop.Node],
             EntryPayload.HandoverAsked { To: { } to } => [to],
-            EntryPayload.Founded founded => founded.Missing(),
+            EntryPayload.Bootstrapped bootstrapped => bootstrapped.Missing(),
             EntryPayload.Recovered recovered =>
             [
                 recovered.Survivor.Node,
                 .. recovered.Lost.Select(static voter => voter.Node),
             ],
-            var other => ActNodes.Nodes(other).Concat(VictimsOf(other)),
+            var other => AuditNodes.Nodes(other).Concat(VictimsOf(other)),
         };
 
     private EntryPayload.Muted? MuteOf(EntryPayload.Unmuted end) =>
-        findAct(end.Mute.Value)?.Payload as EntryPayload.Muted;
+        findAuditEntry(end.Mute.Value)?.Payload as EntryPayload.Muted;
 
     private IEnumerable<NodeId> VictimsOf(EntryPayload act)
     {

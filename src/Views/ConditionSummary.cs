@@ -22,7 +22,7 @@ public sealed record ConditionSummary(IReadOnlyList<ConditionGroup> Groups, IRea
 
     /// <summary>Computed once for each change of the conditions.</summary>
     public static ConditionSummary Of(NodeStatus status) =>
-        Cache.GetValue(status.Book.Conditions, index => Create(index, status.Nodes));
+        Cache.GetValue(status.State.Conditions, index => Create(index, status.Nodes));
 
     private static ConditionSummary Create(ConditionIndex index, SiteDirectory site)
     {

@@ -17,10 +17,10 @@ public static class Coverage
             coverage.Captures.Add(new V1.CaptureGroup { Method = (V1.CaptureMethod)method });
         }
 
-        foreach (var server in status.Map.Topology.Nodes)
+        foreach (var server in status.TopologyStatus.Topology.Nodes)
         {
             var state = status.StateOf(server.Id);
-            var hasJoined = state.IsRunning() || status.Book.Lives.ContainsKey(server.Id);
+            var hasJoined = state.IsRunning() || status.State.NodeBoots.ContainsKey(server.Id);
             Add(coverage, hasJoined ? state : NodeState.NeverJoined, 1);
             if (state.IsRunning())
             {
@@ -41,8 +41,8 @@ public static class Coverage
             }
         }
 
-        coverage.Refused = (uint)status.Book.RefusedJoins.Count;
-        coverage.Refusal = Refusals.GetValue(status.Book.RefusedJoins, MostCommon);
+        coverage.Refused = (uint)status.State.RefusedJoins.Count;
+        coverage.Refusal = Refusals.GetValue(status.State.RefusedJoins, MostCommon);
         return coverage;
     }
 

@@ -51,19 +51,19 @@ public static class EnumNames
         {
             EventKind kind => (V1.EventKind)kind,
             CloseReason reason => (V1.CloseReason)reason,
-            ReportDoor origin => (V1.ReportDoor)origin,
+            ReportOrigin origin => (V1.ReportDoor)origin,
             Verdict verdict => (V1.Verdict)verdict,
             ReleaseOutcome outcome => (V1.ReleaseOutcome)outcome,
             HandlerOutcome outcome => (V1.HandlerOutcome)outcome,
-            NoticeMoment moment => (V1.NoticeMoment)moment,
-            NoticeStage stage => (V1.NoticeStage)stage,
+            NotificationMoment moment => (V1.NoticeMoment)moment,
+            NotificationStage stage => (V1.NoticeStage)stage,
             JoinRefusalCause cause => (V1.JoinRefusalCause)cause,
             GroupCause cause => (V1.GroupCause)cause,
             ConditionClearing clearing => (V1.ConditionClearing)clearing,
             PanicReportingState state => (V1.PanicReportingState)state,
             CaptureMethod method => (V1.CaptureMethod)method,
             Views.NodeState state => (V1.NodeState)state,
-            FileStanding file => (V1.MapFile)((int)file + 1),
+            TopologyFileStatus file => (V1.MapFile)((int)file + 1),
             _ => value,
         };
 }

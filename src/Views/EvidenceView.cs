@@ -56,7 +56,7 @@ public static class EvidenceView
     {
         var (incident, group) = (context.Incident, context.Group);
         WriteEntries(incident, view);
-        (view.NextStep, view.NextCommand) = NextStep.Of(status.Book, incident, names.Name(incident.Victim), group);
+        (view.NextStep, view.NextCommand) = NextStep.Of(status.State, incident, names.Name(incident.Victim), group);
         view.Workloads = WorkloadView.Of(incident, context.Repeat);
         view.PrecedingConditions.Add(context.Preceding.Select(ConditionMessages.Of));
         view.ConditionRecord = incident.Condition is { } own ? ConditionMessages.Of(own) : null;
@@ -68,7 +68,7 @@ public static class EvidenceView
 
         foreach (var (report, shown) in incident.Reports.Zip(view.Reports))
         {
-            foreach (var (link, count) in status.Frames.GetValueOrDefault(report.Words.Id)?.AsEnumerable() ?? [])
+            foreach (var (link, count) in status.Frames.GetValueOrDefault(report.Report.Id)?.AsEnumerable() ?? [])
             {
                 shown.Copies.Add(
                     new V1.ReportCopies

@@ -76,7 +76,7 @@ public static class HeatMap
     /// <summary>Open failures have their own list. Without a quorum every node is unknown, which singles out none.</summary>
     private static bool NeedsAttention(NodeStatus status, Cell cell) =>
         HasProblem(cell)
-        && status.Book.OpenFatal(cell.Id) is null
+        && status.State.OpenFatal(cell.Id) is null
         && (cell.Fact != NodeFact.Unknown || status.StateOf(cell.Id) != NodeState.Up);
 
     private static V1.HeatGroup Group(IGrouping<string, Cell> group) =>

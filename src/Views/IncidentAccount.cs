@@ -74,7 +74,7 @@ public sealed class IncidentAccount(Incident incident, Func<uint, string, string
                 return incident.Silent ? "became unresponsive; the last contact was not recorded" : "";
             }
 
-            var seen = silence.Sights.Where(sight => sight.HasAgoMs).MinBy(sight => sight.AgoMs) is { } last
+            var seen = silence.Sights.Where(contact => contact.HasAgoMs).MinBy(contact => contact.AgoMs) is { } last
                 ? $"last seen by {nameOf(last.By, last.ByNodeName)} over rail {last.Die}, "
                     + $"{Durations.OfMs(last.AgoMs)} before it was declared unresponsive"
                 : "no peer had received a heartbeat from it";
@@ -91,7 +91,7 @@ public sealed class IncidentAccount(Incident incident, Func<uint, string, string
 
     /// <summary>Of an incident in this server's own state.</summary>
     public static IncidentAccount Of(Protocol.NodeStatus status, Protocol.Incident incident) =>
-        new(new StatusView(status.Nodes.NameOf, "").Of(incident, status.Book.KnownIssues), static (_, name) => name);
+        new(new StatusView(status.Nodes.NameOf, "").Of(incident, status.State.KnownIssues), static (_, name) => name);
 
     public static string TitleOf(PendingReport report) =>
         TitleOf(

@@ -26,12 +26,12 @@ public sealed record IncidentContext(Incident Incident)
             .Reverse();
 
     /// <summary>As far as the working set knows.</summary>
-    public static IncidentContext Of(IncidentBook book, Incident incident) =>
+    public static IncidentContext Of(ClusterState state, Incident incident) =>
         new(incident)
         {
-            Boot = book.Boots.Of(incident),
-            Group = CrashGroup.Of(book, incident),
-            Repeat = new RepeatSuspects(book).Of(incident),
-            Conditions = [.. book.Conditions.Preceding(incident)],
+            Boot = state.Boots.Of(incident),
+            Group = CrashGroup.Of(state, incident),
+            Repeat = new RepeatSuspects(state).Of(incident),
+            Conditions = [.. state.Conditions.Preceding(incident)],
         };
 }

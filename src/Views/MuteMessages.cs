@@ -16,10 +16,10 @@ public sealed class MuteMessages(NodeStatus status, long? nowUnixMs = null)
     private readonly Dictionary<LogIndex, V1.Mute> made = [];
 
     /// <summary>The first <see cref="ListedMax"/>. Those of the whole cluster come first. Long host lists are cut.</summary>
-    public IEnumerable<V1.Mute> Listed => InOrder(status.Book.NoticeRules.Active(now));
+    public IEnumerable<V1.Mute> Listed => InOrder(status.State.NotificationRules.Active(now));
 
     /// <summary>The number of all.</summary>
-    public int Count => status.Book.NoticeRules.Active(now).Count();
+    public int Count => status.State.NotificationRules.Active(now).Count();
 
     public static V1.Mute Of(LogIndex index, EntryPayload.Muted muted, string hosts) =>
         new()
@@ -29,8 +29,8 @@ public sealed class MuteMessages(NodeStatus status, long? nowUnixMs = null)
             Kinds = { muted.Kinds.Select(static kind => (V1.EventKind)kind) },
             UntilUnixMs = (ulong)muted.UntilUnixMs,
             Maintenance = muted.IsMaintenance,
-            By = muted.Warrant.By,
-            Why = muted.Warrant.Why,
+            By = muted.Audit.By,
+            Why = muted.Audit.Why,
         };
 
     public static bool CoversEverything(V1.Mute mute) => mute is { NodeName: "", Kinds.Count: 0 };
@@ -59,7 +59,7 @@ public sealed class MuteMessages(NodeStatus status, long? nowUnixMs = null)
                 .Distinct()
         );
 
-    public IEnumerable<V1.Mute> Covering(NodeId node) => InOrder(status.Book.NoticeRules.Covering(node, now));
+    public IEnumerable<V1.Mute> Covering(NodeId node) => InOrder(status.State.NotificationRules.Covering(node, now));
 
     private IEnumerable<V1.Mute> InOrder(IEnumerable<(LogIndex Index, EntryPayload.Muted Mute)> mutes) =>
         mutes
@@ -69,6 +69,6 @@ public sealed class MuteMessages(NodeStatus status, long? nowUnixMs = null)
             .Take(ListedMax)
             .Select(one =>
                 made[one.Index] = made.GetValueOrDefault(one.Index)
-                    ?? Of(one.Index, one.Mute, ActNodes.Of(one.Mute, status.Of))
+                    ?? Of(one.Index, one.Mute, AuditNodes.Of(one.Mute, status.Of))
             );
 }

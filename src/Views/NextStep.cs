@@ -9,7 +9,7 @@ public sealed record NextStep(string Text, string Command = "")
     /// <summary>The first advice that applies.</summary>
     /// <param name="node">The name of the incident's node.</param>
     /// <param name="sameCrash">The incidents with its signature.</param>
-    public static NextStep Of(IncidentBook book, Incident incident, string node, CrashGroup? sameCrash) =>
+    public static NextStep Of(ClusterState state, Incident incident, string node, CrashGroup? sameCrash) =>
         incident switch
         {
             { IsDrill: true } => incident.Results.Any(static result => result.Outcome != HandlerOutcome.Done)
@@ -28,21 +28,21 @@ public sealed record NextStep(string Text, string Command = "")
             { Kind: EventKind.MemoryFault } => new($"Have the memory of {node} checked if this recurs."),
             { Kind: EventKind.LinkChange } => new("Check the cable and switch port if the change was not planned."),
             { IsOpen: true } => WhileOpen(incident, node),
-            _ when book.OpenFatal(incident.Victim) is { } current => new(
+            _ when state.OpenFatal(incident.Victim) is { } current => new(
                 $"{node} has another incident that is still open.",
                 $"rasctl events show {current.Id}"
             ),
-            _ when book.Conditions.IsQuarantined(incident.Victim) => Release(node),
+            _ when state.Conditions.IsQuarantined(incident.Victim) => Release(node),
             { Closed: CloseReason.HeardAgain } => new(
                 $"{node} did not reboot. Look for a network outage, a paused virtual machine or overload at that time."
             ),
             { Closed: CloseReason.Cancelled or CloseReason.Contradicted } => new($"None: {node} kept running."),
             { Kind: EventKind.KernelReboot or EventKind.PowerOff } => new("None, if this shutdown was planned."),
-            _ when book.KnownIssues.IsRegression(incident) => new(
+            _ when state.KnownIssues.IsRegression(incident) => new(
                 $"This crash was marked as fixed. Check that {node} has the fix, and reopen the issue if it does.",
                 "rasctl issues"
             ),
-            _ when book.KnownIssues.NoteOf(incident).Length > 0 => new(
+            _ when state.KnownIssues.NoteOf(incident).Length > 0 => new(
                 "This is a known issue at your site. Follow its note."
             ),
             _ => AfterFailure(incident, node, sameCrash),

@@ -16,7 +16,7 @@ public sealed class NodeFacts(NodeStatus status, long? nowUnixMs = null)
 
     private readonly long now = nowUnixMs ?? ClusterTime.UnixMs;
     private readonly PlannedAbsences absences = new(status, nowUnixMs);
-    private readonly bool isCurrent = HealthPicture.Blocker(status) is null;
+    private readonly bool isCurrent = HealthViewBuilder.Blocker(status) is null;
 
     /// <summary>The word of each <see cref="NodeFact"/>, in its order.</summary>
     public static IReadOnlyList<string> Words { get; } =
@@ -71,18 +71,18 @@ public sealed class NodeFacts(NodeStatus status, long? nowUnixMs = null)
         {
             // Without its rasd, a node may well be running.
             NodeFact.Down => state != NodeState.AgentDown && state.Severity() == Level.Bad,
-            NodeFact.Quarantined => status.Book.Conditions.IsQuarantined(node),
+            NodeFact.Quarantined => status.State.Conditions.IsQuarantined(node),
             NodeFact.Critical => HasCondition(node, ConditionSeverity.Critical),
             NodeFact.Warning => HasCondition(node, ConditionSeverity.Warning) || IsImpaired(node, state),
             NodeFact.Unknown => state == NodeState.Unknown || (state == NodeState.Up && !isCurrent),
             NodeFact.NeverJoined => state == NodeState.NeverJoined,
-            NodeFact.Maintenance => status.Book.NoticeRules.IsInMaintenance(node, now),
+            NodeFact.Maintenance => status.State.NotificationRules.IsInMaintenance(node, now),
             NodeFact.Healthy => Foremost(node) == NodeFact.Healthy,
             _ => state == NodeState.Off,
         };
 
     private bool HasCondition(NodeId node, ConditionSeverity severity) =>
-        status.Book.Conditions.ActiveOf(node).Any(record => record.Condition.Severity == severity);
+        status.State.Conditions.ActiveOf(node).Any(record => record.Condition.Severity == severity);
 
     private bool IsImpaired(NodeId node, NodeState state) =>
         state switch
@@ -99,16 +99,16 @@ public sealed class NodeFacts(NodeStatus status, long? nowUnixMs = null)
     private IEnumerable<string> TextsOf(NodeId node)
     {
         yield return NodeQuery.KernelOf(status, node);
-        foreach (var record in status.Book.Conditions.ActiveOf(node))
+        foreach (var record in status.State.Conditions.ActiveOf(node))
         {
             yield return record.Condition.Type;
             yield return record.Condition.Subject;
             yield return record.Condition.Reason;
         }
 
-        foreach (var (_, mute) in status.Book.NoticeRules.Covering(node, now))
+        foreach (var (_, mute) in status.State.NotificationRules.Covering(node, now))
         {
-            yield return mute.Warrant.Why;
+            yield return mute.Audit.Why;
         }
     }
 }

@@ -60,7 +60,7 @@ public static class NodeMessages
             Addresses = { node.Dies.Select(static die => die.Grpc.ToString()) },
             Kernel = NodeQuery.KernelOf(status, node.Id),
             Version = node.Id == status.Node ? ownVersion : VersionOf(status, node.Id),
-            Problems = { AgentFaultPicture.CodesOf(AgentFaultPicture.Of(status, node.Id)) },
+            Problems = { AgentFaultViewBuilder.CodesOf(AgentFaultViewBuilder.Of(status, node.Id)) },
             PanicReporting = (V1.PanicReportingState)status.PanicReporting.Of(node.Id),
             Capture = (V1.CaptureMethod)status.PanicReporting.CaptureOf(node.Id).Method,
             CaptureImpaired = status.PanicReporting.CaptureOf(node.Id).IsImpaired,
@@ -72,12 +72,12 @@ public static class NodeMessages
                     .Nodes.LabelsOf(node.Id)
                     .Select(static label => new V1.NodeLabel { Key = label.Key, Value = label.Value }),
             },
-            Conditions = { status.Book.Conditions.ActiveOf(node.Id).Select(ConditionMessages.Of) },
+            Conditions = { status.State.Conditions.ActiveOf(node.Id).Select(ConditionMessages.Of) },
             Mutes = { (mutes ?? new(status)).Covering(node.Id) },
-            Quarantined = status.Book.Conditions.IsQuarantined(node.Id),
-            Life = status.Book.Lives.TryGetValue(node.Id, out var lives) ? StatusView.Of(lives.Current) : null,
+            Quarantined = status.State.Conditions.IsQuarantined(node.Id),
+            Life = status.State.NodeBoots.TryGetValue(node.Id, out var boots) ? StatusView.Of(boots.Current) : null,
         };
-        if (status.Book.OpenFatal(node.Id) is { } open)
+        if (status.State.OpenFatal(node.Id) is { } open)
         {
             view.OpenIncident = (ulong)open.Id.Index.Value;
             view.UnauthenticatedPanic = open.IsUnauthenticatedPanic();
@@ -112,8 +112,8 @@ public static class NodeMessages
             return status.Programs.FirstOrDefault(program => program.Node == node).Version ?? "";
         }
 
-        var book = status.Book;
-        var boot = book.Lives.TryGetValue(node, out var lives) ? book.Boots.Of(node, lives.Current.Boot) : null;
+        var state = status.State;
+        var boot = state.NodeBoots.TryGetValue(node, out var boots) ? state.Boots.Of(node, boots.Current.Id) : null;
         return boot?.Details.AgentVersion ?? "";
     }
 
@@ -137,7 +137,7 @@ public static class NodeMessages
 
     private static V1.PanicReportingGroup Of(AgentGroup<NodeCapture> group)
     {
-        var view = PanicReportingPicture.OfAgents(group.State);
+        var view = PanicReportingViewBuilder.OfAgents(group.State);
         return new()
         {
             PanicReporting = new()

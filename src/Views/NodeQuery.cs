@@ -93,8 +93,8 @@ public sealed record NodeQuery
 
     /// <summary>The kernel release of a node's latest boot; empty: not recorded.</summary>
     public static string KernelOf(NodeStatus status, NodeId node) =>
-        status.Book.Lives.GetValueOrDefault(node) is { } lives
-            ? status.Book.Boots.Of(node, lives.Current.Boot)?.Details.Kernel ?? ""
+        status.State.NodeBoots.GetValueOrDefault(node) is { } boots
+            ? status.State.Boots.Of(node, boots.Current.Id)?.Details.Kernel ?? ""
             : "";
 
     public static (string Name, NodeId Id)[] Ordered(SiteDirectory site) => Sorted.GetValue(site, Sort);
@@ -160,9 +160,9 @@ public sealed record NodeQuery
             && (States.Count == 0 || States.Contains(status.StateOf(id)))
             && (
                 Problem.Length == 0
-                || Views.AgentFaultPicture.CodesOf(Views.AgentFaultPicture.Of(status, id)).Contains(Problem)
+                || Views.AgentFaultViewBuilder.CodesOf(Views.AgentFaultViewBuilder.Of(status, id)).Contains(Problem)
             )
-            && ((Severity == default && ConditionType.Length == 0) || status.Book.Conditions.ActiveOf(id).Any(Matches))
+            && ((Severity == default && ConditionType.Length == 0) || status.State.Conditions.ActiveOf(id).Any(Matches))
             && (Capture.Count == 0 || Capture.Contains(status.PanicReporting.CaptureOf(id).Method))
             && (PanicReporting.Count == 0 || PanicReporting.Contains(status.PanicReporting.Of(id)));
     }

@@ -48,7 +48,7 @@ public static class NodeStates
 {
     /// <summary>The state of a server or agent. Allocates nothing for an agent that is up.</summary>
     public static NodeState StateOf(this NodeStatus status, NodeId node) =>
-        status.Book.OpenFatal(node) switch
+        status.State.OpenFatal(node) switch
         {
             null => WithoutIncident(status, node),
             { Kind: EventKind.Panic } => NodeState.Panicked,
@@ -67,7 +67,8 @@ public static class NodeStates
 
     /// <summary>A server of the topology whose heartbeats arrive, even if it has reported a failure.</summary>
     public static bool IsHeard(this NodeStatus status, NodeId node) =>
-        status.Map.Topology.FindNode(node) is not null && status.HealthOf(node) is NodeHealth.Up or NodeHealth.Degraded;
+        status.TopologyStatus.Topology.FindNode(node) is not null
+        && status.HealthOf(node) is NodeHealth.Up or NodeHealth.Degraded;
 
     public static Level Severity(this NodeState state) =>
         state switch
@@ -81,7 +82,7 @@ public static class NodeStates
     /// <summary>Outside maintenance, nobody is known to have intended it, so it stays a failure.</summary>
     private static bool IsSwitchedOffInMaintenance(NodeStatus status, Incident incident) =>
         Shutdowns.IsSwitchedOff(incident)
-        && status.Book.NoticeRules.IsInMaintenance(incident.Victim, ClusterTime.UnixMs);
+        && status.State.NotificationRules.IsInMaintenance(incident.Victim, ClusterTime.UnixMs);
 
     private static NodeState AfterSwitchOff(NodeStatus status, NodeId node) =>
         ReachabilityOf(status, node) is NodeState.Unreachable or NodeState.Unknown
@@ -97,10 +98,10 @@ public static class NodeStates
 
         // logind only announces it, and a shutdown can hang. A node can also wake without its rasd.
         var isComplete = shutdown.FellSilent || Shutdowns.IsComplete(shutdown);
-        var isPast = shutdown.FellSilent || status.At - shutdown.ClaimedAt > PlannedAbsences.ShutdownMax;
+        var isPast = shutdown.FellSilent || status.At - shutdown.OccurredAt > PlannedAbsences.ShutdownMax;
         return ReachabilityOf(status, shutdown.Victim) switch
         {
-            NodeState.AgentDown when HasLostAnAddress(status.Book.Agents, shutdown.Victim) => NodeState.Off,
+            NodeState.AgentDown when HasLostAnAddress(status.State.Agents, shutdown.Victim) => NodeState.Off,
             NodeState.Up or NodeState.Degraded => NodeState.ShuttingDown,
             NodeState.Unreachable => NodeState.Off,
             NodeState.AgentDown when isComplete && isPast => NodeState.AgentDown,
@@ -121,15 +122,15 @@ public static class NodeStates
             return state;
         }
 
-        if (status.Book.Agents.Expected.ContainsKey(node))
+        if (status.State.Agents.Expected.ContainsKey(node))
         {
             return NodeState.NeverJoined;
         }
 
         // Closing its incident does not switch a node on.
         var isOff =
-            status.Book.OutagesOf(node).LastOrDefault() is { Closed: CloseReason.Operator, IsOutlived: false } last
-            && last.Life == status.Book.Lives.GetValueOrDefault(node)?.Current
+            status.State.OutagesOf(node).LastOrDefault() is { Closed: CloseReason.Operator, IsOutlived: false } last
+            && last.Boot == status.State.NodeBoots.GetValueOrDefault(node)?.Current
             && Shutdowns.StaysDown(last);
         return isOff ? NodeState.Off : state;
     }
@@ -137,7 +138,7 @@ public static class NodeStates
     private static NodeState ReachabilityOf(NodeStatus status, NodeId node)
     {
         var health = node.IsAgent
-            ? status.AgentsSeen?.HealthOf(node, status.Book.Lives.GetValueOrDefault(node))
+            ? status.AgentsSeen?.HealthOf(node, status.State.NodeBoots.GetValueOrDefault(node))
             : status.HealthOf(node);
         return health switch
         {

@@ -11,7 +11,7 @@ public sealed class PlannedAbsences(NodeStatus status, long? nowUnixMs = null)
 
     private readonly long now = nowUnixMs ?? ClusterTime.UnixMs;
 
-    private bool NodesMaySleep => status.Map.Topology.Tuning[ClusterOption.NodesMaySleep] == 1;
+    private bool NodesMaySleep => status.TopologyStatus.Topology.Tuning[ClusterOption.NodesMaySleep] == 1;
 
     public bool Covers(NodeId node, NodeState state) =>
         state switch
@@ -23,7 +23,7 @@ public sealed class PlannedAbsences(NodeStatus status, long? nowUnixMs = null)
             _ => false,
         };
 
-    private bool IsInMaintenance(NodeId node) => status.Book.NoticeRules.IsInMaintenance(node, now);
+    private bool IsInMaintenance(NodeId node) => status.State.NotificationRules.IsInMaintenance(node, now);
 
-    private bool Hangs(NodeId node) => status.At - status.Book.OpenFatal(node)?.ClaimedAt > ShutdownMax;
+    private bool Hangs(NodeId node) => status.At - status.State.OpenFatal(node)?.OccurredAt > ShutdownMax;
 }

@@ -8,7 +8,7 @@ public sealed class RecordSearch(Search search, NodeStatus status, StatusView na
 {
     public bool Matches(Incident incident)
     {
-        var account = new IncidentAccount(names.Of(incident, status.Book.KnownIssues), static (_, name) => name);
+        var account = new IncidentAccount(names.Of(incident, status.State.KnownIssues), static (_, name) => name);
         var one = account.Incident;
         return Matches(
             [incident.Victim],
@@ -37,11 +37,11 @@ public sealed class RecordSearch(Search search, NodeStatus status, StatusView na
 
     public bool Matches(Entry entry, AuditRows rows)
     {
-        var act = rows.Of(entry);
+        var auditEntry = rows.Of(entry);
         return Matches(
             [.. rows.NodesOf(entry)],
-            [ActText.Sentence(act), act.By, act.Why],
-            [$"{act.LogIndex}", ActView.Word(act)]
+            [AuditText.Sentence(auditEntry), auditEntry.By, auditEntry.Why],
+            [$"{auditEntry.LogIndex}", AuditView.Word(auditEntry)]
         );
     }
 

@@ -36,11 +36,11 @@ public sealed partial class Search
         IEnumerable<string?> texts,
         IEnumerable<string>? keywords = null
     ) =>
-        Array.TrueForAll(words, word =>
-            nodes.Any(word.MatchesNode)
-            || keywords?.Any(word.Is) == true
-            || labels.Any(word.MatchesLabel)
-            || texts.Any(word.IsIn)
+        Array.TrueForAll(words, report =>
+            nodes.Any(report.MatchesNode)
+            || keywords?.Any(report.Is) == true
+            || labels.Any(report.MatchesLabel)
+            || texts.Any(report.IsIn)
         );
 
     // A comma continues a word, as in "cn1, cn2".

@@ -6,8 +6,12 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Views;
 
 /// <summary>What the core knows, in the words of the public services.</summary>
-/// <param name="tellWire">Which wire carries a link, and why no better one; null: there is one wire only.</param>
-public sealed class StatusView(Func<NodeId, string> nameOf, string version, Func<LinkId, string>? tellWire = null)
+/// <param name="describeTransport">Which wire carries a link, and why no better one; null: there is one wire only.</param>
+public sealed class StatusView(
+    Func<NodeId, string> nameOf,
+    string version,
+    Func<LinkId, string>? describeTransport = null
+)
 {
     /// <summary>The name of a node, also if only an earlier map had it; its number where none has.</summary>
     public string Name(NodeId node) => nameOf(node);
@@ -21,14 +25,14 @@ public sealed class StatusView(Func<NodeId, string> nameOf, string version, Func
             Node = (uint)status.Node.Value,
             NodeName = Name(status.Node),
             Cluster = status.Cluster.IsNone ? "" : status.Cluster.Value.ToString("x32", CultureInfo.InvariantCulture),
-            Life = Of(status.Life),
+            Life = Of(status.Boot),
             Role = (V1.Role)((int)status.Role + 1),
             Master = new V1.MasterView { Term = (ulong)status.Term.Value },
             CommitIndex = (ulong)status.CommitIndex.Value,
             Storage = status.StorageStalled is null ? V1.StorageCondition.Sound : V1.StorageCondition.Stalled,
             StorageReason = status.StorageStalled ?? "",
-            TopologyDigest = status.Map.Topology.Digest.ToString(),
-            MapVersion = (ulong)status.Map.Version,
+            TopologyDigest = status.TopologyStatus.Topology.Digest.ToString(),
+            MapVersion = (ulong)status.TopologyStatus.Version,
             MapFile = (V1.MapFile)((int)status.File + 1),
             Version = version,
             OutboxCount = (uint)status.Outbox,
@@ -36,7 +40,7 @@ public sealed class StatusView(Func<NodeId, string> nameOf, string version, Func
             OutReason = status.Out ?? "",
             FirstStartWaits = status.FirstStartWaits ?? "",
             Etcd = status.Store is { } store ? new V1.EtcdView { Problem = store.Problem ?? "" } : null,
-            Health = new V1.HealthView { Problems = { HealthPicture.Of(status).Select(Problem) } },
+            Health = new V1.HealthView { Problems = { HealthViewBuilder.Of(status).Select(Problem) } },
             Agents = NodeMessages.Agents(status),
             Coverage = Coverage.Of(status),
             Conditions = { ConditionMessages.Groups(status) },
@@ -44,9 +48,9 @@ public sealed class StatusView(Func<NodeId, string> nameOf, string version, Func
             MuteCount = (uint)mutes.Count,
             FeatureLevel = new V1.FeatureLevelView
             {
-                Level = (uint)status.Book.FeatureLevel,
+                Level = (uint)status.State.FeatureLevel,
                 Supported = (uint)status.Features.Supported,
-                HeldBackByNodeNames = { status.Features.HeldBackBy(status.Book.FeatureLevel).Select(Name) },
+                HeldBackByNodeNames = { status.Features.HeldBackBy(status.State.FeatureLevel).Select(Name) },
             },
         };
         if (status.Master is { } master)
@@ -54,7 +58,7 @@ public sealed class StatusView(Func<NodeId, string> nameOf, string version, Func
             view.Master.Node = (uint)master.Value;
         }
 
-        if (status.Store is null && status.Book.Group is { Newest: { } newest, Change: { } change })
+        if (status.Store is null && status.State.Group is { Newest: { } newest, Change: { } change })
         {
             view.Group = new V1.GroupView
             {
@@ -75,9 +79,9 @@ public sealed class StatusView(Func<NodeId, string> nameOf, string version, Func
             view.AgeMs = Ms(age);
         }
 
-        view.Members.AddRange(status.Map.Topology.Nodes.Select(node => Member(status, node)));
+        view.Members.AddRange(status.TopologyStatus.Topology.Nodes.Select(node => Member(status, node)));
         view.Links.AddRange(status.Links.Select(Link));
-        view.Handlers.AddRange(status.Book.Handlers.Values.Select(known => Handler(status, known.Handler)));
+        view.Handlers.AddRange(status.State.Handlers.Values.Select(known => Handler(status, known.Handler)));
         return view;
     }
 
@@ -89,8 +93,8 @@ public sealed class StatusView(Func<NodeId, string> nameOf, string version, Func
             Id = (ulong)incident.Id.Index.Value,
             Victim = (uint)incident.Victim.Value,
             VictimNodeName = Name(incident.Victim),
-            Life = Of(incident.Life),
-            Claim = (uint)incident.Claim,
+            Life = Of(incident.Boot),
+            Claim = (uint)incident.SurvivedIncidents,
             Kind = (V1.EventKind)incident.Kind,
             State = incident.IsOpen ? V1.IncidentState.Open : V1.IncidentState.Closed,
             CloseReason = (V1.CloseReason)(incident.Closed ?? 0),
@@ -140,16 +144,16 @@ public sealed class StatusView(Func<NodeId, string> nameOf, string version, Func
         view.Releases.AddRange(incident.Releases.Select(Release));
         view.Notices.AddRange(
             incident
-                .Notices.GroupBy(notice => (notice.Channel, notice.Moment))
+                .Notifications.GroupBy(notification => (notification.Channel, notification.Moment))
                 .Select(group => group.Last())
-                .Select(notice => new V1.NoticeView
+                .Select(notification => new V1.NoticeView
                 {
-                    Channel = notice.Channel,
-                    Moment = (V1.NoticeMoment)notice.Moment,
-                    Stage = (V1.NoticeStage)notice.Stage,
-                    Attempt = (uint)notice.Attempt,
-                    ByNodeName = Name(notice.By),
-                    Detail = notice.Detail,
+                    Channel = notification.Channel,
+                    Moment = (V1.NoticeMoment)notification.Moment,
+                    Stage = (V1.NoticeStage)notification.Stage,
+                    Attempt = (uint)notification.Attempt,
+                    ByNodeName = Name(notification.By),
+                    Detail = notification.Detail,
                 })
         );
         view.Silence = incident.Silence is { } silence ? Silence(silence) : null;
@@ -181,16 +185,16 @@ public sealed class StatusView(Func<NodeId, string> nameOf, string version, Func
     {
         var view = new V1.SilenceView { LogIndex = (ulong)silence.Index.Value };
         view.AskedNodeNames.AddRange(silence.Asked.Select(Name));
-        foreach (var sight in silence.Sights)
+        foreach (var contact in silence.Contacts)
         {
             var one = new V1.SightView
             {
-                By = (uint)sight.By.Value,
-                ByNodeName = Name(sight.By),
-                Die = (uint)sight.Die.Value,
-                Refused = sight.Refused,
+                By = (uint)contact.By.Value,
+                ByNodeName = Name(contact.By),
+                Die = (uint)contact.Die.Value,
+                Refused = contact.Refused,
             };
-            if (sight.AgoMs is { } agoMs)
+            if (contact.AgoMs is { } agoMs)
             {
                 one.AgoMs = (ulong)agoMs;
             }
@@ -203,15 +207,15 @@ public sealed class StatusView(Func<NodeId, string> nameOf, string version, Func
 
     private V1.MemberView Member(NodeStatus status, TopologyNode node)
     {
-        var reporting = PanicReportingPicture.Of(status, node.Id);
+        var reporting = PanicReportingViewBuilder.Of(status, node.Id);
         var member = new V1.MemberView
         {
             Node = (uint)node.Id.Value,
             NodeName = node.Name,
-            Health = (V1.Health)((int)status.Health[status.Map.Topology.Nodes.IndexOf(node)] + 1),
+            Health = (V1.Health)((int)status.Health[status.TopologyStatus.Topology.Nodes.IndexOf(node)] + 1),
             Voter = status.Voters.Any(voter => voter.Node == node.Id),
             DataReplaced = status.VotersWithReplacedData.Contains(node.Id),
-            Draining = status.Book.Group.IsStopping(node.Id),
+            Draining = status.State.Group.IsStopping(node.Id),
             PanicReporting = new V1.PanicReportingView
             {
                 State = (V1.PanicReportingState)status.PanicReporting.Of(node.Id),
@@ -227,11 +231,11 @@ public sealed class StatusView(Func<NodeId, string> nameOf, string version, Func
 
         if (node.Id == status.Node)
         {
-            member.MapVersion = (ulong)status.Map.Version;
+            member.MapVersion = (ulong)status.TopologyStatus.Version;
             member.Version = version;
         }
 
-        foreach (var heard in status.Map.Peers)
+        foreach (var heard in status.TopologyStatus.Peers)
         {
             if (heard.Node == node.Id)
             {
@@ -252,13 +256,13 @@ public sealed class StatusView(Func<NodeId, string> nameOf, string version, Func
             }
         }
 
-        if (status.Book.Lives.TryGetValue(node.Id, out var lives))
+        if (status.State.NodeBoots.TryGetValue(node.Id, out var boots))
         {
-            member.Life = Of(lives.Current);
+            member.Life = Of(boots.Current);
         }
 
         member.State = (V1.NodeState)status.StateOf(node.Id);
-        if (status.Book.OpenFatal(node.Id) is { } open)
+        if (status.State.OpenFatal(node.Id) is { } open)
         {
             member.OpenIncident = (ulong)open.Id.Index.Value;
         }
@@ -287,7 +291,7 @@ public sealed class StatusView(Func<NodeId, string> nameOf, string version, Func
             Condition = link.Refusal.Length > 0 ? V1.LinkCondition.Refused : (V1.LinkCondition)((int)link.State + 1),
             Reason = link.Refusal,
             LossPermille = (uint)link.LossPermille,
-            Wire = tellWire?.Invoke(link.Link) ?? "",
+            Wire = describeTransport?.Invoke(link.Link) ?? "",
         };
         if (link.RoundTrip is { } trip)
         {
@@ -327,29 +331,29 @@ public sealed class StatusView(Func<NodeId, string> nameOf, string version, Func
         return view;
     }
 
-    private V1.ReportView Report(Protocol.Evidence evidence)
+    private V1.ReportView Report(Protocol.RecordedReport recorded)
     {
-        var words = evidence.Words;
+        var report = recorded.Report;
         var view = new V1.ReportView
         {
-            Witness = (uint)words.Id.Witness.Value,
-            WitnessNodeName = Name(words.Id.Witness),
-            Kind = (V1.EventKind)words.Kind,
-            Door = (V1.ReportDoor)words.Id.Door,
-            AgeMs = (ulong)evidence.AgeMs,
-            LogIndex = (ulong)evidence.Index.Value,
+            Witness = (uint)report.Id.Witness.Value,
+            WitnessNodeName = Name(report.Id.Witness),
+            Kind = (V1.EventKind)report.Kind,
+            Door = (V1.ReportDoor)report.Id.Origin,
+            AgeMs = (ulong)recorded.AgeMs,
+            LogIndex = (ulong)recorded.Index.Value,
         };
-        if (evidence.LeftMs is { } left)
+        if (recorded.LeftMs is { } left)
         {
             view.LeftMs = (ulong)left;
         }
 
-        if (words.WindowMs is { } window)
+        if (report.WindowMs is { } window)
         {
             view.WindowMs = (ulong)window;
         }
 
-        DetailView.Write(words.Detail, view);
+        DetailView.Write(report.Detail, view);
         return view;
     }
 
@@ -372,11 +376,11 @@ public sealed class StatusView(Func<NodeId, string> nameOf, string version, Func
         return view;
     }
 
-    public static V1.LifeView Of(Life life) =>
+    public static V1.LifeView Of(BootIdentity boot) =>
         new()
         {
-            Boot = life.Boot == default ? "" : life.Boot.Value.ToString("x32", CultureInfo.InvariantCulture),
-            Tag = (uint)life.Tag,
+            Boot = boot.Id == default ? "" : boot.Id.Value.ToString("x32", CultureInfo.InvariantCulture),
+            Tag = (uint)boot.Counter,
         };
 
     private static ulong Ms(TimeSpan span) => (ulong)Math.Max(0, span.TotalMilliseconds);

@@ -29,8 +29,8 @@ public static class TriageView
                 (_, true) => V1.IssueState.Fixed,
                 _ => V1.IssueState.Known,
             },
-            By = issue.Warrant.By,
-            UnixMs = (ulong)issue.Warrant.UnixMs,
+            By = issue.Audit.By,
+            UnixMs = (ulong)issue.Audit.UnixMs,
             Order = (ulong)issue.Index.Value,
         };
 

@@ -9,8 +9,8 @@ public partial class BoundaryTests
     public void Namespace_BeginsWithItsProjectsName()
     {
         var declared = (
-            from file in House.Files("src", "*.cs")
-            from Match match in Namespace().Matches(House.Read(file))
+            from file in Repository.Files("src", "*.cs")
+            from Match match in Namespace().Matches(Repository.Read(file))
             select (File: file, Name: match.Groups[1].Value)
         ).ToList();
 
@@ -25,18 +25,18 @@ public partial class BoundaryTests
     {
         string[] folders = ["tests", "bench", "tools"];
         var allowed = folders
-            .SelectMany(folder => House.Files(folder, "*.csproj"))
+            .SelectMany(folder => Repository.Files(folder, "*.csproj"))
             .Select(Path.GetFileNameWithoutExtension);
-        var named = House
+        var named = Repository
             .Files("src", "*.csproj")
-            .SelectMany(project => House.Items(project, "InternalsVisibleTo"))
+            .SelectMany(project => Repository.Items(project, "InternalsVisibleTo"))
             .ToList();
 
         named.ShouldNotBeEmpty();
         named.Except(allowed).ShouldBeEmpty("make the type public instead");
-        House
+        Repository
             .Files("src", "*.cs")
-            .Where(file => House.Read(file).Contains("InternalsVisibleTo", StringComparison.Ordinal))
+            .Where(file => Repository.Read(file).Contains("InternalsVisibleTo", StringComparison.Ordinal))
             .ShouldBeEmpty();
     }
 

@@ -19,12 +19,12 @@ public partial class CommitTests
             .ShouldBeEmpty("use CommitPolicy and CommitResult.Status");
 
     private static IEnumerable<string> Matching(Regex pattern, params string[] allowed) =>
-        House
+        Repository
             .Files("src", "*.cs")
             .Where(file => !allowed.Any(folder => file.StartsWith(folder, StringComparison.Ordinal)))
-            .Where(file => pattern.IsMatch(House.Read(file)));
+            .Where(file => pattern.IsMatch(Repository.Read(file)));
 
-    [GeneratedRegex(@"\bWishDesk\b|\bInput\.Asked\b")]
+    [GeneratedRegex(@"\bProposalRegistry\b|\bInput\.Asked\b")]
     private static partial Regex RawRequest();
 
     [GeneratedRegex(

@@ -2,14 +2,14 @@ using System.Text.RegularExpressions;
 
 namespace ClusterRas.Architecture.Tests;
 
-/// <summary>References into the manual. <see cref="HouseTests"/> checks that linked files exist.</summary>
+/// <summary>References into the manual. <see cref="ArchitectureTests"/> checks that linked files exist.</summary>
 public partial class ManualTests
 {
     [Fact]
     public void Anchors_MatchAHeading()
     {
         var links = (
-            from file in House.Files(".", "*.md")
+            from file in Repository.Files(".", "*.md")
             from Match link in AnchorLink().Matches(Prose(file))
             let path = link.Groups[1].Value
             select (
@@ -27,10 +27,10 @@ public partial class ManualTests
     public void PagesNamedInSource_Exist()
     {
         var missing =
-            from file in House.Files("src", "*.cs")
-            from Match page in PagePath().Matches(House.Read(file))
+            from file in Repository.Files("src", "*.cs")
+            from Match page in PagePath().Matches(Repository.Read(file))
             where
-                !File.Exists(Path.Combine(House.Root, page.Groups[1].Value))
+                !File.Exists(Path.Combine(Repository.Root, page.Groups[1].Value))
                 || (page.Groups[2].Success && !Anchors(page.Groups[1].Value).Contains(page.Groups[2].Value))
             select $"{file}: {page.Value}";
 
@@ -41,13 +41,13 @@ public partial class ManualTests
     public void HealthPage_ListsExactlyTheProblemCodes()
     {
         var raised =
-            from file in House.Files("src", "*.cs")
-            let source = House.Read(file)
+            from file in Repository.Files("src", "*.cs")
+            let source = Repository.Read(file)
             where source.Contains("HealthProblem", StringComparison.Ordinal)
             from Match call in ProblemCall().Matches(source)
             select call.Groups[1].Value;
         var listed =
-            from Match row in ProblemRow().Matches(House.Read("docs/reference/health.md"))
+            from Match row in ProblemRow().Matches(Repository.Read("docs/reference/health.md"))
             from Capture code in row.Groups[1].Captures
             select code.Value;
 
@@ -58,7 +58,7 @@ public partial class ManualTests
     public void OnCallPage_ListsExactlyTheAlertRules()
     {
         static IEnumerable<string> Alerts(string file) =>
-            AlertName().Matches(House.Read(file)).Select(name => name.Value).Distinct();
+            AlertName().Matches(Repository.Read(file)).Select(name => name.Value).Distinct();
 
         Alerts("docs/guides/on-call.md")
             .ShouldBe(Alerts("deploy/prometheus/alerts.yml").Append("ClusterRasIncident"), ignoreOrder: true);
@@ -67,9 +67,9 @@ public partial class ManualTests
     [Fact]
     public void Index_LinksToEveryPage()
     {
-        var index = House.Read("docs/README.md");
+        var index = Repository.Read("docs/README.md");
 
-        House
+        Repository
             .Files("docs", "*.md")
             .Select(file => Path.GetRelativePath("docs", file))
             .Where(page => page.Count(character => character == '/') == 1)
@@ -86,7 +86,7 @@ public partial class ManualTests
     [GeneratedRegex(@"(?m)^\|(?: `([a-z0-9_]+)`,?)+ \| (?:critical|warning|unknown)")]
     private static partial Regex ProblemRow();
 
-    private static string Prose(string file) => CodeBlock().Replace(House.Read(file), "");
+    private static string Prose(string file) => CodeBlock().Replace(Repository.Read(file), "");
 
     private static IEnumerable<string> Anchors(string file) =>
         Heading()

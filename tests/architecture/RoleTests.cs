@@ -15,7 +15,7 @@ public class RoleTests
         reached.ShouldContain("Wire", "indirect references count too");
         reached.Intersect(MembersOnly).ShouldBeEmpty();
         reached
-            .SelectMany(project => House.Items(FileOf(project), "PackageReference"))
+            .SelectMany(project => Repository.Items(FileOf(project), "PackageReference"))
             .Where(package =>
                 package.Contains("sqlite", StringComparison.OrdinalIgnoreCase)
                 || package.EndsWith("JwtBearer", StringComparison.Ordinal)
@@ -34,16 +34,19 @@ public class RoleTests
     [Fact]
     public void Agent_ImplementsAllOfItsInterfaces()
     {
-        var files = House.Files("src/Agent", "*.cs").ToList();
+        var files = Repository.Files("src/Agent", "*.cs").ToList();
 
         files.ShouldNotBeEmpty();
         files
-            .Where(file => House.Read(file).Contains(nameof(NotSupportedException), StringComparison.Ordinal))
+            .Where(file => Repository.Read(file).Contains(nameof(NotSupportedException), StringComparison.Ordinal))
             .ShouldBeEmpty("give local code an interface with only what an agent can do");
     }
 
     private static HashSet<string> Reachable(string project) =>
-        [project, .. House.Items(FileOf(project), "ProjectReference").Select(House.RoomOf).SelectMany(Reachable)];
+        [
+            project,
+            .. Repository.Items(FileOf(project), "ProjectReference").Select(Repository.ProjectOf).SelectMany(Reachable),
+        ];
 
     private static string FileOf(string project) => $"src/{project}/ClusterRas.{project}.csproj";
 }

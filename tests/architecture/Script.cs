@@ -62,9 +62,9 @@ internal sealed class Script : IDisposable
         }
 
         Directory.CreateDirectory(In("tree", ".ci"));
-        File.Copy(Path.Combine(House.Root, "x"), In("tree", "x"));
-        File.Copy(Path.Combine(House.Root, ".ci/run"), In("tree", ".ci", "run"));
-        File.Copy(Path.Combine(House.Root, ".ci/report.awk"), In("tree", ".ci", "report.awk"));
+        File.Copy(Path.Combine(Repository.Root, "x"), In("tree", "x"));
+        File.Copy(Path.Combine(Repository.Root, ".ci/run"), In("tree", ".ci", "run"));
+        File.Copy(Path.Combine(Repository.Root, ".ci/report.awk"), In("tree", ".ci", "report.awk"));
         Write(In("tree", ".ci", "skips"), "# none");
     }
 

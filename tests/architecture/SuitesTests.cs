@@ -11,7 +11,7 @@ public sealed partial class SuitesTests : IDisposable
 
     public SuitesTests()
     {
-        script.AddScript("tests/suites.sh", House.Read("tests/suites.sh"));
+        script.AddScript("tests/suites.sh", Repository.Read("tests/suites.sh"));
         script.AddScript("tests/suites.txt", "one ./suite one\ntwo ./suite two\nthree ./suite three");
         script.AddScript("suite", "echo \"output of $1\"; eval \"${!1:-true}\"");
     }
@@ -21,8 +21,11 @@ public sealed partial class SuitesTests : IDisposable
     [Fact]
     public void List_HasEveryEndToEndSuiteInFull()
     {
-        var suites = EndToEnd().Matches(House.Read("tests/e2e/run")).Select(match => match.Groups[1].Value).ToList();
-        var commands = File.ReadLines(Path.Combine(House.Root, "tests/suites.txt"))
+        var suites = EndToEnd()
+            .Matches(Repository.Read("tests/e2e/run"))
+            .Select(match => match.Groups[1].Value)
+            .ToList();
+        var commands = File.ReadLines(Path.Combine(Repository.Root, "tests/suites.txt"))
             .Where(line => !line.StartsWith('#'))
             .Select(line => line.Split(' ', 2, StringSplitOptions.TrimEntries)[1])
             .ToList();
@@ -30,7 +33,7 @@ public sealed partial class SuitesTests : IDisposable
         suites.ShouldContain("panic");
         suites.Select(suite => $"./x e2e {suite}").Except(commands).ShouldBeEmpty();
         commands
-            .Select(command => Path.Combine(House.Root, command.Split(' ')[0]))
+            .Select(command => Path.Combine(Repository.Root, command.Split(' ')[0]))
             .ShouldAllBe(program => File.Exists(program));
     }
 

@@ -8,7 +8,7 @@ public class UnitTests
     [InlineData("rasd-agent.service")]
     public void Unit_HidesNothingFromAHealthCheck(string unit)
     {
-        var text = House.Read($"deploy/systemd/{unit}");
+        var text = Repository.Read($"deploy/systemd/{unit}");
 
         text.ShouldContain("[Service]");
         text.ShouldNotMatch("(?m)^(Protect|Private|Restrict|ReadOnly|Inaccessible|NoNewPriv|SystemCallArch)");

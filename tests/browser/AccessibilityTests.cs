@@ -4,7 +4,7 @@ using Microsoft.Playwright;
 namespace ClusterRas.Browser.Tests;
 
 /// <summary>Whoever cannot use a mouse, or see colours, or see at all, or has a phone only.</summary>
-public sealed class AccessibilityTests(Browser browser) : PageBed(browser)
+public sealed class AccessibilityTests(Browser browser) : PageFixture(browser)
 {
     [Fact(Explicit = IsLong)]
     public async Task EveryPage_InBothThemes_HasNothingThatAxeFindsWrong_AndFitsAPhone()

@@ -4,7 +4,7 @@ using Microsoft.Playwright;
 
 namespace ClusterRas.Browser.Tests;
 
-public sealed class ActionTests(Browser browser) : PageBed(browser)
+public sealed class ActionTests(Browser browser) : PageFixture(browser)
 {
     private const string Window = """{"hosts": "n1", "why": "test", "for": "5m"}""";
 

@@ -4,7 +4,7 @@ using Microsoft.Playwright;
 
 namespace ClusterRas.Browser.Tests;
 
-public sealed class ArchivePageTests(Browser browser) : PageBed(browser)
+public sealed class ArchivePageTests(Browser browser) : PageFixture(browser)
 {
     [Fact]
     public async Task IncidentsAndActionsThatTheCoreHasDropped_AreReached()

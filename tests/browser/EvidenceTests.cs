@@ -3,7 +3,7 @@ using Microsoft.Playwright;
 
 namespace ClusterRas.Browser.Tests;
 
-public sealed class EvidenceTests(Browser browser) : PageBed(browser)
+public sealed class EvidenceTests(Browser browser) : PageFixture(browser)
 {
     [Fact]
     public async Task AnOpenIncidentPage_GainsTheCauseAndTrace_AsText_AndLinksTheSameCrash()

@@ -5,7 +5,7 @@ using Microsoft.Playwright;
 namespace ClusterRas.Browser.Tests;
 
 /// <summary>Two real clusters on one etcd, seen through the console and rasctl.</summary>
-public sealed class FleetTests(Browser browser) : PageBed(browser)
+public sealed class FleetTests(Browser browser) : PageFixture(browser)
 {
     [Fact]
     public async Task TheFleet_ShowsSharedCrashes_AnInvalidSummary_AStoppedCluster_AndAnEtcdOutage()

@@ -4,7 +4,7 @@ using Microsoft.Playwright;
 namespace ClusterRas.Browser.Tests;
 
 /// <summary>Forms with long texts, on a phone, over a bad connection, and beside a colleague.</summary>
-public sealed class FormTests(Browser browser) : PageBed(browser)
+public sealed class FormTests(Browser browser) : PageFixture(browser)
 {
     private TlsFiles files = null!;
 

@@ -17,7 +17,7 @@ public sealed class HeatMapTests(Browser browser, ITestOutputHelper output) : IC
     public async Task Coverage_CountsTheNodesThatAreOffOrHaveNeverJoined()
     {
         Assert.SkipWhen(browser.Absence is not null, browser.Absence ?? "");
-        var (site, anna) = (new KnownSite(80), new Protocol.Warrant("anna", "", 1));
+        var (site, anna) = (new KnownSite(80), new Protocol.AuditDetails("anna", "", 1));
         var declared = Enumerable
             .Range(81, 40)
             .Select(at => new Protocol.DeclaredNode($"cn{at}", [], [new("rack", "r3")]));
@@ -27,7 +27,7 @@ public sealed class HeatMapTests(Browser browser, ITestOutputHelper output) : IC
         site.Known.Open(
             number,
             kind,
-            Known.Word(1, number, kind, detail: new Protocol.EventDetail.Text("kernel: poweroff"))
+            Known.Report(1, number, kind, detail: new Protocol.EventDetail.Text("kernel: poweroff"))
         );
         site.Missed[1] = Protocol.AgentState.Unreachable;
         await using var console = ConsoleOf(site);

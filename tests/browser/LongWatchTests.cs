@@ -5,7 +5,7 @@ using ClusterRas.Sentry;
 namespace ClusterRas.Browser.Tests;
 
 /// <summary>A tab that nobody closes.</summary>
-public sealed class LongWatchTests(Browser browser, ITestOutputHelper output) : PageBed(browser)
+public sealed class LongWatchTests(Browser browser, ITestOutputHelper output) : PageFixture(browser)
 {
     /// <summary>The five parts of the stream, each a hundred times a second.</summary>
     private const long EventsPerMinute = 5 * 100 * 60;

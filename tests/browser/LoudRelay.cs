@@ -10,7 +10,7 @@ internal sealed class LoudRelay : IAsyncDisposable
     /// <summary>A node tells its age once a second, and a changed part at most as often in good order.</summary>
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(10);
 
-    private readonly HttpListener door = new();
+    private readonly HttpListener endpoint = new();
     private readonly HttpClient http = new() { Timeout = Timeout.InfiniteTimeSpan };
     private readonly CancellationTokenSource stop = new();
     private readonly Uri node;
@@ -22,8 +22,8 @@ internal sealed class LoudRelay : IAsyncDisposable
     {
         this.node = new Uri(node);
         Address = $"http://{Ports.NextLoopback()}/";
-        door.Prefixes.Add(Address);
-        door.Start();
+        endpoint.Prefixes.Add(Address);
+        endpoint.Start();
         serving = ServeAsync();
     }
 
@@ -35,7 +35,7 @@ internal sealed class LoudRelay : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await stop.CancelAsync();
-        door.Close();
+        endpoint.Close();
         await serving;
         http.Dispose();
         stop.Dispose();
@@ -48,7 +48,7 @@ internal sealed class LoudRelay : IAsyncDisposable
         {
             while (true)
             {
-                open.Add(AnswerAsync(await door.GetContextAsync()));
+                open.Add(AnswerAsync(await endpoint.GetContextAsync()));
             }
         }
         catch (Exception e) when (e is HttpListenerException or ObjectDisposedException)

@@ -7,7 +7,7 @@ using Microsoft.Playwright;
 namespace ClusterRas.Browser.Tests;
 
 /// <summary>A tab that is open while more happens than anybody can read.</summary>
-public sealed class ManyIncidentsTests(Browser browser, ITestOutputHelper output) : PageBed(browser)
+public sealed class ManyIncidentsTests(Browser browser, ITestOutputHelper output) : PageFixture(browser)
 {
     private const int RowsAtOnce = 50;
     private const int Updates = 1000;

@@ -6,7 +6,7 @@ using Microsoft.Playwright;
 namespace ClusterRas.Browser.Tests;
 
 /// <summary>The overview and the node pages, on three servers, the real agent c1, and cn1 to cn20 in maintenance.</summary>
-public sealed class NodePagesTests(Browser browser) : PageBed(browser)
+public sealed class NodePagesTests(Browser browser) : PageFixture(browser)
 {
     private const string Rows =
         "() => [...document.querySelectorAll('tbody tr')].map((row) => `${row.cells[0].textContent} ${row.cells[2].textContent.slice(2)}`)";

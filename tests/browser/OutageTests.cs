@@ -4,7 +4,7 @@ using Microsoft.Playwright;
 namespace ClusterRas.Browser.Tests;
 
 /// <summary>One tab, while its cluster loses one server after another.</summary>
-public sealed class OutageTests(Browser browser) : PageBed(browser)
+public sealed class OutageTests(Browser browser) : PageFixture(browser)
 {
     private static readonly string[] Titles =
     [

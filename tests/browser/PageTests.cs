@@ -7,7 +7,7 @@ using Microsoft.Playwright;
 namespace ClusterRas.Browser.Tests;
 
 /// <summary>The page in a real browser, over real daemons, from device records.</summary>
-public sealed class PageTests(Browser browser) : PageBed(browser)
+public sealed class PageTests(Browser browser) : PageFixture(browser)
 {
     [Fact]
     public async Task Panic_AppearsWithoutReload_WithinTwoSeconds_AndTellsItsStory()

@@ -3,7 +3,7 @@ using ClusterRas.Daemon.Tests;
 
 namespace ClusterRas.Browser.Tests;
 
-public sealed class ProxyTests(Browser browser) : PageBed(browser)
+public sealed class ProxyTests(Browser browser) : PageFixture(browser)
 {
     [Fact]
     public async Task DocumentedNginxSite_StreamsAndFailsOver_WithoutLeavingItsPath()

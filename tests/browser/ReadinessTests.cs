@@ -1,6 +1,6 @@
 namespace ClusterRas.Browser.Tests;
 
-public sealed class ReadinessTests(Browser browser) : PageBed(browser)
+public sealed class ReadinessTests(Browser browser) : PageFixture(browser)
 {
     [Fact]
     public async Task ThePage_GroupsFindings_KeepsTextAsText_AndShowsADeadNodeAsUnknown()

@@ -4,7 +4,7 @@ using Microsoft.Playwright;
 namespace ClusterRas.Browser.Tests;
 
 /// <summary>The Incidents, Audit and Trends pages, on one cluster that loses its servers one by one.</summary>
-public sealed class RecordPagesTests(Browser browser) : PageBed(browser)
+public sealed class RecordPagesTests(Browser browser) : PageFixture(browser)
 {
     [Fact]
     public async Task PagesLeadToTheirSubject_FollowAFailover_AndShowThePendingReportWithoutAQuorum()

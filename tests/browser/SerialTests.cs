@@ -1,6 +1,6 @@
 namespace ClusterRas.Browser.Tests;
 
-public sealed class SerialTests(Browser browser) : PageBed(browser)
+public sealed class SerialTests(Browser browser) : PageFixture(browser)
 {
     [Fact]
     public async Task AnotherNodesConsole_IsLive_StaysText_AndSaysWhenItIsStale()

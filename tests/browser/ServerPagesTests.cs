@@ -4,7 +4,7 @@ using Microsoft.Playwright;
 namespace ClusterRas.Browser.Tests;
 
 /// <summary>Topology, Elections and Links follow what happens to the servers.</summary>
-public sealed class ServerPagesTests(Browser browser) : PageBed(browser)
+public sealed class ServerPagesTests(Browser browser) : PageFixture(browser)
 {
     [Fact]
     public async Task Pages_SayOutdatedAndDrained_AndTheSelectedLinkFollowsItsState()

@@ -4,7 +4,7 @@ using Microsoft.Playwright;
 
 namespace ClusterRas.Browser.Tests;
 
-public sealed class SessionTests(Browser browser) : PageBed(browser)
+public sealed class SessionTests(Browser browser) : PageFixture(browser)
 {
     [Fact]
     public async Task SignedInPage_FailsOverToAnotherNode()

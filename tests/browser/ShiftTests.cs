@@ -6,7 +6,7 @@ using Microsoft.Playwright;
 namespace ClusterRas.Browser.Tests;
 
 /// <summary>An operator with many tabs and a colleague, on one cluster.</summary>
-public sealed partial class ShiftTests(Browser browser) : PageBed(browser)
+public sealed partial class ShiftTests(Browser browser) : PageFixture(browser)
 {
     private TlsFiles files = null!;
 

@@ -38,9 +38,9 @@ internal sealed class SimulatedApi(Protocol.NodeStatus status)
             Incidents =
             {
                 status
-                    .Book.NewestFirst()
+                    .State.NewestFirst()
                     .Where(one => areOpen && one.IsOpen)
-                    .Select(one => view.Of(one, status.Book.KnownIssues)),
+                    .Select(one => view.Of(one, status.State.KnownIssues)),
             },
         };
 }

@@ -7,7 +7,7 @@ using Microsoft.Playwright;
 namespace ClusterRas.Browser.Tests;
 
 /// <summary>The recipe of the manual, with real oauth2-proxy, nginx and oidc-provider. <c>tests/sso/run</c> installs and runs it.</summary>
-public sealed class SingleSignOnTests(Browser browser) : PageBed(browser)
+public sealed class SingleSignOnTests(Browser browser) : PageFixture(browser)
 {
     private static readonly string Tools = Path.GetFullPath("../../../sso", AppContext.BaseDirectory);
     private static readonly string Proxy = Path.Combine(Tools, "conda/bin/oauth2-proxy");

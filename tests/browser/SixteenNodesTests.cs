@@ -4,7 +4,7 @@ namespace ClusterRas.Browser.Tests;
 
 /// <summary>The whole size: sixteen daemons with two DIEs, healthy, then degraded, then burning.</summary>
 /// <remarks>With <c>CLUSTERRAS_SHOTS</c> set to a folder it leaves pictures of every page there, for eyes.</remarks>
-public sealed class SixteenNodesTests(Browser browser) : PageBed(browser)
+public sealed class SixteenNodesTests(Browser browser) : PageFixture(browser)
 {
     private const int Nodes = 16;
 

@@ -6,7 +6,7 @@ using Microsoft.Playwright;
 namespace ClusterRas.Browser.Tests;
 
 /// <summary>The Trends and node pages.</summary>
-public sealed class TrendsTests(Browser browser, ITestOutputHelper output) : PageBed(browser)
+public sealed class TrendsTests(Browser browser, ITestOutputHelper output) : PageFixture(browser)
 {
     [Fact]
     public async Task SyntheticHistory_LeadsToTheBadKernelInOneClick_AndToTheBadMachineInTwo()

@@ -7,10 +7,10 @@ internal sealed class Cast
 {
     private readonly Dictionary<Actor, Machine> parts = [];
 
-    private Cast(Picture picture) => Picture = picture;
+    private Cast(ObservedStatus observedStatus) => ObservedStatus = observedStatus;
 
     /// <summary>The cluster as the master showed it when the trial began.</summary>
-    public Picture Picture { get; }
+    public ObservedStatus ObservedStatus { get; }
 
     /// <summary>All who die, the victim first.</summary>
     public IReadOnlyList<Machine> Victims { get; private init; } = [];
@@ -20,12 +20,12 @@ internal sealed class Cast
     /// <summary>Draws; null: too few are fit, or a voter is not.</summary>
     /// <param name="dying">How many die at once.</param>
     /// <param name="isApart">The master is told nothing.</param>
-    public static Cast? Draw(Fleet fleet, Picture picture, int dying, bool isApart, Prng prng)
+    public static Cast? Draw(Fleet fleet, ObservedStatus observedStatus, int dying, bool isApart, Prng prng)
     {
-        var fit = fleet.Machines.Where(picture.IsFit).ToList();
-        var voters = picture.Voters;
+        var fit = fleet.Machines.Where(observedStatus.IsFit).ToList();
+        var voters = observedStatus.Voters;
         if (
-            picture.Master is not { } master
+            observedStatus.Master is not { } master
             || fit.Count < dying + 5
             || voters.Any(v => !fit.Contains(fleet[v]))
             || (fleet.Etcd is null && voters.Count < 5)
@@ -49,7 +49,7 @@ internal sealed class Cast
         }
 
         var rest = free.Except(victims).ToList();
-        var cast = new Cast(picture) { Victims = victims };
+        var cast = new Cast(observedStatus) { Victims = victims };
         cast.parts[Actor.Master] = fleet[master];
         cast.parts[Actor.Victim] = victims[0];
         cast.parts[Actor.Witness] = rest[0];

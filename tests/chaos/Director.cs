@@ -30,8 +30,8 @@ internal sealed class Director(
     private const double ShareOfReplays = 0.3;
 
     private readonly long startedAt = Stopwatch.GetTimestamp();
-    private readonly HashSet<LifeName> panics = [];
-    private readonly HashSet<LifeName> falselySilent = [];
+    private readonly HashSet<BootName> panics = [];
+    private readonly HashSet<BootName> falselySilent = [];
 
     /// <summary>What was played so far.</summary>
     public List<ScenarioResult> Results { get; } = [];
@@ -57,7 +57,7 @@ internal sealed class Director(
         }
 
         var took = await fleet.SettleAsync(StartWithin, stop)
-            ?? throw new BedFailedException(
+            ?? throw new FixtureFailedException(
                 $"no cluster within {StartWithin.TotalSeconds:0} s: {await fleet.TroubleAsync(stop)}"
             );
         Say($"16 rasd in 16 namespaces agree, {took.TotalSeconds:0.0} s after all answered");
@@ -77,7 +77,7 @@ internal sealed class Director(
             var trial = await runner.PlayAsync(scenario, number, new Prng(Mix(scenario.Name, number)));
             result.Trials.Add(trial);
             result.Findings.AddRange(trial.Findings);
-            panics.UnionWith(trial.Words.Select(w => w.Victim));
+            panics.UnionWith(trial.Reports.Select(w => w.Victim));
             Say(LineOf(trial));
             trial.Findings.ForEach(f => Say($"    NOT AS PROMISED {f}"));
             trial.Excused.ForEach(f => Say($"    late, but the machine stood still for {Ms(trial.MachinePause)}: {f}"));
@@ -133,8 +133,8 @@ internal sealed class Director(
 
             // All else that this trial shows counts as in any other.
             Results[^1].Findings.AddRange(trial.Findings);
-            panics.UnionWith(trial.Words.Select(w => w.Victim));
-            _ = await @switch.MendAsync(null);
+            panics.UnionWith(trial.Reports.Select(w => w.Victim));
+            _ = await @switch.RepairAsync(null);
             if (await fleet.SettleAsync(StartWithin, stop) is null)
             {
                 Results[^1].Findings.Add(new("L3", $"the cluster does not agree: {await fleet.TroubleAsync(stop)}"));
@@ -145,7 +145,7 @@ internal sealed class Director(
     private void TamperAndLook(string kind)
     {
         var plant = Plant.Do(kind, fleet.Machines, panics, new Prng(options.Seed));
-        Say($"--- planted: {kind}, the panic of {plant.Life}, in the ledger of {plant.Machine.Name}");
+        Say($"--- planted: {kind}, the panic of {plant.Boot}, in the ledger of {plant.Machine.Name}");
         PlantFindings = fleet.JudgeLedgers(panics).Findings;
         PlantSeen = plant.IsReportedBy(PlantFindings);
     }
@@ -187,13 +187,13 @@ internal sealed class Director(
         var known = Results.SelectMany(r => r.Findings).ToHashSet();
         result.Findings.AddRange(verdict.Findings.Where(f => !known.Contains(f)));
         (result.Lost, result.Doubled) = (verdict.Lost, verdict.Doubled);
-        result.Lost += result.Trials.SelectMany(t => t.Words).Count(w => w.Ack is null);
-        foreach (var life in verdict.FalselySilent.Where(falselySilent.Add))
+        result.Lost += result.Trials.SelectMany(t => t.Reports).Count(w => w.Ack is null);
+        foreach (var boot in verdict.FalselySilent.Where(falselySilent.Add))
         {
             result.FalselySilent++;
             if (!result.Scenario.IsTroubled)
             {
-                result.Findings.Add(new("S9", $"{life} was declared silent, and nothing had silenced it"));
+                result.Findings.Add(new("S9", $"{boot} was declared silent, and nothing had silenced it"));
             }
         }
 
@@ -233,7 +233,7 @@ internal sealed class Director(
             {
                 var finding = new Finding(
                     "L2",
-                    $"trial {trial.Number}: {BedMap.NameOf(to)} had no heartbeat of {BedMap.NameOf(from)} on die{die} within {RelinkWithin.TotalSeconds:0} s of the mend"
+                    $"trial {trial.Number}: {FixtureTopology.NameOf(to)} had no heartbeat of {FixtureTopology.NameOf(from)} on die{die} within {RelinkWithin.TotalSeconds:0} s of the mend"
                 );
                 // The next trial begins while this one's links come back.
                 var isExcused = trial.MachinePause > PauseWatch.Borne || next.MachinePause > PauseWatch.Borne;
@@ -251,7 +251,7 @@ internal sealed class Director(
                 + $"{result.Lost} lost, {result.Doubled} doubled; false silences {result.FalselySilent}; acks {result.Acks}"
         );
         line += result.Relinks.Sorted.Count > 0 ? $"; relinked {result.Relinks}" : "";
-        line += result.Successions.Sorted.Count > 0 ? $"; new master {result.Successions}" : "";
+        line += result.Failovers.Sorted.Count > 0 ? $"; new master {result.Failovers}" : "";
         line += $"; pauses of the machine up to {Ms(result.Trials.Select(t => t.MachinePause).DefaultIfEmpty().Max())}";
         line += result.Excused > 0 ? $", so {result.Excused} late findings are excused" : "";
         return line + (result.Settlings.Sorted.Count > 0 ? $"; agreed again {result.Settlings}" : "");
@@ -261,7 +261,7 @@ internal sealed class Director(
     {
         var acks = string.Join(
             ", ",
-            trial.Words.Select(w =>
+            trial.Reports.Select(w =>
                 w.Witness.Name
                 + " "
                 + (w.Ack is { } ack ? Ms(ack.After) : "none")
@@ -274,7 +274,7 @@ internal sealed class Director(
                 : $"beat, cut {Since(trial.Cut.Done)}, panic {Since(trial.PanicAt)}, next due {Since(trial.NextDueAt)}; ";
         var relayed = string.Concat(trial.Relays.Select(relay => $"; relayed {relay}"));
         var more =
-            (trial.Succession is { } succession ? $"; new master {Ms(succession)}" : "")
+            (trial.Failover is { } failover ? $"; new master {Ms(failover)}" : "")
             + (trial.Settled is { } settled ? $"; agreed {Ms(settled)}" : "");
         return $"{trial.Number, 4}  {times}acks {acks}; dropped {trial.Dropped}{relayed}{more}; {trial.Cast}"
             + (trial.NotCounted.Length > 0 ? $"; DOES NOT COUNT: {trial.NotCounted}" : "");

@@ -9,14 +9,14 @@ internal sealed class Fleet : IDisposable
 {
     private static readonly TimeSpan StopWithin = TimeSpan.FromSeconds(20);
     private readonly Site site;
-    private readonly IReadOnlyList<NodeDoor> doors;
+    private readonly IReadOnlyList<NodeInjector> sources;
     private readonly Dictionary<int, int> boots = [];
 
-    private Fleet(Site site, Topology map, IReadOnlyList<Machine> machines)
+    private Fleet(Site site, Topology topology, IReadOnlyList<Machine> machines)
     {
         this.site = site;
         Machines = machines;
-        doors = [.. map.Nodes.Select(node => new NodeDoor(node))];
+        sources = [.. topology.Nodes.Select(node => new NodeInjector(node))];
     }
 
     /// <summary>As many as the incumbent has at most.</summary>
@@ -28,7 +28,7 @@ internal sealed class Fleet : IDisposable
     public EtcdCluster? Etcd { get; set; }
 
     /// <summary>Lives that were started so far.</summary>
-    public int Lives => boots.Values.Sum();
+    public int Boots => boots.Values.Sum();
 
     /// <summary>Each life's recording, and whose it is.</summary>
     public IReadOnlyList<(string Name, string Path)> Recordings =>
@@ -36,18 +36,18 @@ internal sealed class Fleet : IDisposable
             .. Machines.SelectMany(m =>
                 Enumerable
                     .Range(1, Etcd is null ? boots.GetValueOrDefault(m.Number) : 0)
-                    .Select(life => ($"{m.Name} life {life}", RecordingOf(m, life)))
+                    .Select(boot => ($"{m.Name} life {boot}", RecordingOf(m, boot)))
             ),
         ];
 
     /// <summary>Lives that we ended, paused or cut off, so that their silence is true.</summary>
-    public HashSet<LifeName> TrulySilent { get; } = [];
+    public HashSet<BootName> TrulySilent { get; } = [];
 
     /// <summary>Makes bed and machines.</summary>
     public static async Task<Fleet> OpenAsync(Site site, CancellationToken stop)
     {
-        var (map, machines) = await site.OpenAsync("chaos", NodeCount, stop);
-        return new Fleet(site, map, machines);
+        var (topology, machines) = await site.OpenAsync("chaos", NodeCount, stop);
+        return new Fleet(site, topology, machines);
     }
 
     public Machine this[int number] => Machines[number - 1];
@@ -55,17 +55,17 @@ internal sealed class Fleet : IDisposable
     /// <summary>Starts a life, with a recording of its own.</summary>
     public void Boot(Machine machine)
     {
-        var life = boots[machine.Number] = boots.GetValueOrDefault(machine.Number) + 1;
-        machine.MoreOptions = Etcd is null ? ["--record", RecordingOf(machine, life)] : ["--etcd", Etcd.Endpoints];
+        var boot = boots[machine.Number] = boots.GetValueOrDefault(machine.Number) + 1;
+        machine.MoreOptions = Etcd is null ? ["--record", RecordingOf(machine, boot)] : ["--etcd", Etcd.Endpoints];
         machine.Boot();
     }
 
     /// <summary>What it shows; null: it does not answer.</summary>
-    public async Task<Picture?> AskAsync(Machine machine, CancellationToken stop) =>
-        machine.IsMeantToRun ? await doors[machine.Number - 1].AskAsync(stop) : null;
+    public async Task<ObservedStatus?> AskAsync(Machine machine, CancellationToken stop) =>
+        machine.IsMeantToRun ? await sources[machine.Number - 1].AskAsync(stop) : null;
 
     /// <summary>The present master's own picture; null: there is none just now.</summary>
-    public async Task<Picture?> MasterAsync(int? guess, CancellationToken stop)
+    public async Task<ObservedStatus?> MasterAsync(int? guess, CancellationToken stop)
     {
         if (guess is { } likely && await AskAsync(this[likely], stop) is { } own && own.Master == likely)
         {
@@ -119,7 +119,11 @@ internal sealed class Fleet : IDisposable
         LookUntilAsync(views => views.Count(view => view?.Master is null) <= startingMax, limit, stop);
 
     // What all machines show, again and again.
-    private Task<bool> LookUntilAsync(Predicate<List<Picture?>> isAsWanted, TimeSpan limit, CancellationToken stop) =>
+    private Task<bool> LookUntilAsync(
+        Predicate<List<ObservedStatus?>> isAsWanted,
+        TimeSpan limit,
+        CancellationToken stop
+    ) =>
         new Wait(limit, 100, stop).TryAsync(async () =>
         {
             CheckAlive();
@@ -148,10 +152,10 @@ internal sealed class Fleet : IDisposable
     }
 
     /// <summary>Holds every ledger against what was done.</summary>
-    public LedgerVerdict JudgeLedgers(IReadOnlySet<LifeName> panics) =>
+    public LedgerVerdict JudgeLedgers(IReadOnlySet<BootName> panics) =>
         Ledgers.Judge(
             [.. Machines.Select(m => new NodeLedger(m.Name, m.DataPath))],
-            Machines.Select(LifeName.Of).ToHashSet(),
+            Machines.Select(BootName.Of).ToHashSet(),
             panics,
             TrulySilent
         );
@@ -161,7 +165,7 @@ internal sealed class Fleet : IDisposable
     {
         if (Machines.FirstOrDefault(m => m.HasFailed) is { } failed)
         {
-            throw new BedFailedException(
+            throw new FixtureFailedException(
                 $"rasd of {failed.Name} has ended by itself, with exit code {failed.ExitCode}",
                 failed
             );
@@ -175,9 +179,9 @@ internal sealed class Fleet : IDisposable
     /// <inheritdoc />
     public void Dispose()
     {
-        foreach (var door in doors)
+        foreach (var source in sources)
         {
-            door.Dispose();
+            source.Dispose();
         }
 
         foreach (var machine in Machines)
@@ -186,6 +190,6 @@ internal sealed class Fleet : IDisposable
         }
     }
 
-    private string RecordingOf(Machine machine, int life) =>
-        Path.Combine(site.Home, machine.Name, string.Create(CultureInfo.InvariantCulture, $"life-{life}.rec"));
+    private string RecordingOf(Machine machine, int boot) =>
+        Path.Combine(site.Home, machine.Name, string.Create(CultureInfo.InvariantCulture, $"life-{boot}.rec"));
 }

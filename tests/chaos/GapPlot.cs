@@ -54,7 +54,7 @@ internal static class GapPlot
             );
             Mark(trial.Cut.Done, "#b3541e");
             Mark(trial.PanicAt, "#000");
-            if (trial.Words.Select(w => w.Ack?.At).Min() is { } first)
+            if (trial.Reports.Select(w => w.Ack?.At).Min() is { } first)
             {
                 Mark(first, "#4a7c2c");
             }

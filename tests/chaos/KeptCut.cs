@@ -12,13 +12,13 @@ internal sealed record KeptCut(int From, int To, int Die)
 
     /// <inheritdoc />
     public override string ToString() =>
-        $"the cut between {BedMap.NameOf(From)} and {BedMap.NameOf(To)} on die{Die} stays when the others are mended";
+        $"the cut between {FixtureTopology.NameOf(From)} and {FixtureTopology.NameOf(To)} on die{Die} stays when the others are mended";
 
     private bool IsReportedBy(IReadOnlyCollection<Finding> findings, int from, int to) =>
         findings.Any(f =>
-            f.Promise == "L2"
+            f.Invariant == "L2"
             && f.Text.Contains(
-                $"{BedMap.NameOf(to)} had no heartbeat of {BedMap.NameOf(from)} on die{Die} ",
+                $"{FixtureTopology.NameOf(to)} had no heartbeat of {FixtureTopology.NameOf(from)} on die{Die} ",
                 StringComparison.Ordinal
             )
         );

@@ -7,7 +7,7 @@ using ClusterRas.Storage.Sqlite;
 namespace ClusterRas.Chaos;
 
 /// <summary>Tampers with one ledger, to see that the verdicts would notice.</summary>
-internal sealed record Plant(string Kind, Machine Machine, LifeName Life)
+internal sealed record Plant(string Kind, Machine Machine, BootName Boot)
 {
     /// <summary>A panic is taken out of a ledger.</summary>
     public const string LoseOne = "lose-one";
@@ -16,16 +16,16 @@ internal sealed record Plant(string Kind, Machine Machine, LifeName Life)
     public const string DoubleOne = "double-one";
 
     /// <summary>Does it, in a ledger and to a panic that are drawn.</summary>
-    public static Plant Do(string kind, IReadOnlyList<Machine> machines, IReadOnlySet<LifeName> panics, Prng prng)
+    public static Plant Do(string kind, IReadOnlyList<Machine> machines, IReadOnlySet<BootName> panics, Prng prng)
     {
         var plant = new Plant(
             kind,
             machines[(int)prng.Below(machines.Count)],
-            panics.OrderBy(life => life.Boot, StringComparer.Ordinal).ElementAt((int)prng.Below(panics.Count))
+            panics.OrderBy(boot => boot.Boot, StringComparer.Ordinal).ElementAt((int)prng.Below(panics.Count))
         );
         var id = new NodeLedger(plant.Machine.Name, plant.Machine.DataPath)
             .Read()
-            .First(incident => incident.Life.Boot.Value == LedgerSchema.ReadId(plant.Life.Boot))
+            .First(incident => incident.Boot.Id.Value == LedgerSchema.ReadId(plant.Boot.Boot))
             .Id.Index.Value;
         var where = string.Create(CultureInfo.InvariantCulture, $"WHERE log_index = {id}");
         using var ledger = SqliteConnection.Open(
@@ -46,7 +46,7 @@ internal sealed record Plant(string Kind, Machine Machine, LifeName Life)
                 create: false,
                 TimeSpan.FromSeconds(5)
             );
-            new StoryTable(archive, new(archive)).Delete(id);
+            new IncidentTable(archive, new(archive)).Delete(id);
         }
 
         return plant;
@@ -55,8 +55,8 @@ internal sealed record Plant(string Kind, Machine Machine, LifeName Life)
     /// <summary>The verdicts name this promise, this ledger and this life.</summary>
     public bool IsReportedBy(IEnumerable<Finding> findings) =>
         findings.Any(f =>
-            f.Promise == (Kind == LoseOne ? "S3" : "S6")
+            f.Invariant == (Kind == LoseOne ? "S3" : "S6")
             && f.Text.Contains($"ledger of {Machine.Name}", StringComparison.Ordinal)
-            && f.Text.Contains(Life.ToString(), StringComparison.Ordinal)
+            && f.Text.Contains(Boot.ToString(), StringComparison.Ordinal)
         );
 }

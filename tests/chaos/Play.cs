@@ -22,7 +22,7 @@ internal sealed class Play(Fleet fleet, Switch @switch, Scenario scenario, Trial
     public int Die { get; } =
         scenario.Steps.OfType<Step.CutLink>().FirstOrDefault()?.Die is { } fixedDie and >= 0
             ? fixedDie
-            : (int)prng.Below(BedMap.DieCount);
+            : (int)prng.Below(FixtureTopology.DieCount);
 
     /// <summary>Directions that were cut and whose coming back is measured.</summary>
     public List<(int From, int To, int Die)> Ways { get; } = [];
@@ -42,7 +42,7 @@ internal sealed class Play(Fleet fleet, Switch @switch, Scenario scenario, Trial
     public long MendingAt { get; set; }
 
     /// <summary>When the switch had mended all.</summary>
-    public long MendedAt { get; set; }
+    public long RepairedAt { get; set; }
 
     /// <summary>The link whose heartbeats count; null: the scenario does not ask for a gap.</summary>
     public (int From, int To)? Gap { get; set; }
@@ -176,15 +176,15 @@ internal sealed class Play(Fleet fleet, Switch @switch, Scenario scenario, Trial
             return named.Count == 2 ? named : [.. named.Append(Cast[Actor.Bystander]).Where(CanSee).Take(2)];
         }
 
-        return [.. Cast.Shuffled(fleet.Machines.Where(m => CanSee(m) && Cast.Picture.IsFit(m)), prng).Take(2)];
+        return [.. Cast.Shuffled(fleet.Machines.Where(m => CanSee(m) && Cast.ObservedStatus.IsFit(m)), prng).Take(2)];
     }
 
     /// <summary>By the state of the switch: this node and those that it reaches are a majority of the voters.</summary>
     public bool ReachesMajority(Machine witness)
     {
         int[] live = [.. fleet.Machines.Where(m => m.IsMeantToRun && Runs(m.Number)).Select(m => m.Number)];
-        var reached = @switch.Roads.ReachableFrom(witness.Number, live);
-        var voters = fleet.Etcd is null ? Cast.Picture.Voters : live;
+        var reached = @switch.Routes.ReachableFrom(witness.Number, live);
+        var voters = fleet.Etcd is null ? Cast.ObservedStatus.Voters : live;
         return voters.Count(reached.Contains) > voters.Count / 2;
     }
 
@@ -209,9 +209,9 @@ internal sealed class Play(Fleet fleet, Switch @switch, Scenario scenario, Trial
     private void AddRail(Machine whose, int? die)
     {
         var dies = DiesOf(die);
-        if (dies.Length == BedMap.DieCount)
+        if (dies.Length == FixtureTopology.DieCount)
         {
-            fleet.TrulySilent.Add(LifeName.Of(whose));
+            fleet.TrulySilent.Add(BootName.Of(whose));
         }
 
         AddWays(whose, dies);
@@ -232,7 +232,7 @@ internal sealed class Play(Fleet fleet, Switch @switch, Scenario scenario, Trial
     {
         var order = new Queue<int>(Cast.Shuffled(fleet.Machines.Select(m => m.Number), prng));
         groups = [.. split.Sizes.Select(size => Enumerable.Range(0, size).Select(_ => order.Dequeue()).ToList())];
-        fleet.TrulySilent.UnionWith(fleet.Machines.Select(LifeName.Of));
+        fleet.TrulySilent.UnionWith(fleet.Machines.Select(BootName.Of));
         var ways =
             from one in groups
             from other in groups
@@ -243,7 +243,8 @@ internal sealed class Play(Fleet fleet, Switch @switch, Scenario scenario, Trial
             select (a, b, die);
         await @switch.CutLinksAsync([.. ways]);
         Trial.Cast +=
-            "; sides " + string.Join(" | ", groups.Select(g => string.Join(' ', g.Order().Select(BedMap.NameOf))));
+            "; sides "
+            + string.Join(" | ", groups.Select(g => string.Join(' ', g.Order().Select(FixtureTopology.NameOf))));
         Ways.AddRange(
             groups[0]
                 .Take(1)
@@ -263,7 +264,7 @@ internal sealed class Play(Fleet fleet, Switch @switch, Scenario scenario, Trial
             await @switch.CutRailsAsync(number, [die]);
             await Task.Delay(step.Every, end).ContinueWith(_ => { }, TaskScheduler.Default);
             Trial.Dropped += await Switch.DroppedAsync();
-            await @switch.MendRailAsync(number, die);
+            await @switch.RepairRailAsync(number, die);
             await Task.Delay(step.Every, end).ContinueWith(_ => { }, TaskScheduler.Default);
         }
     }

@@ -43,8 +43,8 @@ catch (Exception e) when (e is ArgumentException or FormatException or OverflowE
 using var stop = new CancellationTokenSource();
 _ = Task.Run(() =>
 {
-    using var life = Console.OpenStandardInput();
-    while (life.ReadByte() >= 0) { }
+    using var lifeline = Console.OpenStandardInput();
+    while (lifeline.ReadByte() >= 0) { }
     stop.Cancel();
 });
 
@@ -71,20 +71,20 @@ var again =
     + (options.Count is { } count ? $"--count {count} " : "")
     + (options.OnEtcd ? "--etcd " : "");
 Console.WriteLine($"chaos: seed={options.Seed} commit={options.Commit}; again: ./x chaos {again}--seed {options.Seed}");
-var bed = new NamespaceBed(options.Home, null);
-if (!bed.HasIPv6)
+var fixture = new NamespaceFixture(options.Home, null);
+if (!fixture.HasIPv6)
 {
     Console.WriteLine("chaos: skipped: this kernel has no IPv6\n0 passed, 0 failed, 1 skipped");
     return Held;
 }
 
-var site = new Site(options.Home, options.Rasd, bed);
+var site = new Site(options.Home, options.Rasd, fixture);
 using var fleet = await Fleet.OpenAsync(site, stop.Token);
 using var etcd = fleet.Etcd = options.OnEtcd
-    ? new EtcdCluster(options.Home) { Address = System.Net.IPAddress.Parse(bed.SwitchAddress(0)) }
+    ? new EtcdCluster(options.Home) { Address = System.Net.IPAddress.Parse(fixture.SwitchAddress(0)) }
     : null;
 await (etcd?.StartAsync() ?? Task.CompletedTask);
-var director = new Director(options, fleet, new Switch(bed), new HeartbeatTap(), new PauseWatch(), stop.Token);
+var director = new Director(options, fleet, new Switch(fixture), new HeartbeatTap(), new PauseWatch(), stop.Token);
 string? failure = null;
 try
 {
@@ -103,7 +103,7 @@ catch (OperationCanceledException) when (stop.IsCancellationRequested)
 {
     return Interrupted;
 }
-catch (BedFailedException e)
+catch (FixtureFailedException e)
 {
     failure = e.Message;
     director.Say($"cannot go on: {e.Message}");

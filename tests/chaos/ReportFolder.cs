@@ -13,7 +13,7 @@ internal sealed class ReportFolder(ChaosOptions options, RunVerdict verdict, Fle
         File.WriteAllText(Path.Combine(options.Out, "trials.csv"), Trials());
         File.WriteAllText(
             Path.Combine(options.Out, "report.html"),
-            new ReportPage(options, verdict, fleet.Lives).Render()
+            new ReportPage(options, verdict, fleet.Boots).Render()
         );
         if (verdict.Failed == 0)
         {
@@ -41,13 +41,13 @@ internal sealed class ReportFolder(ChaosOptions options, RunVerdict verdict, Fle
         foreach (var trial in verdict.Results.SelectMany(r => r.Trials))
         {
             var zero = trial.LastBeatAt != 0 ? trial.LastBeatAt : trial.Cut.From;
-            foreach (var word in trial.Words)
+            foreach (var report in trial.Reports)
             {
                 text.Append(
                     CultureInfo.InvariantCulture,
                     $"{trial.Scenario},{trial.Number},{trial.NotCounted.Length == 0},{Ms(zero, trial.Cut.Done)},{Ms(zero, trial.PanicAt)},"
-                        + $"{Ms(zero, trial.NextDueAt)},{Ms(zero, trial.MendedAt)},{trial.Dropped},{trial.Relays.Sum(r => r.Frames)},{word.Victim.Number},{word.Witness.Number},"
-                        + $"{word.ReachesMajority},{(word.Ack is { } ack ? ack.After.TotalMilliseconds : double.NaN):0.000}\n"
+                        + $"{Ms(zero, trial.NextDueAt)},{Ms(zero, trial.RepairedAt)},{trial.Dropped},{trial.Relays.Sum(r => r.Frames)},{report.Victim.Number},{report.Witness.Number},"
+                        + $"{report.ReachesMajority},{(report.Ack is { } ack ? ack.After.TotalMilliseconds : double.NaN):0.000}\n"
                 );
             }
         }

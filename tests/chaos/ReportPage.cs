@@ -5,7 +5,7 @@ using System.Text;
 namespace ClusterRas.Chaos;
 
 /// <summary>One page that needs nothing else: what was done, what held, and three pictures.</summary>
-internal sealed class ReportPage(ChaosOptions options, RunVerdict verdict, int lives)
+internal sealed class ReportPage(ChaosOptions options, RunVerdict verdict, int boots)
 {
     private const int FindingsMax = 200;
 
@@ -30,7 +30,7 @@ internal sealed class ReportPage(ChaosOptions options, RunVerdict verdict, int l
         );
         page.Append(
             CultureInfo.InvariantCulture,
-            $"<p>Seed {options.Seed}, commit {Text(options.Commit)}, {Environment.ProcessorCount} processors, {lives} lives of rasd. "
+            $"<p>Seed {options.Seed}, commit {Text(options.Commit)}, {Environment.ProcessorCount} processors, {boots} lives of rasd. "
                 + $"Recordings replayed through the same core: {verdict.Replays.Agreeing} agree ({verdict.Replays.Steps} steps), "
                 + $"{verdict.Replays.Findings.Count} do not, {verdict.Replays.NotPlayed} not played for want of time.</p>"
         );
@@ -46,7 +46,7 @@ internal sealed class ReportPage(ChaosOptions options, RunVerdict verdict, int l
                 CultureInfo.InvariantCulture,
                 $"<tr><td><b>{Text(result.Scenario.Name)}</b><br>{Text(result.Scenario.About)}<td>{(result.Held ? "<span class=good>yes</span>" : "<span class=bad>no</span>")}"
                     + $"<td class=n>{result.Trials.Count}<td class=n>{result.Counted.Count()}<td class=n>{result.Panics}<td class=n>{result.Lost}<td class=n>{result.Doubled}"
-                    + $"<td class=n>{result.FalselySilent}<td>{result.Acks}<td>{result.FirstAcks}<td>{result.Relinks}<td>{result.Successions}<td>{result.Settlings}</tr>"
+                    + $"<td class=n>{result.FalselySilent}<td>{result.Acks}<td>{result.FirstAcks}<td>{result.Relinks}<td>{result.Failovers}<td>{result.Settlings}</tr>"
             );
         }
 

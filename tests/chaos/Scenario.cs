@@ -130,7 +130,7 @@ internal sealed record Scenario(
             ["wait", var time] => new Step.Wait(Duration(time)),
             ["await", "acks"] => new Step.AwaitAcks(),
             ["await", "master"] => new Step.AwaitMaster(),
-            ["mend"] => new Step.Mend(),
+            ["mend"] => new Step.Repair(),
             _ => throw new FormatException("no such step; tests/chaos/README.md has the words"),
         };
 

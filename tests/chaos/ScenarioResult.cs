@@ -17,19 +17,23 @@ internal sealed class ScenarioResult(Scenario scenario)
 
     public IEnumerable<Trial> Counted => Trials.Where(t => t.NotCounted.Length == 0);
 
-    public int Panics => Trials.Sum(t => t.Words.Select(w => w.Victim).Distinct().Count());
+    public int Panics => Trials.Sum(t => t.Reports.Select(w => w.Victim).Distinct().Count());
 
     /// <summary>From the word to the ack, where a majority was reached.</summary>
     public Quantiles Acks =>
         new(
-            Counted.SelectMany(t => t.Words).Where(w => w.ReachesMajority).Select(w => w.Ack?.After).OfType<TimeSpan>()
+            Counted
+                .SelectMany(t => t.Reports)
+                .Where(w => w.ReachesMajority)
+                .Select(w => w.Ack?.After)
+                .OfType<TimeSpan>()
         );
 
     /// <summary>From the word of a death to the first ack for it: then the dying kernel may go on.</summary>
     public Quantiles FirstAcks =>
         new(
             from trial in Counted
-            from death in trial.Words.GroupBy(w => w.Victim)
+            from death in trial.Reports.GroupBy(w => w.Victim)
             let first = death.Where(w => w.ReachesMajority).Select(w => w.Ack?.After).OfType<TimeSpan>().ToList()
             where first.Count > 0
             select first.Min()
@@ -40,7 +44,7 @@ internal sealed class ScenarioResult(Scenario scenario)
 
     public int Excused => Trials.Sum(t => t.Excused.Count);
 
-    public Quantiles Successions => new(Trials.Select(t => t.Succession).OfType<TimeSpan>());
+    public Quantiles Failovers => new(Trials.Select(t => t.Failover).OfType<TimeSpan>());
 
     public Quantiles Settlings => new(Trials.Select(t => t.Settled).OfType<TimeSpan>());
 

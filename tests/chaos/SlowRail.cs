@@ -8,32 +8,32 @@ namespace ClusterRas.Chaos;
 internal sealed class SlowRail
 {
     private static readonly TimeSpan ReadyWithin = TimeSpan.FromSeconds(10);
-    private readonly NamespaceBed bed;
+    private readonly NamespaceFixture fixture;
     private readonly Process relay;
     private readonly string port;
     private readonly string inBridge;
     private readonly string bridge;
     private Slowness slowness = Slowness.None;
 
-    private SlowRail(NamespaceBed bed, Process relay, int number, int die)
+    private SlowRail(NamespaceFixture fixture, Process relay, int number, int die)
     {
-        this.bed = bed;
+        this.fixture = fixture;
         this.relay = relay;
-        port = NamespaceBed.PortOf(number, die);
+        port = NamespaceFixture.PortOf(number, die);
         inBridge = PortInBridge(number, die);
         bridge = string.Create(CultureInfo.InvariantCulture, $"die{die}");
     }
 
     /// <summary>The port that stands in the bridge while a relay is in the rail.</summary>
-    public static string PortInBridge(int number, int die) => NamespaceBed.PortOf(number, die) + "b";
+    public static string PortInBridge(int number, int die) => NamespaceFixture.PortOf(number, die) + "b";
 
     /// <summary>Puts a relay in, as fast as it can be at first.</summary>
-    public static async Task<SlowRail> OpenAsync(NamespaceBed bed, int number, int die, ulong seed)
+    public static async Task<SlowRail> OpenAsync(NamespaceFixture fixture, int number, int die, ulong seed)
     {
-        var (port, inBridge) = (NamespaceBed.PortOf(number, die), PortInBridge(number, die));
+        var (port, inBridge) = (NamespaceFixture.PortOf(number, die), PortInBridge(number, die));
         var atRelay = port + "r";
         await IpAsync(
-            bed,
+            fixture,
             $"link add {inBridge} type veth peer name {atRelay}",
             $"link set {inBridge} addrgenmode none",
             $"link set {atRelay} addrgenmode none",
@@ -49,16 +49,16 @@ internal sealed class SlowRail
             RedirectStandardOutput = true,
             Environment = { ["DOTNET_EnableDiagnostics"] = "0" },
         };
-        var process = Process.Start(start) ?? throw new BedFailedException("cannot start the relay");
-        var rail = new SlowRail(bed, process, number, die);
-        var said = await process.StandardOutput.ReadLineAsync().WaitAsync(ReadyWithin);
-        if (said != SlowRelay.Ready)
+        var process = Process.Start(start) ?? throw new FixtureFailedException("cannot start the relay");
+        var rail = new SlowRail(fixture, process, number, die);
+        var text = await process.StandardOutput.ReadLineAsync().WaitAsync(ReadyWithin);
+        if (text != SlowRelay.Ready)
         {
-            throw new BedFailedException($"the relay of {port} did not start; its reason is above");
+            throw new FixtureFailedException($"the relay of {port} did not start; its reason is above");
         }
 
         // Only now: until here both ways would have been open, and each frame gone twice.
-        await IpAsync(bed, $"link set {port} nomaster", $"link set {inBridge} master {rail.bridge}");
+        await IpAsync(fixture, $"link set {port} nomaster", $"link set {inBridge} master {rail.bridge}");
         return rail;
     }
 
@@ -73,7 +73,7 @@ internal sealed class SlowRail
         }
         catch (IOException)
         {
-            throw new BedFailedException($"the relay of {port} has ended by itself; its reason is above");
+            throw new FixtureFailedException($"the relay of {port} has ended by itself; its reason is above");
         }
     }
 
@@ -81,16 +81,18 @@ internal sealed class SlowRail
     public async Task<RelayTally> CloseAsync()
     {
         relay.StandardInput.Close();
-        var said = await relay.StandardOutput.ReadToEndAsync();
+        var text = await relay.StandardOutput.ReadToEndAsync();
         await relay.WaitForExitAsync();
-        await IpAsync(bed, $"link del {inBridge}", $"link set {port} master {bridge}");
+        await IpAsync(fixture, $"link del {inBridge}", $"link set {port} master {bridge}");
         using (relay)
         {
-            return RelayTally.Parse(said.Trim())
-                ?? throw new BedFailedException($"the relay of {port} has ended by itself: exit code {relay.ExitCode}");
+            return RelayTally.Parse(text.Trim())
+                ?? throw new FixtureFailedException(
+                    $"the relay of {port} has ended by itself: exit code {relay.ExitCode}"
+                );
         }
     }
 
-    private static Task IpAsync(NamespaceBed bed, params string[] lines) =>
-        bed.RunToolAsync(string.Join('\n', lines) + "\n", "ip", "-b", "-");
+    private static Task IpAsync(NamespaceFixture fixture, params string[] lines) =>
+        fixture.RunToolAsync(string.Join('\n', lines) + "\n", "ip", "-b", "-");
 }

@@ -68,5 +68,5 @@ internal abstract record Step
     public sealed record AwaitMaster : Step;
 
     /// <summary>Everything that was cut is whole again.</summary>
-    public sealed record Mend : Step;
+    public sealed record Repair : Step;
 }

@@ -7,7 +7,7 @@ namespace ClusterRas.Chaos;
 /// <summary>The switch between the nodes: two bridges whose frames nft drops as a scenario wants.</summary>
 /// <remarks>Nothing of it touches the nodes; the program's own questions to them enter and leave at the bridges and are not forwarded, so no cut
 /// hits them.</remarks>
-internal sealed class Switch(NamespaceBed bed)
+internal sealed class Switch(NamespaceFixture fixture)
 {
     private const string Table = """
         table bridge chaos {
@@ -37,10 +37,10 @@ internal sealed class Switch(NamespaceBed bed)
     private readonly Dictionary<(int Number, int Die), SlowRail> slowRails = [];
 
     /// <summary>Which ways are whole, as far as the switch decides.</summary>
-    public Roads Roads { get; } = new();
+    public Routes Routes { get; } = new();
 
     /// <summary>Something but dead machines is cut now.</summary>
-    public bool IsWhole => Roads.IsWhole && unplugged.Count == 0 && bridgesDown.Count == 0 && slowRails.Count == 0;
+    public bool IsWhole => Routes.IsWhole && unplugged.Count == 0 && bridgesDown.Count == 0 && slowRails.Count == 0;
 
     /// <summary>Sets up the table.</summary>
     public Task OpenAsync() => NftAsync(Table);
@@ -57,7 +57,7 @@ internal sealed class Switch(NamespaceBed bed)
     {
         foreach (var (from, to, die) in ways)
         {
-            Roads.Set(from, to, die, isOpen: false);
+            Routes.Set(from, to, die, isOpen: false);
         }
 
         return NftAsync($"add element bridge chaos link {{ {Elements(ways)} }}\n");
@@ -67,15 +67,15 @@ internal sealed class Switch(NamespaceBed bed)
     public Task CutRailsAsync(int number, IEnumerable<int> dies)
     {
         var list = dies.ToList();
-        list.ForEach(die => Roads.SetRail(number, die, isOpen: false));
+        list.ForEach(die => Routes.SetRail(number, die, isOpen: false));
         var ports = string.Join(", ", list.SelectMany(die => Ports(number, die)));
         return NftAsync($"add element bridge chaos rail {{ {ports} }}\n");
     }
 
     /// <summary>The reverse, for a rail that flaps; its counter goes with it.</summary>
-    public Task MendRailAsync(int number, int die)
+    public Task RepairRailAsync(int number, int die)
     {
-        Roads.SetRail(number, die, isOpen: true);
+        Routes.SetRail(number, die, isOpen: true);
         return NftAsync($"delete element bridge chaos rail {{ {string.Join(", ", Ports(number, die))} }}\n");
     }
 
@@ -85,7 +85,7 @@ internal sealed class Switch(NamespaceBed bed)
     {
         if (!slowRails.TryGetValue((number, die), out var rail))
         {
-            rail = await SlowRail.OpenAsync(bed, number, die, seed);
+            rail = await SlowRail.OpenAsync(fixture, number, die, seed);
             slowRails.Add((number, die), rail);
         }
 
@@ -95,9 +95,9 @@ internal sealed class Switch(NamespaceBed bed)
     /// <summary>The cable is out.</summary>
     public async Task UnplugAsync(int number, int die)
     {
-        Roads.SetRail(number, die, isOpen: false);
+        Routes.SetRail(number, die, isOpen: false);
         unplugged.Add((number, die));
-        await bed.SetRailAsync(number, die, isUp: false);
+        await fixture.SetRailAsync(number, die, isUp: false);
     }
 
     /// <summary>A bridge is down.</summary>
@@ -105,11 +105,11 @@ internal sealed class Switch(NamespaceBed bed)
     {
         for (var number = 1; number <= Fleet.NodeCount; number++)
         {
-            Roads.SetRail(number, die, isOpen: false);
+            Routes.SetRail(number, die, isOpen: false);
         }
 
         bridgesDown.Add(die);
-        await bed.RunToolAsync("", "ip", "link", "set", $"die{die}", "down");
+        await fixture.RunToolAsync("", "ip", "link", "set", $"die{die}", "down");
     }
 
     /// <summary>So many of 100 forwarded frames get lost.</summary>
@@ -142,7 +142,7 @@ internal sealed class Switch(NamespaceBed bed)
     /// <summary>All that was cut is whole again, and what was slow is fast; dead machines stay dead.</summary>
     /// <param name="kept">This stays cut until the next mend, and nobody is told. Null: nothing does.</param>
     /// <returns>What the relays have done.</returns>
-    public async Task<IReadOnlyList<RelayTally>> MendAsync(KeptCut? kept)
+    public async Task<IReadOnlyList<RelayTally>> RepairAsync(KeptCut? kept)
     {
         var tallies = new List<RelayTally>();
         foreach (var slow in slowRails.Values)
@@ -151,7 +151,7 @@ internal sealed class Switch(NamespaceBed bed)
         }
 
         slowRails.Clear();
-        Roads.MendAll();
+        Routes.RepairAll();
         var undo = new StringBuilder();
         undo.Append("flush set bridge chaos rail\nflush set bridge chaos link\nflush chain bridge chaos loss\n");
         if (kept is var (one, other, rail))
@@ -165,19 +165,19 @@ internal sealed class Switch(NamespaceBed bed)
         await NftAsync(undo.ToString());
         foreach (var (number, die) in unplugged)
         {
-            await bed.SetRailAsync(number, die, isUp: true);
+            await fixture.SetRailAsync(number, die, isUp: true);
         }
 
         foreach (var die in bridgesDown)
         {
-            await bed.RunToolAsync("", "ip", "link", "set", $"die{die}", "up");
+            await fixture.RunToolAsync("", "ip", "link", "set", $"die{die}", "up");
             // An address goes when its device goes down.
-            await bed.RunToolAsync(
+            await fixture.RunToolAsync(
                 "",
                 "ip",
                 "addr",
                 "replace",
-                $"{bed.SwitchAddress(die)}/64",
+                $"{fixture.SwitchAddress(die)}/64",
                 "dev",
                 $"die{die}",
                 "nodad"
@@ -191,7 +191,7 @@ internal sealed class Switch(NamespaceBed bed)
 
     // The node's own port, and the one that stands for it in the bridge while a relay is in its rail: a cut holds whichever came first.
     private static string[] Ports(int number, int die) =>
-        [$"\"{NamespaceBed.PortOf(number, die)}\"", $"\"{SlowRail.PortInBridge(number, die)}\""];
+        [$"\"{NamespaceFixture.PortOf(number, die)}\"", $"\"{SlowRail.PortInBridge(number, die)}\""];
 
     private static string Elements(IReadOnlyList<(int From, int To, int Die)> ways) =>
         string.Join(
@@ -215,5 +215,5 @@ internal sealed class Switch(NamespaceBed bed)
             _ => 0,
         };
 
-    private Task NftAsync(string text) => bed.RunToolAsync(text, "nft", "-f", "-");
+    private Task NftAsync(string text) => fixture.RunToolAsync(text, "nft", "-f", "-");
 }

@@ -29,7 +29,7 @@ internal sealed class Trial(string scenario, int number)
     public long NextDueAt { get; set; }
 
     /// <summary>When all was whole again.</summary>
-    public long MendedAt { get; set; }
+    public long RepairedAt { get; set; }
 
     /// <summary>Frames that the cut has dropped.</summary>
     public long Dropped { get; set; }
@@ -44,7 +44,7 @@ internal sealed class Trial(string scenario, int number)
     public string NotCounted { get; set; } = "";
 
     /// <summary>From the old master's end to the new one as somebody shows it.</summary>
-    public TimeSpan? Succession { get; set; }
+    public TimeSpan? Failover { get; set; }
 
     /// <summary>From the mend until the whole cluster agreed again.</summary>
     public TimeSpan? Settled { get; set; }
@@ -55,7 +55,7 @@ internal sealed class Trial(string scenario, int number)
     /// <summary>Late, while the machine stood still for longer than L1 bears: told, not failed.</summary>
     public List<Finding> Excused { get; } = [];
 
-    public List<Word> Words { get; } = [];
+    public List<KernelReport> Reports { get; } = [];
 
     /// <summary>Each direction that was cut and whose ends run.</summary>
     public List<Relink> Relinks { get; } = [];

@@ -47,7 +47,7 @@ internal sealed class TrialRunner(
             await DoAsync(step, play);
         }
 
-        await MendAsync(play);
+        await RepairAsync(play);
         await EndAsync(play);
         if (scenario.Steps.OfType<Step.Mtu>().Any())
         {
@@ -57,7 +57,7 @@ internal sealed class TrialRunner(
         trial.MachinePause = pauses.Take();
         if (trial.MachinePause > PauseWatch.Borne)
         {
-            trial.Excused.AddRange(trial.Findings.Where(f => f.Promise is "L1" or "L3" or "L4"));
+            trial.Excused.AddRange(trial.Findings.Where(f => f.Invariant is "L1" or "L3" or "L4"));
             trial.Findings.RemoveAll(trial.Excused.Contains);
         }
 
@@ -69,13 +69,13 @@ internal sealed class TrialRunner(
         var cast = await new Wait(FitWithin, Stop: stop).TryAsync(async () =>
         {
             fleet.CheckAlive();
-            return await fleet.MasterAsync(lastMaster, stop) is { } picture
-                ? Cast.Draw(fleet, picture, dying, isApart, prng)
+            return await fleet.MasterAsync(lastMaster, stop) is { } observedStatus
+                ? Cast.Draw(fleet, observedStatus, dying, isApart, prng)
                 : null;
         });
-        lastMaster = cast?.Picture.Master ?? lastMaster;
+        lastMaster = cast?.ObservedStatus.Master ?? lastMaster;
         return cast
-            ?? throw new BedFailedException(
+            ?? throw new FixtureFailedException(
                 $"no cluster to play on within {FitWithin.TotalSeconds:0} s: {await fleet.TroubleAsync(stop)}"
             );
     }
@@ -102,14 +102,14 @@ internal sealed class TrialRunner(
                 await PanicAsync(panic, play);
                 break;
             case Step.KillRasd kill:
-                fleet.TrulySilent.Add(LifeName.Of(play.Cast[kill.Who]));
+                fleet.TrulySilent.Add(BootName.Of(play.Cast[kill.Who]));
                 play.EndedAt = Stopwatch.GetTimestamp();
                 play.Cast[kill.Who].Kill();
                 ForgetNode(play.Cast[kill.Who].Number);
                 play.Killed.Add(play.Cast[kill.Who]);
                 break;
             case Step.Pause pause:
-                fleet.TrulySilent.Add(LifeName.Of(play.Cast[pause.Who]));
+                fleet.TrulySilent.Add(BootName.Of(play.Cast[pause.Who]));
                 play.EndedAt = Stopwatch.GetTimestamp();
                 play.Cast[pause.Who].SetPaused(isPaused: true);
                 ForgetNode(play.Cast[pause.Who].Number);
@@ -126,13 +126,13 @@ internal sealed class TrialRunner(
                 await Task.Delay(wait.For, stop);
                 break;
             case Step.AwaitAcks:
-                await Task.WhenAll(play.Trial.Words.Where(w => w.ReachesMajority).Select(w => w.Acking));
+                await Task.WhenAll(play.Trial.Reports.Where(w => w.ReachesMajority).Select(w => w.Acking));
                 break;
             case Step.AwaitMaster:
                 await SuccessorAsync(play);
                 break;
-            case Step.Mend:
-                await MendAsync(play);
+            case Step.Repair:
+                await RepairAsync(play);
                 break;
             default:
                 throw new UnreachableException();
@@ -178,26 +178,28 @@ internal sealed class TrialRunner(
         play.EndedAt = Stopwatch.GetTimestamp();
         foreach (var victim in dying)
         {
-            fleet.TrulySilent.Add(LifeName.Of(victim));
+            fleet.TrulySilent.Add(BootName.Of(victim));
             victim.Kill();
             ForgetNode(victim.Number);
             play.Dead.Add(victim);
         }
 
-        foreach (var (victim, told) in witnesses)
+        foreach (var (victim, reported) in witnesses)
         {
-            var armed = new ArmedTimeout(WindowSeconds, play.Cast.Picture.TagOf(victim.Number));
-            foreach (var (witness, index) in told.Select((w, i) => (w, i)))
+            var armed = new ArmedTimeout(WindowSeconds, play.Cast.ObservedStatus.BootCounterOf(victim.Number));
+            foreach (var (witness, index) in reported.Select((w, i) => (w, i)))
             {
                 // Each kernel hears of another DIE, as kernels that send on both.
-                var die = victim.Node.Dies[index % BedMap.DieCount];
+                var die = victim.Node.Dies[index % FixtureTopology.DieCount];
                 var raised = Stopwatch.GetTimestamp();
                 var acking = witness.Kernel.TellAsync(
                     (msgid, at) =>
                         new DeviceRecord.Panic(msgid, at, (ulong)armed.Ms, victim.Node.Cna ?? default, die.Eid),
                     stop
                 );
-                trial.Words.Add(new Word(LifeName.Of(victim), witness, play.ReachesMajority(witness), raised, acking));
+                trial.Reports.Add(
+                    new KernelReport(BootName.Of(victim), witness, play.ReachesMajority(witness), raised, acking)
+                );
             }
         }
 
@@ -220,7 +222,7 @@ internal sealed class TrialRunner(
         var isElected = await new Wait(limit - Stopwatch.GetElapsedTime(play.EndedAt), 20, stop).TryAsync(async () =>
             await fleet.AskAsync(play.Cast[Actor.Bystander], stop) is { Master: { } master } view
             && master != old.Number
-            && view.Term > play.Cast.Picture.Term
+            && view.Term > play.Cast.ObservedStatus.Term
         );
         if (!isElected)
         {
@@ -230,22 +232,22 @@ internal sealed class TrialRunner(
             return;
         }
 
-        play.Trial.Succession = Stopwatch.GetElapsedTime(play.EndedAt);
-        if (play.Trial.Succession > SucceedWithin)
+        play.Trial.Failover = Stopwatch.GetElapsedTime(play.EndedAt);
+        if (play.Trial.Failover > SucceedWithin)
         {
             play.Trial.Findings.Add(
                 new(
                     "L4",
-                    $"the new master came {play.Trial.Succession.Value.TotalSeconds:0.00} s after {old.Name} had ended"
+                    $"the new master came {play.Trial.Failover.Value.TotalSeconds:0.00} s after {old.Name} had ended"
                 )
             );
         }
     }
 
-    private async Task MendAsync(Play play)
+    private async Task RepairAsync(Play play)
     {
         await play.StopFlappingAsync();
-        if (@switch.IsWhole && play.MendedAt != 0)
+        if (@switch.IsWhole && play.RepairedAt != 0)
         {
             return;
         }
@@ -258,11 +260,11 @@ internal sealed class TrialRunner(
         }
 
         play.MendingAt = Stopwatch.GetTimestamp();
-        play.Trial.Relays.AddRange(await @switch.MendAsync(play.Trial.Kept));
-        play.MendedAt = play.Trial.MendedAt = Stopwatch.GetTimestamp();
+        play.Trial.Relays.AddRange(await @switch.RepairAsync(play.Trial.Kept));
+        play.RepairedAt = play.Trial.RepairedAt = Stopwatch.GetTimestamp();
         foreach (var (from, to, die) in play.Ways.Distinct().Where(w => play.Runs(w.From) && play.Runs(w.To)))
         {
-            play.Trial.Relinks.Add(new Relink(from, to, die, tap.FirstAfter(from, to, die, play.MendedAt)));
+            play.Trial.Relinks.Add(new Relink(from, to, die, tap.FirstAfter(from, to, die, play.RepairedAt)));
         }
     }
 
@@ -275,7 +277,7 @@ internal sealed class TrialRunner(
         play.Load?.Dispose();
         play.Paused.ForEach(machine => machine.SetPaused(isPaused: false));
         var limit = TimeSpan.FromSeconds(WindowSeconds + 5);
-        await Task.WhenAll(trial.Words.Select(w => w.Acking)).WaitAsync(limit, stop);
+        await Task.WhenAll(trial.Reports.Select(w => w.Acking)).WaitAsync(limit, stop);
         if (play.Dead.Count > 0)
         {
             await @switch.SetDeadAsync(play.Dead.Select(d => d.Number), isDead: false);
@@ -286,7 +288,7 @@ internal sealed class TrialRunner(
             fleet.Boot(machine);
         }
 
-        JudgeWords(play);
+        JudgeReports(play);
         if (play.IsCut && trial.Dropped == 0 && play.IsSilentCut && trial.NotCounted.Length == 0)
         {
             trial.NotCounted = "the cut has dropped nothing";
@@ -319,17 +321,17 @@ internal sealed class TrialRunner(
         }
     }
 
-    private static void JudgeWords(Play play)
+    private static void JudgeReports(Play play)
     {
         var within = play.Scenario.AckWithin;
-        foreach (var word in play.Trial.Words)
+        foreach (var report in play.Trial.Reports)
         {
-            var who = $"the panic of {word.Victim}, told to {word.Witness.Name}";
-            if (word.Ack is not { } ack)
+            var who = $"the panic of {report.Victim}, told to {report.Witness.Name}";
+            if (report.Ack is not { } ack)
             {
                 play.Trial.Findings.Add(new("S3", $"{who}, was lost: no ack within the window of {WindowSeconds} s"));
             }
-            else if (word.ReachesMajority && ack.After > within)
+            else if (report.ReachesMajority && ack.After > within)
             {
                 play.Trial.Findings.Add(
                     new(
@@ -342,7 +344,7 @@ internal sealed class TrialRunner(
             {
                 play.Trial.Findings.Add(new("S7", $"{who}, was acked after its window"));
             }
-            else if (!word.ReachesMajority && ack.At < play.MendingAt)
+            else if (!report.ReachesMajority && ack.At < play.MendingAt)
             {
                 var before = Stopwatch.GetElapsedTime(ack.At, play.MendingAt).TotalMilliseconds;
                 play.Trial.Findings.Add(

@@ -69,7 +69,15 @@ public sealed class EntryCodecTests
     {
         // A link change with a field that this version does not know.
         EventDetail detail = new EventDetail.Unknown([0x1a, 0x04, 0x08, 0x01, 0x78, 0x01]);
-        var payload = new EntryPayload.Reported(Samples.Incident, Samples.SaidWords with { Detail = detail }, 0, null);
+        var payload = new EntryPayload.Reported(
+            Samples.Incident,
+            Samples.InjectedReport with
+            {
+                Detail = detail,
+            },
+            0,
+            null
+        );
 
         EntryCodec
             .TryDecodePayload(EntryCodec.EncodePayload(payload), out var back, out var reason)
@@ -82,7 +90,15 @@ public sealed class EntryCodecTests
     public void Detail_TooLong_IsRefused()
     {
         EventDetail detail = new EventDetail.Unknown(EquatableArray.Create<byte>(new byte[8193]));
-        var payload = new EntryPayload.Reported(Samples.Incident, Samples.SaidWords with { Detail = detail }, 0, null);
+        var payload = new EntryPayload.Reported(
+            Samples.Incident,
+            Samples.InjectedReport with
+            {
+                Detail = detail,
+            },
+            0,
+            null
+        );
 
         EntryCodec.TryDecodePayload(EntryCodec.EncodePayload(payload), out _, out var reason).ShouldBeFalse();
 
@@ -92,7 +108,7 @@ public sealed class EntryCodecTests
     [Fact]
     public void Durations_OfAStrangeClock_AreSaidAsZero()
     {
-        var payload = new EntryPayload.Reported(Samples.Incident, Samples.SaidWords, -5, -6);
+        var payload = new EntryPayload.Reported(Samples.Incident, Samples.InjectedReport, -5, -6);
 
         EntryCodec
             .TryDecodePayload(EntryCodec.EncodePayload(payload), out var back, out var reason)

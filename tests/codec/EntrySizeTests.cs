@@ -8,7 +8,7 @@ public sealed class EntrySizeTests
 {
     private static readonly string Name = new('n', 63);
     private static readonly string Text = new('€', FreeText.LengthMax);
-    private static readonly Warrant Warrant = new(Text, Text, CodecLimits.UnixMsMax);
+    private static readonly AuditDetails Audit = new(Text, Text, CodecLimits.UnixMsMax);
     private static readonly NodeId Node = new(Limits.NodeCountMax - 1);
     private static readonly IncidentId Incident = new(new LogIndex(long.MaxValue));
 
@@ -47,9 +47,9 @@ public sealed class EntrySizeTests
             true,
             true
         );
-        yield return new EntryPayload.Founded(Samples.Cluster, voters, Warrant);
-        yield return new EntryPayload.Recovered(1, new Term(long.MaxValue), voters[0], voters, Warrant);
-        yield return new EntryPayload.Muted(Node, handler.Kinds, CodecLimits.UnixMsMax, true, Warrant)
+        yield return new EntryPayload.Bootstrapped(Samples.Cluster, voters, Audit);
+        yield return new EntryPayload.Recovered(1, new Term(long.MaxValue), voters[0], voters, Audit);
+        yield return new EntryPayload.Muted(Node, handler.Kinds, CodecLimits.UnixMsMax, true, Audit)
         {
             MoreNodes = [.. Enumerable.Range(1_000_000, EntryPayload.NodesMax - 1).Select(id => new NodeId(id))],
         };
@@ -65,7 +65,7 @@ public sealed class EntrySizeTests
         yield return new EntryPayload.SilenceSeen(
             Incident,
             Times(Limits.NodeCountMax, Node),
-            Times(2 * Limits.NodeCountMax, new LastSight(Node, new Die(1), CodecLimits.DurationMsMax, true))
+            Times(2 * Limits.NodeCountMax, new LastContact(Node, new Die(1), CodecLimits.DurationMsMax, true))
         );
         yield return new EntryPayload.Answered(
             Incident,
@@ -75,7 +75,7 @@ public sealed class EntrySizeTests
         );
         yield return new EntryPayload.Opened(
             Node,
-            Samples.Life,
+            Samples.Boot,
             1,
             EventKind.Silent,
             null,
@@ -85,21 +85,21 @@ public sealed class EntrySizeTests
         );
         yield return new EntryPayload.Reported(
             Incident,
-            Samples.Report.Words with
+            Samples.Report.Event with
             {
                 Detail = new EventDetail.Unknown(Times(CodecLimits.DetailBytesMax, (byte)1)),
             },
             1,
             1
         );
-        foreach (var length in (int[])[1, MapRecord.TextLengthMax])
+        foreach (var length in (int[])[1, TopologyRecord.TextLengthMax])
         {
-            yield return new EntryPayload.MapChanged(
+            yield return new EntryPayload.TopologyChanged(
                 1,
-                Times(CodecLimits.MapAncestorsMax, new string('0', CodecLimits.DigestLength)),
+                Times(CodecLimits.TopologyAncestorsMax, new string('0', CodecLimits.DigestLength)),
                 new string('€', length),
                 Times(Limits.NodeCountMax, new FormerNode(Node, Name)),
-                Warrant
+                Audit
             );
         }
     }

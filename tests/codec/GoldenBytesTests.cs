@@ -26,7 +26,7 @@ public sealed class GoldenBytesTests
                     0,
                     0,
                     new Message.Heartbeat(
-                        new Life(Boot, 17),
+                        new BootIdentity(Boot, 17),
                         [
                             new Heard(new NodeId(0), new Die(1), 300, false),
                             new Heard(new NodeId(2), new Die(0), -1, true),
@@ -78,7 +78,7 @@ public sealed class GoldenBytesTests
     [Fact]
     public void Report_OfADeviceRecord_IsTheseBytes()
     {
-        var words = new Words(
+        var eventReport = new EventReport(
             ReportId.ForDevice(new NodeId(3), Boot, EventKind.Panic, 19, 9_000_000_000),
             new Eid(1, 2),
             null,
@@ -89,7 +89,7 @@ public sealed class GoldenBytesTests
             35_017,
             new EventDetail.Text("a")
         );
-        var report = new Report(words, new Instant(9_999_000_000), new Instant(10_001_000_000));
+        var report = new Report(eventReport, new Instant(9_999_000_000), new Instant(10_001_000_000));
 
         Hex(new Frame(1, 0, 0, new Message.Reporting(report)))
             .ShouldBe(
@@ -128,7 +128,7 @@ public sealed class GoldenBytesTests
         Hex(
                 new EntryPayload.Opened(
                     new NodeId(7),
-                    new Life(Boot, 17),
+                    new BootIdentity(Boot, 17),
                     0,
                     EventKind.Silent,
                     null,
@@ -200,7 +200,14 @@ public sealed class GoldenBytesTests
 
     [Fact]
     public void Payload_StopPlanned_IsTheseBytes() =>
-        Hex(new EntryPayload.StopPlanned(new NodeId(0), new Life(Boot, 17), true, new Warrant("a", "b", 300)))
+        Hex(
+                new EntryPayload.StopPlanned(
+                    new NodeId(0),
+                    new BootIdentity(Boot, 17),
+                    true,
+                    new AuditDetails("a", "b", 300)
+                )
+            )
             .ShouldBe(
                 "7225"
                     + "0800"
@@ -221,8 +228,8 @@ public sealed class GoldenBytesTests
                 new EntryPayload.Notified(
                     new IncidentId(new LogIndex(300)),
                     "p",
-                    NoticeMoment.Closed,
-                    NoticeStage.Failed,
+                    NotificationMoment.Closed,
+                    NotificationStage.Failed,
                     2,
                     new NodeId(0),
                     7,
@@ -240,10 +247,10 @@ public sealed class GoldenBytesTests
     [Fact]
     public void Payload_MutedAndUnmuted_AreTheseBytes()
     {
-        var warrant = new Warrant("a", "b", 300);
-        Hex(new EntryPayload.Muted(new NodeId(0), [EventKind.Silent], 300, true, warrant))
+        var audit = new AuditDetails("a", "b", 300);
+        Hex(new EntryPayload.Muted(new NodeId(0), [EventKind.Silent], 300, true, audit))
             .ShouldBe("aa0115" + "0800" + "120101" + "18ac02" + "2001" + "2a09" + "0a0161" + "120162" + "18ac02");
-        Hex(new EntryPayload.Unmuted(new LogIndex(300), warrant))
+        Hex(new EntryPayload.Unmuted(new LogIndex(300), audit))
             .ShouldBe("b2010e" + "08ac02" + "1209" + "0a0161" + "120162" + "18ac02");
     }
 
@@ -274,20 +281,20 @@ public sealed class GoldenBytesTests
     [Fact]
     public void Payloads_OfAgents_AreTheseBytes()
     {
-        var (agent, warrant) = (new NodeId(40), new Warrant("a", "b", 300));
-        const string WarrantBytes = "09" + "0a0161" + "120162" + "18ac02";
+        var (agent, audit) = (new NodeId(40), new AuditDetails("a", "b", 300));
+        const string AuditBytes = "09" + "0a0161" + "120162" + "18ac02";
         Hex(new EntryPayload.AgentRegistered(agent, "a", [Samples.AgentAddress], "t"))
             .ShouldBe("e20314" + "0828" + "120161" + "1a0a31302e302e302e313a31" + "220174");
-        Hex(new EntryPayload.AgentsRemoved([agent], warrant)).ShouldBe("f2030e" + "0a0128" + "12" + WarrantBytes);
-        Hex(new EntryPayload.NodesLabelled([agent], [new("k", "v")], warrant))
-            .ShouldBe("fa0316" + "0a0128" + "1206" + "0a016b" + "120176" + "1a" + WarrantBytes);
-        Hex(new EntryPayload.NodesDeclared(agent, [new("a", [], [new("k", "v")])], warrant) { KeepsRemovals = true })
-            .ShouldBe("82041c" + "0828" + "120b" + "0a0161" + "1a060a016b120176" + "1a" + WarrantBytes + "2001");
+        Hex(new EntryPayload.AgentsRemoved([agent], audit)).ShouldBe("f2030e" + "0a0128" + "12" + AuditBytes);
+        Hex(new EntryPayload.NodesLabelled([agent], [new("k", "v")], audit))
+            .ShouldBe("fa0316" + "0a0128" + "1206" + "0a016b" + "120176" + "1a" + AuditBytes);
+        Hex(new EntryPayload.NodesDeclared(agent, [new("a", [], [new("k", "v")])], audit) { KeepsRemovals = true })
+            .ShouldBe("82041c" + "0828" + "120b" + "0a0161" + "1a060a016b120176" + "1a" + AuditBytes + "2001");
     }
 
     [Fact]
     public void Payload_HandoverAsked_IsTheseBytes() =>
-        Hex(new EntryPayload.HandoverAsked(new NodeId(0), new Warrant("a", "b", 300)))
+        Hex(new EntryPayload.HandoverAsked(new NodeId(0), new AuditDetails("a", "b", 300)))
             .ShouldBe("7a0d" + "0800" + "1209" + "0a0161" + "120162" + "18ac02");
 
     [Fact]
@@ -298,7 +305,7 @@ public sealed class GoldenBytesTests
                     new Term(5),
                     new Voter(new NodeId(0), Disk),
                     [new Voter(new NodeId(4), Disk)],
-                    new Warrant("a", "b", 300)
+                    new AuditDetails("a", "b", 300)
                 )
             )
             .ShouldBe(
@@ -323,14 +330,14 @@ public sealed class GoldenBytesTests
             );
 
     [Fact]
-    public void Payload_MapChanged_IsTheseBytes() =>
+    public void Payload_TopologyChanged_IsTheseBytes() =>
         Hex(
-                new EntryPayload.MapChanged(
+                new EntryPayload.TopologyChanged(
                     1,
                     [new string('a', 64)],
                     "x",
                     [new FormerNode(new NodeId(0), "n9")],
-                    new Warrant("a", "b", 300)
+                    new AuditDetails("a", "b", 300)
                 )
             )
             .ShouldBe(
@@ -358,8 +365,8 @@ public sealed class GoldenBytesTests
                     new IncidentId(new LogIndex(9)),
                     [new NodeId(0), new NodeId(3)],
                     [
-                        new LastSight(new NodeId(0), new Die(1), 1060, false),
-                        new LastSight(new NodeId(2), new Die(0), null, true),
+                        new LastContact(new NodeId(0), new Die(1), 1060, false),
+                        new LastContact(new NodeId(2), new Die(0), null, true),
                     ]
                 )
             )
@@ -380,10 +387,10 @@ public sealed class GoldenBytesTests
             );
 
     [Fact]
-    public void LifeProbe_AndItsReply_AreTheseBytes()
+    public void LivenessProbe_AndItsReply_AreTheseBytes()
     {
-        Hex(new Frame(0, 0, 0, new Message.LifeProbe(7))).ShouldBe(SentAt + "f20109" + "090700000000000000");
-        Hex(new Frame(0, 0, 0, new Message.LifeReply(7, new Life(Boot, 17))))
+        Hex(new Frame(0, 0, 0, new Message.LivenessProbe(7))).ShouldBe(SentAt + "f20109" + "090700000000000000");
+        Hex(new Frame(0, 0, 0, new Message.LivenessReply(7, new BootIdentity(Boot, 17))))
             .ShouldBe(
                 SentAt + "fa011f" + "090700000000000000" + "1214" + "090807060504030201" + "11100f0e0d0c0b0a09" + "1811"
             );

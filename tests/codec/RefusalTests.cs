@@ -50,7 +50,7 @@ public sealed class RefusalTests
         Refusal(frame => frame.Hello.Node = 32, Hello()).ShouldBe("node is 32: no node");
 
     [Fact]
-    public void Tag_OutOfRange_IsRefused() =>
+    public void BootCounter_OutOfRange_IsRefused() =>
         Refusal(frame => frame.Hello.Life.Tag = 1000, Hello()).ShouldBe("tag is 1000");
 
     [Fact]
@@ -72,7 +72,7 @@ public sealed class RefusalTests
 
     [Fact]
     public void HalfAPlaceOfAVector_IsRefused() =>
-        Refusal(frame => frame.Heartbeat.Vector.Add(4), Wire(new Message.Heartbeat(Samples.Life, [])))
+        Refusal(frame => frame.Heartbeat.Vector.Add(4), Wire(new Message.Heartbeat(Samples.Boot, [])))
             .ShouldBe("truncated heartbeat vector");
 
     [Fact]
@@ -127,7 +127,7 @@ public sealed class RefusalTests
     [Fact]
     public void Vector_LongerThanTheCluster_IsRefused()
     {
-        var wire = Wire(new Message.Heartbeat(Samples.Life, []));
+        var wire = Wire(new Message.Heartbeat(Samples.Boot, []));
         for (var i = 0; i < 65; i++)
         {
             wire.Heartbeat.Vector.Add([4, 0]);

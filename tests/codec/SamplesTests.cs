@@ -16,7 +16,7 @@ public sealed class SamplesTests
 
     [Theory]
     [InlineData(typeof(EventKind), typeof(Wire.V1.EventKind), 0)]
-    [InlineData(typeof(ReportDoor), typeof(Wire.V1.ReportDoor), 0)]
+    [InlineData(typeof(ReportOrigin), typeof(Wire.V1.ReportDoor), 0)]
     [InlineData(typeof(PanicReportingState), typeof(Wire.V1.PanicReportingState), 0)]
     [InlineData(typeof(Verdict), typeof(Wire.V1.Verdict), 0)]
     [InlineData(typeof(ReleaseOutcome), typeof(Wire.V1.ReleaseOutcome), 0)]

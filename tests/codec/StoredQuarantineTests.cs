@@ -17,6 +17,6 @@ public sealed class StoredQuarantineTests
 
         var entry = EntryCodec.Decode(EntryCodec.Encode(new(new(1), new(1), stored)));
 
-        IncidentBook.Empty.Apply(entry, default).Conditions.Active.ShouldHaveSingleItem().IsOrdered.ShouldBe(isOrdered);
+        ClusterState.Empty.Apply(entry, default).Conditions.Active.ShouldHaveSingleItem().IsOrdered.ShouldBe(isOrdered);
     }
 }

@@ -93,7 +93,7 @@ public sealed class TravelTimeTests
     }
 
     [Fact]
-    public void Age_OfAWordFromTheFuture_IsZero() =>
+    public void Age_OfAReportFromTheFuture_IsZero() =>
         Carry(Samples.Report with { RaisedAt = Sent + TimeSpan.FromHours(1) }, Sent, Came).RaisedAt.ShouldBe(Came);
 
     [Fact]

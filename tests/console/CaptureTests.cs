@@ -43,7 +43,7 @@ public sealed class CaptureTests
             .Run(status)
             .Nodes.Count.ShouldBe(isCovered ? 0 : 1);
         Coverage.Line(Coverage.Of(status)).ShouldContain(isCovered ? $"1 covered (1 {method})," : "0 covered,");
-        var warnings = HealthPicture.Of(status);
+        var warnings = HealthViewBuilder.Of(status);
         warnings.Count.ShouldBe(warning is null ? 0 : 1);
         warnings.ForEach(one => one.Message.ShouldContain(warning!));
 
@@ -67,7 +67,7 @@ public sealed class CaptureTests
             foreach (var paths in new[] { None, NotifierSetUp, Notifier, NetconsoleSetUp, Netconsole })
             {
                 var capture = new NodeCapture(module, paths);
-                var view = PanicReportingPicture.OfAgents(capture);
+                var view = PanicReportingViewBuilder.OfAgents(capture);
                 (view.Level is Level.Weak or Level.Bad).ShouldBe(capture.IsImpaired, $"{capture}");
             }
         }
@@ -83,7 +83,7 @@ public sealed class CaptureTests
         );
         var status = site.Status();
 
-        IncidentAccount.Of(status, status.Book.Incidents[id]).Title.ShouldBe("cn1 panicked (unauthenticated)");
+        IncidentAccount.Of(status, status.State.Incidents[id]).Title.ShouldBe("cn1 panicked (unauthenticated)");
         var row = AgentOf(status);
         (row.State, row.UnauthenticatedPanic).ShouldBe((Wire.V1.NodeState.Silent, true));
     }

@@ -8,7 +8,7 @@ namespace ClusterRas.Console.Tests;
 /// <summary>Nodes that have never joined or are off, in health, the console and metrics.</summary>
 public sealed class CoverageTests
 {
-    private static readonly Warrant Anna = new("anna", "", 1);
+    private static readonly AuditDetails Anna = new("anna", "", 1);
 
     private readonly KnownSite site = new(2);
 
@@ -69,9 +69,9 @@ public sealed class CoverageTests
 
         status.StateOf(KnownSite.Agent(1)).ShouldBe(expected);
         var isReboot = expected == NodeState.Rebooting;
-        NextStep.Of(status.Book, status.Book.Incidents[id], "cn1", null).Text.Contains("reset").ShouldBe(isReboot);
-        HealthPicture.Of(status).ShouldHaveSingleItem().Code.ShouldBe(isReboot ? "agents_failed" : "agents_off");
-        HealthPicture.Of(Sleeping(status)).Count.ShouldBe(isReboot ? 1 : 0);
+        NextStep.Of(status.State, status.State.Incidents[id], "cn1", null).Text.Contains("reset").ShouldBe(isReboot);
+        HealthViewBuilder.Of(status).ShouldHaveSingleItem().Code.ShouldBe(isReboot ? "agents_failed" : "agents_off");
+        HealthViewBuilder.Of(Sleeping(status)).Count.ShouldBe(isReboot ? 1 : 0);
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class CoverageTests
         Maintain(KnownSite.Agent(1), long.MaxValue);
 
         Problems(site.Status()).ShouldBeEmpty();
-        ClusterPicture
+        ClusterViewBuilder
             .Overview(site.Status(), "1")
             .Headline.Text.ShouldBe("The cluster is healthy: 4 of 5 nodes are up, and the others are away as planned.");
     }
@@ -102,10 +102,10 @@ public sealed class CoverageTests
     )
     {
         var (agent, number) = (KnownSite.Agent(1), KnownSite.Agent(1).Value + 1);
-        var id = site.Known.Open(number, kind, kind == EventKind.Silent ? null : Known.Word(1, number, kind));
+        var id = site.Known.Open(number, kind, kind == EventKind.Silent ? null : Known.Report(1, number, kind));
         if (kind == EventKind.PowerOff)
         {
-            var report = Known.Word(1, number, kind).Id;
+            var report = Known.Report(1, number, kind).Id;
             site.Known.Log(new EntryPayload.Released(new(new(id)), report, Verdict.Recorded, ReleaseOutcome.Acked, 1));
         }
 
@@ -117,7 +117,7 @@ public sealed class CoverageTests
         Maintain(agent, long.MaxValue);
 
         site.Status().StateOf(agent).ShouldBe(inside);
-        ClusterPicture
+        ClusterViewBuilder
             .Overview(site.Status(), "1")
             .Headline.Level.ShouldBe(inside == NodeState.Off ? Level.Good : Level.Bad);
     }
@@ -126,7 +126,7 @@ public sealed class CoverageTests
     public void SleepingNode_ThatWakesWithoutItsAgent_IsAWarning()
     {
         var id = ShutDown(1, "kernel: poweroff", AgentState.Unreachable);
-        site.Known.Log(new EntryPayload.FellSilent(id, Known.LifeOf(KnownSite.Agent(1).Value + 1)));
+        site.Known.Log(new EntryPayload.FellSilent(id, Known.BootOf(KnownSite.Agent(1).Value + 1)));
 
         site.Missed[1] = AgentState.Refused;
 
@@ -147,7 +147,7 @@ public sealed class CoverageTests
     public void ServerThatIsOff_HasItsOwnWarning()
     {
         var known = new Known();
-        var report = Known.Word(1, 5, EventKind.KernelReboot, detail: new EventDetail.Text("kernel: poweroff"));
+        var report = Known.Report(1, 5, EventKind.KernelReboot, detail: new EventDetail.Text("kernel: poweroff"));
         known.Open(5, EventKind.KernelReboot, report);
         known.Health[5] = NodeHealth.Unheard;
 
@@ -157,13 +157,13 @@ public sealed class CoverageTests
     }
 
     private static IEnumerable<string> Problems(NodeStatus status) =>
-        HealthPicture.Of(status).Select(problem => $"{problem.Code}: {problem.Message}");
+        HealthViewBuilder.Of(status).Select(problem => $"{problem.Code}: {problem.Message}");
 
     private static NodeStatus Sleeping(NodeStatus status)
     {
-        var (now, tuning) = (status.Map.Topology, new Tuning([new(ClusterOption.NodesMaySleep, 1)]));
+        var (now, tuning) = (status.TopologyStatus.Topology, new Tuning([new(ClusterOption.NodesMaySleep, 1)]));
         var topology = Topology.Create(now.Cluster, now.Nodes, now.ControlGroup, now.Ub, tuning);
-        return status with { Map = status.Map with { Topology = topology } };
+        return status with { TopologyStatus = status.TopologyStatus with { Topology = topology } };
     }
 
     private string CoverageLine() => Coverage.Line(Coverage.Of(site.Status()));
@@ -179,7 +179,7 @@ public sealed class CoverageTests
         }
 
         var number = KnownSite.Agent(agent).Value + 1;
-        var report = Known.Word(1, number, EventKind.KernelReboot, detail: new EventDetail.Text(text));
+        var report = Known.Report(1, number, EventKind.KernelReboot, detail: new EventDetail.Text(text));
         return new(new(site.Known.Open(number, EventKind.KernelReboot, report)));
     }
 }

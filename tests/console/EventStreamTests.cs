@@ -57,7 +57,7 @@ public sealed class EventStreamTests
             first.ShouldContain($"event: {name}\n");
         }
 
-        known.Open(2, EventKind.Panic, Known.Word(3, 2, EventKind.Panic));
+        known.Open(2, EventKind.Panic, Known.Report(3, 2, EventKind.Panic));
         Change();
         var second = await ReadUntilAsync(reader, text =>
             text.Contains("\"openIncidents\":1", StringComparison.Ordinal)
@@ -97,7 +97,7 @@ public sealed class EventStreamTests
         var (quick, _) = Begin(feed, null, gone.Token);
         await ReadUntilAsync(quick, text => text.Contains("event: age", StringComparison.Ordinal));
 
-        known.Open(2, EventKind.Panic, Known.Word(3, 2, EventKind.Panic));
+        known.Open(2, EventKind.Panic, Known.Report(3, 2, EventKind.Panic));
         Change();
 
         foreach (var reader in new[] { quick, slow })

@@ -19,7 +19,7 @@ public sealed class MetricsTests
     {
         var known = new Known { Storage = "disk full" };
         known.Join(2);
-        known.Open(2, EventKind.Panic, Known.Word(3, 2, EventKind.Panic));
+        known.Open(2, EventKind.Panic, Known.Report(3, 2, EventKind.Panic));
 
         var lines = MetricsText.Of(known.Status(), "1.2").Split('\n');
 
@@ -37,10 +37,10 @@ public sealed class MetricsTests
     public void Metrics_ShowMaintenance_ButNoOtherMute_AndNoneThatHasEnded()
     {
         var known = new Known();
-        var warrant = new Warrant("ann", "", 0);
-        known.Log(new EntryPayload.Muted(Known.Node(1), [], long.MaxValue, true, warrant));
-        known.Log(new EntryPayload.Muted(Known.Node(2), [], 1000, true, warrant));
-        known.Log(new EntryPayload.Muted(Known.Node(3), [EventKind.LinkChange], long.MaxValue, false, warrant));
+        var audit = new AuditDetails("ann", "", 0);
+        known.Log(new EntryPayload.Muted(Known.Node(1), [], long.MaxValue, true, audit));
+        known.Log(new EntryPayload.Muted(Known.Node(2), [], 1000, true, audit));
+        known.Log(new EntryPayload.Muted(Known.Node(3), [EventKind.LinkChange], long.MaxValue, false, audit));
 
         var lines = MetricsText.Of(known.Status(), "1.2").Split('\n');
 
@@ -77,8 +77,8 @@ public sealed class MetricsTests
         lines.ShouldContain($"clusterras_panic_reporting_state{{node=\"n02\",state=\"{name}\"}} 1");
         lines.ShouldContain("# TYPE clusterras_kernel_datagrams_total counter");
         lines.ShouldContain("clusterras_kernel_datagrams_total{result=\"forged\"} 3");
-        PanicReportingPicture.Of(status, Known.Node(1)).Reason.ShouldContain("eth1");
-        PanicReportingPicture.Of(status, Known.Node(2)).Reason.ShouldNotContain("eth1");
+        PanicReportingViewBuilder.Of(status, Known.Node(1)).Reason.ShouldContain("eth1");
+        PanicReportingViewBuilder.Of(status, Known.Node(2)).Reason.ShouldNotContain("eth1");
     }
 
     [Fact]
@@ -97,7 +97,7 @@ public sealed class MetricsTests
         using var endpoint = new PrometheusEndpoint("1.2");
         var panicked = new Known { Master = null };
         panicked.Join(2);
-        panicked.Open(2, EventKind.Panic, Known.Word(3, 2, EventKind.Panic));
+        panicked.Open(2, EventKind.Panic, Known.Report(3, 2, EventKind.Panic));
 
         foreach (var status in new[] { new Known().Status(), panicked.Status(), new Known().Status() })
         {
@@ -120,25 +120,25 @@ public sealed class MetricsTests
     [Fact]
     public async Task Metrics_AreAcceptedByPromtool()
     {
-        var (exitCode, said) = await PromtoolAsync(
+        var (exitCode, text) = await PromtoolAsync(
             MetricsText.Of(new Known().Status(), "1.2\n\"x\""),
             "check",
             "metrics"
         );
-        said.ShouldBe("");
+        text.ShouldBe("");
         exitCode.ShouldBe(0);
     }
 
     [Fact]
     public async Task Alerts_FireWhenTheyShould_ByPromtool()
     {
-        var (exitCode, said) = await PromtoolAsync(
+        var (exitCode, text) = await PromtoolAsync(
             "",
             "test",
             "rules",
             Path.Combine(AppContext.BaseDirectory, "prometheus", "alerts.test.yml")
         );
-        said.ShouldBe("");
+        text.ShouldBe("");
         exitCode.ShouldBe(0);
     }
 
@@ -181,13 +181,13 @@ public sealed class MetricsTests
 
         // As rules, so that promtool reads them.
         var rules = queries.Select((query, at) => $"  - {{ record: q{at}, expr: {JsonSerializer.Serialize(query)} }}");
-        var (exitCode, said) = await PromtoolAsync(
+        var (exitCode, text) = await PromtoolAsync(
             $"groups:\n- name: dashboard\n  rules:\n{string.Join('\n', rules)}\n",
             "check",
             "rules",
             "/dev/stdin"
         );
-        said.ShouldBe("");
+        text.ShouldBe("");
         exitCode.ShouldBe(0);
     }
 
@@ -216,10 +216,10 @@ public sealed class MetricsTests
             await process!.StandardInput.WriteAsync(input);
             process.StandardInput.Close();
             var output = process.StandardOutput.ReadToEndAsync();
-            var said = await process.StandardError.ReadToEndAsync();
+            var text = await process.StandardError.ReadToEndAsync();
             await output;
             await process.WaitForExitAsync();
-            return (process.ExitCode, said);
+            return (process.ExitCode, text);
         }
     }
 }

@@ -5,7 +5,7 @@ namespace ClusterRas.Console.Tests;
 
 public sealed class NodeProblemTests
 {
-    private static readonly Warrant Anna = new("anna", "", 1);
+    private static readonly AuditDetails Anna = new("anna", "", 1);
 
     [Fact]
     public void UnhealthyNodes_AreNamedWithTheirLabels_UnlessInMaintenance()
@@ -44,26 +44,26 @@ public sealed class NodeProblemTests
     }
 
     [Theory]
-    [InlineData(EventKind.Panic, "kind=Panic; alert storm=1", NoticeStage.Sent, "alertmanager")]
-    [InlineData(EventKind.Panic, "kind=Panic; alert storm=1", NoticeStage.Failed, "none")]
-    [InlineData(EventKind.Panic, "kind=Panic; awaits=Dump", NoticeStage.Sent, "other")]
+    [InlineData(EventKind.Panic, "kind=Panic; alert storm=1", NotificationStage.Sent, "alertmanager")]
+    [InlineData(EventKind.Panic, "kind=Panic; alert storm=1", NotificationStage.Failed, "none")]
+    [InlineData(EventKind.Panic, "kind=Panic; awaits=Dump", NotificationStage.Sent, "other")]
     // Only the alert for an overdue reboot is critical.
-    [InlineData(EventKind.KernelReboot, "kind=KernelReboot; alert storm=1", NoticeStage.Sent, "none")]
+    [InlineData(EventKind.KernelReboot, "kind=KernelReboot; alert storm=1", NotificationStage.Sent, "none")]
     public void Notification_SaysWhetherAlertmanagerHasIt(
         EventKind kind,
         string start,
-        NoticeStage outcome,
+        NotificationStage outcome,
         string expected
     )
     {
         var known = new Known();
         known.Join(2);
-        var id = new IncidentId(new(known.Open(2, kind, Known.Word(3, 2, kind))));
+        var id = new IncidentId(new(known.Open(2, kind, Known.Report(3, 2, kind))));
         var started = new EntryPayload.Notified(
             id,
             "a",
-            NoticeMoment.Opened,
-            NoticeStage.Started,
+            NotificationMoment.Opened,
+            NotificationStage.Started,
             1,
             Known.Node(1),
             1,
@@ -95,7 +95,7 @@ public sealed class NodeProblemTests
     {
         var known = new Known();
         known.Join(2);
-        var id = known.Open(2, EventKind.Panic, Known.Word(3, 2, EventKind.Panic));
+        var id = known.Open(2, EventKind.Panic, Known.Report(3, 2, EventKind.Panic));
         known.Times[id] = Fabric.ClusterTime.UnixMs - (minutesAgo * 60_000);
         var trace = new Attachment(AttachmentTypes.StackTrace, AttachmentSources.Kdump, 0, "") { Signature = "5ig" };
         known.Log(new EntryPayload.Attached(new(new(id)), trace, default));

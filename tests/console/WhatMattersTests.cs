@@ -18,7 +18,7 @@ public sealed class WhatMattersTests
         sick.Set(42, new("disk", "sdb", ConditionSeverity.Warning, "I/O error", ConditionClearing.Reboot));
         var status = sick.Site.Status();
 
-        ClusterPicture
+        ClusterViewBuilder
             .Overview(status, "1")
             .Headline.Parts.ShouldBe([
                 new("cn100 panicked.", $"#/incidents/{sick.Panic}"),
@@ -27,19 +27,19 @@ public sealed class WhatMattersTests
                 new("n03 is not reachable on every rail.", "#/nodes/n03"),
                 new("2 nodes have a warning condition.", "#/nodes?is=warning"),
             ]);
-        HealthPicture.Of(status)[0].Code.ShouldBe("agents_failed");
+        HealthViewBuilder.Of(status)[0].Code.ShouldBe("agents_failed");
     }
 
     [Fact]
     public void MuteOfEverything_IsNotHealthy_AndAnExpiredOneIsNotShown()
     {
-        var (known, anna) = (new Known(), new Warrant("anna", "storm", 1));
+        var (known, anna) = (new Known(), new AuditDetails("anna", "storm", 1));
         known.Log(new EntryPayload.Muted(Known.Node(2), [], long.MaxValue, true, anna));
         known.Log(new EntryPayload.Muted(null, [], 1, false, anna));
-        ClusterPicture.Overview(known.Status(), "1").Headline.Level.ShouldBe(Level.Good);
+        ClusterViewBuilder.Overview(known.Status(), "1").Headline.Level.ShouldBe(Level.Good);
 
         known.Log(new EntryPayload.Muted(null, [], long.MaxValue, false, anna));
-        var overview = ClusterPicture.Overview(known.Status(), "1");
+        var overview = ClusterViewBuilder.Overview(known.Status(), "1");
 
         (overview.Headline.Level, overview.Headline.Text).ShouldBe((Level.Weak, "All notifications are muted."));
         overview.Mutes.Select(mute => mute.Subject).ShouldBe(["all notifications", "n02 (maintenance)"]);

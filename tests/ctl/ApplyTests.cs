@@ -15,7 +15,7 @@ public sealed class ApplyTests : IAsyncLifetime
     {
         node = await FakeNode.StartAsync(Samples.Status("n01"));
         node.Status.MapVersion = 3;
-        node.Topology = TopologyFile.Write(MapOf(Lab));
+        node.Topology = TopologyFile.Write(TopologyOf(Lab));
         node.OnApply = _ => new ApplyTopologyReply { MapVersion = 4 };
     }
 
@@ -32,8 +32,8 @@ public sealed class ApplyTests : IAsyncLifetime
         var last = run.Out[run.Out.LastIndexOf("\n\n", StringComparison.Ordinal)..];
         page.ShouldContain($"```text{last[1..].Replace(Next, "next.json", StringComparison.Ordinal)}```");
         var request = node.Requests.OfType<ApplyTopologyRequest>().Single();
-        request.ParentDigest.ShouldBe(MapOf(Lab).Digest.ToString());
-        request.Text.ShouldBe(TopologyFile.Write(MapOf(Next)));
+        request.ParentDigest.ShouldBe(TopologyOf(Lab).Digest.ToString());
+        request.Text.ShouldBe(TopologyFile.Write(TopologyOf(Next)));
         (request.By, request.Why).ShouldBe(("anna", "rack r1 grows"));
     }
 
@@ -56,7 +56,7 @@ public sealed class ApplyTests : IAsyncLifetime
             var (bundles, live) = ($"{folder}/cluster", $"{folder}/live.json");
             await InitAsync("--cluster", "lab", "n1=[fd00::1]", "n2=[fd00::2]");
             File.WriteAllText(live, File.ReadAllText($"{bundles}/ca/topology.json").Replace("::2", "::22"));
-            node.Topology = TopologyFile.Write(MapOf(live));
+            node.Topology = TopologyFile.Write(TopologyOf(live));
 
             await InitAsync("--add", "n3=[fd00::3]");
             var stale = await AskAsync("apply", $"{bundles}/admin/topology.json");
@@ -94,7 +94,7 @@ public sealed class ApplyTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Apply_OfTheMapInForce_IsDoneWithoutAsking()
+    public async Task Apply_OfTheActiveTopology_IsDoneWithoutAsking()
     {
         var run = await AskAsync("apply", Lab);
 
@@ -104,7 +104,7 @@ public sealed class ApplyTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Apply_OntoAnotherMap_IsRefusedBeforeAnybodyIsAsked()
+    public async Task Apply_OntoAnotherTopology_IsRefusedBeforeAnybodyIsAsked()
     {
         var run = await AskAsync("apply", Next, "--onto", "0123456789ab");
 
@@ -168,17 +168,17 @@ public sealed class ApplyTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Get_WritesTheMapInForce()
+    public async Task Get_WritesTheActiveTopology()
     {
         var run = await AskAsync("get");
 
-        run.ShouldBe(new Run(0, TopologyFile.Write(MapOf(Lab)), ""));
+        run.ShouldBe(new Run(0, TopologyFile.Write(TopologyOf(Lab)), ""));
     }
 
     [Fact]
     public async Task Status_TellsTheVersionAndWhoLags()
     {
-        node.Status.TopologyDigest = MapOf(Lab).Digest.ToString();
+        node.Status.TopologyDigest = TopologyOf(Lab).Digest.ToString();
         node.Status.MapFile = MapFile.Outdated;
         node.Status.Members[0].MapVersion = 3;
         node.Status.Members[1].MapVersion = 3;
@@ -217,6 +217,6 @@ public sealed class ApplyTests : IAsyncLifetime
         return run.Naming(node.Address, "ADDR");
     }
 
-    private static Topology MapOf(string path) =>
+    private static Topology TopologyOf(string path) =>
         TopologyFile.Read(File.ReadAllBytes(path), path).ShouldBeOfType<TopologyReading.Accepted>().Topology;
 }

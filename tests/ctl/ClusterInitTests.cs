@@ -8,18 +8,18 @@ public sealed class ClusterInitTests : IAsyncLifetime
 {
     private FakeNode second = null!;
     private FakeNode third = null!;
-    private Map map = null!;
+    private TestTopology topology = null!;
 
     public async ValueTask InitializeAsync()
     {
         second = await FakeNode.StartAsync(Samples.Status("n02"));
         third = await FakeNode.StartAsync(Samples.Status("n03"));
-        map = Map.Of(Map.Nobody(1), second.Address, third.Address);
+        topology = TestTopology.Of(TestTopology.Nobody(1), second.Address, third.Address);
     }
 
     public async ValueTask DisposeAsync()
     {
-        map.Dispose();
+        topology.Dispose();
         await second.DisposeAsync();
         await third.DisposeAsync();
     }
@@ -100,7 +100,7 @@ public sealed class ClusterInitTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Audit_OfAFounding_NamesWhoWasMissing()
+    public async Task Audit_OfABootstrap_NamesWhoWasMissing()
     {
         second.Acts.Add(
             new Act
@@ -119,5 +119,5 @@ public sealed class ClusterInitTests : IAsyncLifetime
     }
 
     private Task<Run> AskAsync(params string[] args) =>
-        Run.OfAsync(["cluster", "init", "--topology", map.Path, .. args]);
+        Run.OfAsync(["cluster", "init", "--topology", topology.Path, .. args]);
 }

@@ -8,7 +8,7 @@ public sealed class ConfigTests : IDisposable
     public void Dispose() => Directory.Delete(folder, recursive: true);
 
     [Fact]
-    public async Task Check_OfAFileWhoseMapIsWrong_IsNotClean()
+    public async Task Check_OfAFileWhoseTopologyIsWrong_IsNotClean()
     {
         Write("map.json", File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "maps", "copied.json")));
         var run = await Run.OfAsync("config", "check", Write("rasd.json", Naming("map.json")));
@@ -21,7 +21,7 @@ public sealed class ConfigTests : IDisposable
     }
 
     [Fact]
-    public async Task Check_OfAFileWhoseMapIsAFolder_IsUnusable()
+    public async Task Check_OfAFileWhoseTopologyIsAFolder_IsUnusable()
     {
         Directory.CreateDirectory(Path.Combine(folder, "map"));
         var run = await Run.OfAsync("config", "check", Write("rasd.json", Naming("map")));
@@ -31,7 +31,7 @@ public sealed class ConfigTests : IDisposable
     }
 
     [Fact]
-    public async Task Check_OfAFileWhoseMapIsNotHere_SaysSo()
+    public async Task Check_OfAFileWhoseTopologyIsNotHere_SaysSo()
     {
         var run = await Run.OfAsync("config", "check", Write("rasd.json", Naming("/nowhere/map.json")));
 
@@ -75,11 +75,11 @@ public sealed class ConfigTests : IDisposable
             await made.WaitForExitAsync(TestContext.Current.CancellationToken);
         }
 
-        var map = await File.ReadAllTextAsync(
+        var topology = await File.ReadAllTextAsync(
             Path.Combine(AppContext.BaseDirectory, "maps", "lab.json"),
             TestContext.Current.CancellationToken
         );
-        var written = Task.Run(() => File.WriteAllText(pipe, map), TestContext.Current.CancellationToken);
+        var written = Task.Run(() => File.WriteAllText(pipe, topology), TestContext.Current.CancellationToken);
         var run = await Run.OfAsync("config", "check", pipe)
             .WaitAsync(Run.Within, TestContext.Current.CancellationToken);
         await written;
@@ -137,8 +137,8 @@ public sealed class ConfigTests : IDisposable
         wrong.ShouldBeEmpty();
     }
 
-    private static string Naming(string map) =>
-        $$"""{ "version": 1, "topology": "{{map}}", "node": "n01", "data": "/var/lib/clusterras" }""";
+    private static string Naming(string topology) =>
+        $$"""{ "version": 1, "topology": "{{topology}}", "node": "n01", "data": "/var/lib/clusterras" }""";
 
     private string Write(string name, string text)
     {

@@ -121,10 +121,10 @@ public sealed class HealthTests
     [Fact]
     public async Task NoAnswer_IsUnknown_OnOneLineOfStandardOutput()
     {
-        using var map = Map.Of(Map.Nobody(1));
+        using var topology = TestTopology.Of(TestTopology.Nobody(1));
 
-        var text = await Run.OfAsync("health", "--topology", map.Path);
-        var json = await Run.OfAsync("health", "--json", "--topology", map.Path + ".missing");
+        var text = await Run.OfAsync("health", "--topology", topology.Path);
+        var json = await Run.OfAsync("health", "--json", "--topology", topology.Path + ".missing");
 
         (text.ExitCode, json.ExitCode).ShouldBe((3, 3));
         text.Out.ShouldMatch(@"\AUNKNOWN: .*connection refused.*\n\z");

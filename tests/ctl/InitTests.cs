@@ -76,7 +76,10 @@ public sealed class InitTests : IDisposable
 
         (await DoAsync($"init --cluster lab --out @/c {arguments}")).Out.ShouldContain("enable --now rasd-agent");
 
-        var (topology, bundle) = (MapFiles.LoadToAsk($"{folder}/c/ca/topology.json", ""), $"{folder}/c/agent.bundle");
+        var (topology, bundle) = (
+            TopologyLoader.LoadToAsk($"{folder}/c/ca/topology.json", ""),
+            $"{folder}/c/agent.bundle"
+        );
         topology.Nodes.Select(node => node.Name).ShouldBe(servers.Split(' '));
         topology.Tuning[Fabric.ClusterOption.AgentPort].ShouldBe(7401);
         Directory

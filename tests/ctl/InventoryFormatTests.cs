@@ -127,13 +127,13 @@ public sealed class InventoryFormatTests : IDisposable
                 """
             )
             .ShouldBe("n1=10.0.0.1 rack=Rack-1; n2=fd00::2; n3");
-        var said = string.Join('\n', notes);
-        said.ShouldContain("\"ID\", \"OOB IP\"");
-        said.ShouldContain("without an address: \"n3\"");
-        said.ShouldContain("decommissioned: \"n4\"");
-        said.ShouldContain("equipment: \"leaf1\"");
-        said.ShouldContain("these roles: \"Server\", \"GPU server\";");
-        said.ShouldContain(":7:2: note: ignored devices without a name");
+        var text = string.Join('\n', notes);
+        text.ShouldContain("\"ID\", \"OOB IP\"");
+        text.ShouldContain("without an address: \"n3\"");
+        text.ShouldContain("decommissioned: \"n4\"");
+        text.ShouldContain("equipment: \"leaf1\"");
+        text.ShouldContain("these roles: \"Server\", \"GPU server\";");
+        text.ShouldContain(":7:2: note: ignored devices without a name");
     }
 
     [Theory]

@@ -11,7 +11,7 @@ public sealed class LocalNodeTests
     [InlineData("other", "203.0.113.1:1 127.0.0.2:1")]
     [InlineData("n0", "203.0.113.1:1 127.0.0.2:1")]
     public async Task OnlyTheLocalNodeRemains(string host, string addresses) =>
-        (await SelectAsync(host, addresses)).Doors.ShouldHaveSingleItem().NodeName.ShouldBe("n1");
+        (await SelectAsync(host, addresses)).Endpoints.ShouldHaveSingleItem().NodeName.ShouldBe("n1");
 
     [Fact]
     public async Task AnotherMachine_IsRefused() =>
@@ -23,7 +23,7 @@ public sealed class LocalNodeTests
             .Split(' ')
             .Select(
                 (text, at) =>
-                    new Door(
+                    new NodeEndpoint(
                         $"n{at}",
                         HostPort.TryParse(text, out var address) ? address : throw new FormatException(text)
                     )

@@ -168,7 +168,7 @@ public sealed class MuteTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task End_Asked_SaysThatPeopleAreToldAgain()
+    public async Task End_Asked_SaysThatPeopleAreNotifiedAgain()
     {
         var run = await AskAsync("mute", "end", "130", "--by", "bob");
 

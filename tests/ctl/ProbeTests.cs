@@ -12,11 +12,11 @@ public sealed class ProbeTests
     {
         await using var one = await FakeNode.StartAsync(new Status());
         await using var two = await FakeNode.StartAsync(new Status());
-        using var map = Map.Of(one.Address, two.Address);
-        one.Status = Saying(0, map.Digest, Link(1, LinkCondition.Up));
-        two.Status = Saying(1, map.Digest, Link(0, LinkCondition.Up));
+        using var topology = TestTopology.Of(one.Address, two.Address);
+        one.Status = Saying(0, topology.Digest, Link(1, LinkCondition.Up));
+        two.Status = Saying(1, topology.Digest, Link(0, LinkCondition.Up));
 
-        var run = await Run.OfAsync("topology", "probe", map.Path);
+        var run = await Run.OfAsync("topology", "probe", topology.Path);
 
         run.ExitCode.ShouldBe(0, run.Out + run.Error);
         run.Out.ShouldEndWith("\nas planned\n");
@@ -28,11 +28,11 @@ public sealed class ProbeTests
     {
         await using var one = await FakeNode.StartAsync(new Status());
         await using var two = await FakeNode.StartAsync(new Status());
-        using var map = Map.Of(one.Address, two.Address);
-        one.Status = Saying(0, map.Digest, Link(1, LinkCondition.Up));
-        two.Status = Saying(1, map.Digest, Link(0, LinkCondition.Down, "connection \u001b[31mrefused"));
+        using var topology = TestTopology.Of(one.Address, two.Address);
+        one.Status = Saying(0, topology.Digest, Link(1, LinkCondition.Up));
+        two.Status = Saying(1, topology.Digest, Link(0, LinkCondition.Down, "connection \u001b[31mrefused"));
 
-        var run = await Run.OfAsync("topology", "probe", map.Path);
+        var run = await Run.OfAsync("topology", "probe", topology.Path);
 
         run.ExitCode.ShouldBe(1);
         run.Out.ShouldContain("  die0 grpc n01-n02: at n02 down: connection \\u001b[31mrefused\n");
@@ -45,12 +45,12 @@ public sealed class ProbeTests
         await using var one = await FakeNode.StartAsync(new Status());
         await using var two = await FakeNode.StartAsync(new Status());
         await using var three = await FakeNode.StartAsync(new Status());
-        using var map = Map.Of(one.Address, two.Address, three.Address);
-        one.Status = Saying(0, map.Digest, Link(1, LinkCondition.Up));
-        two.Status = Saying(1, map.Digest, Link(0, LinkCondition.Up));
-        three.Status = Saying(2, map.Digest);
+        using var topology = TestTopology.Of(one.Address, two.Address, three.Address);
+        one.Status = Saying(0, topology.Digest, Link(1, LinkCondition.Up));
+        two.Status = Saying(1, topology.Digest, Link(0, LinkCondition.Up));
+        three.Status = Saying(2, topology.Digest);
 
-        var run = await Run.OfAsync("topology", "probe", map.Path);
+        var run = await Run.OfAsync("topology", "probe", topology.Path);
 
         run.ExitCode.ShouldBe(1);
         run.Out.ShouldContain("  die0 grpc n01-n03: at n01 no such link, at n03 no such link\n");
@@ -62,15 +62,15 @@ public sealed class ProbeTests
     public async Task Node_ThatDoesNotAnswer_IsAFindingAndTheOthersAreStillAsked()
     {
         await using var one = await FakeNode.StartAsync(new Status());
-        using var map = Map.Of(one.Address, Map.Nobody(2), Map.Nobody(3));
+        using var topology = TestTopology.Of(one.Address, TestTopology.Nobody(2), TestTopology.Nobody(3));
         one.Status = Saying(
             0,
-            map.Digest,
+            topology.Digest,
             Link(1, LinkCondition.Down, "connection refused"),
             Link(2, LinkCondition.Down)
         );
 
-        var run = await Run.OfAsync("topology", "probe", map.Path, "--json", "--timeout", "3000");
+        var run = await Run.OfAsync("topology", "probe", topology.Path, "--json", "--timeout", "3000");
 
         run.ExitCode.ShouldBe(1);
         using var parsed = JsonDocument.Parse(run.Out);
@@ -87,24 +87,24 @@ public sealed class ProbeTests
     }
 
     [Fact]
-    public async Task Node_WithAnotherMap_IsNamedWithWhatItsMapSaysOtherwise()
+    public async Task Node_WithAnotherTopology_IsNamedWithWhatItsTopologySaysOtherwise()
     {
         await using var one = await FakeNode.StartAsync(new Status());
         await using var two = await FakeNode.StartAsync(new Status());
-        using var map = Map.Of(one.Address, two.Address);
-        one.Status = Saying(0, map.Digest, Link(1, LinkCondition.Refused, "another topology"));
-        var other = File.ReadAllText(map.Path)
+        using var topology = TestTopology.Of(one.Address, two.Address);
+        one.Status = Saying(0, topology.Digest, Link(1, LinkCondition.Refused, "another topology"));
+        var other = File.ReadAllText(topology.Path)
             .Replace("\"cluster\": \"demo\"", "\"cluster\": \"lab\"", StringComparison.Ordinal);
         two.Topology = other;
         two.Status = Saying(1, new string('a', 64));
 
-        var told = await Run.OfAsync("topology", "probe", map.Path);
+        var reported = await Run.OfAsync("topology", "probe", topology.Path);
         two.Topology = null;
-        var silent = await Run.OfAsync("topology", "probe", map.Path);
+        var silent = await Run.OfAsync("topology", "probe", topology.Path);
 
-        told.ExitCode.ShouldBe(1);
-        told.Out.ShouldContain("another: aaaaaaaaaaaa");
-        told.Out.ShouldContain(
+        reported.ExitCode.ShouldBe(1);
+        reported.Out.ShouldContain("another: aaaaaaaaaaaa");
+        reported.Out.ShouldContain(
             "differences from this file on n02:\nWHO  WHAT     BEFORE  AFTER\nall  cluster  demo    lab\n"
         );
         silent.Out.ShouldContain("n02 did not return a readable topology");
@@ -114,10 +114,10 @@ public sealed class ProbeTests
     public async Task Address_WhereSomebodyElseAnswers_IsNotTheNode()
     {
         await using var one = await FakeNode.StartAsync(new Status());
-        using var map = Map.Of(one.Address);
-        one.Status = Saying(6, map.Digest);
+        using var topology = TestTopology.Of(one.Address);
+        one.Status = Saying(6, topology.Digest);
 
-        var run = await Run.OfAsync("topology", "probe", map.Path);
+        var run = await Run.OfAsync("topology", "probe", topology.Path);
 
         run.ExitCode.ShouldBe(1);
         run.Out.ShouldContain("die0: somebody else answers: n07");

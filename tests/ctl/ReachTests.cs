@@ -6,9 +6,9 @@ public sealed class ReachTests
     public async Task Asking_FirstNodeDown_AsksTheSecondAndSaysSo()
     {
         await using var second = await FakeNode.StartAsync(Samples.Status("n02"));
-        using var map = Map.Of(Map.Nobody(1), second.Address);
+        using var topology = TestTopology.Of(TestTopology.Nobody(1), second.Address);
 
-        var run = (await Run.OfAsync("events", "list", "--topology", map.Path)).Naming(second.Address, "ADDR");
+        var run = (await Run.OfAsync("events", "list", "--topology", topology.Path)).Naming(second.Address, "ADDR");
 
         run.ShouldBe(
             new Run(0, "no incidents\n", "rasctl: asked n02 at ADDR; n01 at 127.0.0.1:1: connection refused\n")
@@ -22,11 +22,11 @@ public sealed class ReachTests
         behind.TokenRefusal = "n01 has not caught up";
         await using var first = await FakeNode.StartAsync(behind);
         await using var second = await FakeNode.StartAsync(Samples.Status("n02"));
-        using var map = Map.Of(first.Address, second.Address);
+        using var topology = TestTopology.Of(first.Address, second.Address);
 
-        var list = await Run.OfAsync("events", "list", "--topology", map.Path);
-        var named = await Run.OfAsync("events", "list", "--topology", map.Path, "--node", "n01");
-        var status = await Run.OfAsync("status", "--topology", map.Path, "--node", "n01");
+        var list = await Run.OfAsync("events", "list", "--topology", topology.Path);
+        var named = await Run.OfAsync("events", "list", "--topology", topology.Path, "--node", "n01");
+        var status = await Run.OfAsync("status", "--topology", topology.Path, "--node", "n01");
 
         (list.ExitCode, named.ExitCode, status.ExitCode).ShouldBe((0, 1, 0));
         list.Error.ShouldStartWith("rasctl: asked n02");
@@ -40,23 +40,23 @@ public sealed class ReachTests
         await using var first = await FakeNode.StartAsync(Samples.Status("n01"));
         await using var second = await FakeNode.StartAsync(Samples.Status("n02"));
         first.IsFrozen = true;
-        using var map = Map.Of(first.Address, second.Address);
+        using var topology = TestTopology.Of(first.Address, second.Address);
 
-        var run = await Run.OfAsync("events", "list", "--topology", map.Path, "--timeout", "20000");
+        var run = await Run.OfAsync("events", "list", "--topology", topology.Path, "--timeout", "20000");
 
         run.ExitCode.ShouldBe(0);
         run.Error.ShouldBe($"rasctl: asked n02 at {second.Address}; n01 at {first.Address}: no answer\n");
     }
 
     [Fact]
-    public async Task Asking_OnAHostOfTheMap_AsksItselfFirst()
+    public async Task Asking_OnAHostOfTheTopology_AsksItselfFirst()
     {
         await using var first = await FakeNode.StartAsync(Samples.Status("n01"));
         await using var second = await FakeNode.StartAsync(Samples.Status("n02"));
-        using var map = Map.Of(first.Address, second.Address);
+        using var topology = TestTopology.Of(first.Address, second.Address);
         var output = new StringWriter();
         var error = new StringWriter();
-        var here = Run.Around(output, error) with { HostName = "N02.example.org", TopologyVariable = map.Path };
+        var here = Run.Around(output, error) with { HostName = "N02.example.org", TopologyVariable = topology.Path };
 
         var exitCode = await Rasctl.RunAsync(["status", "--json"], here, CancellationToken.None);
 
@@ -68,9 +68,9 @@ public sealed class ReachTests
     [Fact]
     public async Task Asking_NobodyThere_SaysWhoWasAskedAndWhatToDo()
     {
-        using var map = Map.Of(Map.Nobody(1), Map.Nobody(2));
+        using var topology = TestTopology.Of(TestTopology.Nobody(1), TestTopology.Nobody(2));
 
-        var run = await Run.OfAsync("status", "--topology", map.Path);
+        var run = await Run.OfAsync("status", "--topology", topology.Path);
 
         run.ShouldBe(
             new Run(
@@ -91,9 +91,9 @@ public sealed class ReachTests
     public async Task Asking_OneNamedNodeThatIsDown_AsksNobodyElse()
     {
         await using var second = await FakeNode.StartAsync(Samples.Status("n02"));
-        using var map = Map.Of(Map.Nobody(1), second.Address);
+        using var topology = TestTopology.Of(TestTopology.Nobody(1), second.Address);
 
-        var run = await Run.OfAsync("events", "list", "--topology", map.Path, "--node", "n01");
+        var run = await Run.OfAsync("events", "list", "--topology", topology.Path, "--node", "n01");
 
         run.ShouldBe(
             new Run(
@@ -115,7 +115,7 @@ public sealed class ReachTests
         var cause = new HttpRequestException("aborted", new ObjectDisposedException("SslStream"));
         var failure = new global::Grpc.Core.RpcException(new(global::Grpc.Core.StatusCode.Internal, "", cause));
 
-        Asking.FailureWords.Of(failure).ShouldBe("no answer");
+        Asking.FailureText.Of(failure).ShouldBe("no answer");
     }
 
     [Fact]
@@ -134,9 +134,12 @@ public sealed class ReachTests
     public async Task Asking_NamedNodeAndAnotherAnswers_Refuses()
     {
         await using var other = await FakeNode.StartAsync(Samples.Status("n05"));
-        using var map = Map.Of(other.Address);
+        using var topology = TestTopology.Of(other.Address);
 
-        var run = (await Run.OfAsync("status", "--topology", map.Path, "--node", "n01")).Naming(other.Address, "ADDR");
+        var run = (await Run.OfAsync("status", "--topology", topology.Path, "--node", "n01")).Naming(
+            other.Address,
+            "ADDR"
+        );
 
         run.ShouldBe(
             new Run(
@@ -152,25 +155,25 @@ public sealed class ReachTests
     }
 
     [Fact]
-    public async Task Asking_NodeWithAnotherMap_NotesIt()
+    public async Task Asking_NodeWithAnotherTopology_NotesIt()
     {
         await using var node = await FakeNode.StartAsync(Samples.Status("n01", digest: new string('a', 64)));
-        using var map = Map.Of(node.Address);
+        using var topology = TestTopology.Of(node.Address);
 
-        var run = await Run.OfAsync("events", "list", "--topology", map.Path);
+        var run = await Run.OfAsync("events", "list", "--topology", topology.Path);
 
         run.ExitCode.ShouldBe(0);
-        run.Error.ShouldBe($"rasctl: n01 at {node.Address} uses a topology that differs from {map.Path}.\n");
+        run.Error.ShouldBe($"rasctl: n01 at {node.Address} uses a topology that differs from {topology.Path}.\n");
     }
 
     [Fact]
-    public async Task Asking_NodeWithTheSameMap_NotesNothing()
+    public async Task Asking_NodeWithTheSameTopology_NotesNothing()
     {
         await using var node = await FakeNode.StartAsync(Samples.Status("n01"));
-        using var map = Map.Of(node.Address);
-        node.Status = Samples.Status("n01", map.Digest);
+        using var topology = TestTopology.Of(node.Address);
+        node.Status = Samples.Status("n01", topology.Digest);
 
-        (await Run.OfAsync("events", "list", "--topology", map.Path)).Error.ShouldBe("");
+        (await Run.OfAsync("events", "list", "--topology", topology.Path)).Error.ShouldBe("");
     }
 
     [Fact]

@@ -8,7 +8,7 @@ public sealed class RecoverTests : IAsyncLifetime
     private const string Word = "demo-0123456789ab";
     private FakeNode second = null!;
     private FakeNode third = null!;
-    private Map map = null!;
+    private TestTopology topology = null!;
 
     public async ValueTask InitializeAsync()
     {
@@ -28,12 +28,12 @@ public sealed class RecoverTests : IAsyncLifetime
                 Confirmation = Word,
             };
         };
-        map = Map.Of(Map.Nobody(1), second.Address, third.Address);
+        topology = TestTopology.Of(TestTopology.Nobody(1), second.Address, third.Address);
     }
 
     public async ValueTask DisposeAsync()
     {
-        map.Dispose();
+        topology.Dispose();
         await second.DisposeAsync();
         await third.DisposeAsync();
     }
@@ -209,8 +209,8 @@ public sealed class RecoverTests : IAsyncLifetime
                 2,
                 "",
                 $"""
-                rasctl: --lost: {map.Path} has no node "n09"; it has n01, n02, n03
-                  --survivors: {map.Path} has no node "n3"; it has n01, n02, n03
+                rasctl: --lost: {topology.Path} has no node "n09"; it has n01, n02, n03
+                  --survivors: {topology.Path} has no node "n3"; it has n01, n02, n03
                   n01 cannot be lost and a survivor
 
                 """
@@ -218,5 +218,5 @@ public sealed class RecoverTests : IAsyncLifetime
         );
     }
 
-    private Task<Run> AskAsync(params string[] args) => Run.OfAsync(["recover", .. args, "--topology", map.Path]);
+    private Task<Run> AskAsync(params string[] args) => Run.OfAsync(["recover", .. args, "--topology", topology.Path]);
 }

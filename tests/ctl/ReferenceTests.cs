@@ -159,9 +159,9 @@ public sealed class ReferenceTests
     [InlineData("--topology twice drain ", "")]
     public async Task Completion_OffersWhatFits(string line, string expected)
     {
-        using var map = Map.Of(Map.Nobody(1), Map.Nobody(2));
+        using var topology = TestTopology.Of(TestTopology.Nobody(1), TestTopology.Nobody(2));
 
-        var run = await Run.OfAsync(["__complete", "--", "--topology", map.Path, .. line.Split(' ')]);
+        var run = await Run.OfAsync(["__complete", "--", "--topology", topology.Path, .. line.Split(' ')]);
 
         run.ExitCode.ShouldBe(0);
         run.Out.Split('\n', StringSplitOptions.RemoveEmptyEntries)

@@ -123,9 +123,9 @@ public sealed class ScriptImportTests
             .Replace("WINDOW", "SET --panic_timeout_ms=60000")
             .Replace("SET", "sentryctl set sentry_remote_reporter")
             .Replace("PREFIX", "fd00:0000:0000:0000:0000:0000:0000:000");
-        return MapFiles.ReadScripts(
+        return TopologyLoader.ReadScripts(
             [new SourceText("n1.sh", Encoding.UTF8.GetBytes(text.ToString()))],
-            new SettingsMapOptions(),
+            new SettingsTopologyOptions(),
             null,
             null
         );

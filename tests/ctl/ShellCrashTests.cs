@@ -42,14 +42,14 @@ public sealed class ShellCrashTests : IDisposable
     public async Task Manual_PrintsTheCommand_AndFollowsTheCrash()
     {
         var status = Samples.Status("n01");
-        var life = new LifeView { Boot = Boot };
+        var boot = new LifeView { Boot = Boot };
         status.Members.Add(
             new MemberView
             {
                 Node = 8,
                 NodeName = "n09",
                 Health = Health.Up,
-                Life = life,
+                Life = boot,
             }
         );
         await using var node = await FakeNode.StartAsync(status);
@@ -59,7 +59,7 @@ public sealed class ShellCrashTests : IDisposable
                 Id = status.CommitIndex + 1,
                 VictimNodeName = "n09",
                 Kind = EventKind.Panic,
-                Life = life,
+                Life = boot,
                 CloseReason = CloseReason.Rebooted,
                 Attachments =
                 {

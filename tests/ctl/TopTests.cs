@@ -84,8 +84,8 @@ public sealed class TopTests : IAsyncDisposable
     {
         await using var first = await FakeNode.StartAsync(Samples.Status("n01"));
         await using var second = await FakeNode.StartAsync(Samples.Status("n02"));
-        using var map = Map.Of(first.Address, second.Address);
-        var running = RunAsync(rows: 40, "top", "--topology", map.Path);
+        using var topology = TestTopology.Of(first.Address, second.Address);
+        var running = RunAsync(rows: 40, "top", "--topology", topology.Path);
         await output.UntilAsync(text => text.Contains("from n01;", StringComparison.Ordinal), stop.Token);
 
         await first.DisposeAsync();

@@ -14,10 +14,10 @@ public sealed partial class TopologyPageTests : IDisposable
 
     public TopologyPageTests()
     {
-        var maps = Path.Combine(AppContext.BaseDirectory, "maps");
-        foreach (var file in Directory.EnumerateFiles(maps, "*", SearchOption.AllDirectories))
+        var topologies = Path.Combine(AppContext.BaseDirectory, "maps");
+        foreach (var file in Directory.EnumerateFiles(topologies, "*", SearchOption.AllDirectories))
         {
-            var copy = Path.Combine(folder, Path.GetRelativePath(maps, file));
+            var copy = Path.Combine(folder, Path.GetRelativePath(topologies, file));
             Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
             File.Copy(file, copy);
         }

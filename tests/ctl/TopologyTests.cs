@@ -60,8 +60,8 @@ public sealed class TopologyTests : IDisposable
     public async Task Check_OfThirtyTwoNodes_WantsALimitAndSaysWhoStillRefuses()
     {
         var inventory = string.Join('\n', Enumerable.Range(1, 32).Select(n => $"n{n:00} fd00::{n:x} {n}"));
-        var map = Write("inventory.txt", inventory);
-        var made = await Run.OfAsync("topology", "plan", map, "--limit", "32");
+        var topology = Write("inventory.txt", inventory);
+        var made = await Run.OfAsync("topology", "plan", topology, "--limit", "32");
         made.ExitCode.ShouldBe(0);
         var file = Write("map.json", made.Out);
 
@@ -83,7 +83,7 @@ public sealed class TopologyTests : IDisposable
     [Fact]
     public async Task Import_AndExport_AreStable()
     {
-        var map = Path.Combine(folder, "map.json");
+        var topology = Path.Combine(folder, "map.json");
         string[] import =
         [
             "topology",
@@ -94,42 +94,42 @@ public sealed class TopologyTests : IDisposable
             "--cluster",
             "lab",
             "-o",
-            map,
+            topology,
         ];
         (await Run.OfAsync(import)).ExitCode.ShouldBe(0);
-        var lines = await Run.OfAsync("topology", "export", map);
-        (await Run.OfAsync("topology", "export", map, "--output-dir", folder)).ExitCode.ShouldBe(0);
+        var lines = await Run.OfAsync("topology", "export", topology);
+        (await Run.OfAsync("topology", "export", topology, "--output-dir", folder)).ExitCode.ShouldBe(0);
         var again = await Run.OfAsync("topology", "import", Write("all.sh", lines.Out));
 
-        again.ShouldBe(new Run(0, File.ReadAllText(map), ""));
+        again.ShouldBe(new Run(0, File.ReadAllText(topology), ""));
         File.ReadAllText(Path.Combine(folder, "n02.sh"))
-            .ShouldBe((await Run.OfAsync("topology", "export", map, "--node", "n02")).Out);
+            .ShouldBe((await Run.OfAsync("topology", "export", topology, "--node", "n02")).Out);
         lines
             .Out.Split('\n')
             .Where(line => line.Length > 0 && line[0] != '#')
             .ShouldAllBe(line => line.StartsWith("sentryctl set sentry_"));
 
         // Nothing is replaced that was not meant to be.
-        File.WriteAllText(map, "mine");
+        File.WriteAllText(topology, "mine");
         (await Run.OfAsync(import)).ExitCode.ShouldBe(2);
         (await Run.OfAsync("topology", "export", Sample("lab.json"), "--output-dir", folder)).ExitCode.ShouldBe(2);
-        File.ReadAllText(map).ShouldBe("mine");
+        File.ReadAllText(topology).ShouldBe("mine");
         (await Run.OfAsync([.. import, "--force"])).ExitCode.ShouldBe(0);
-        File.ReadAllText(map).ShouldBe(again.Out);
+        File.ReadAllText(topology).ShouldBe(again.Out);
         Directory.GetFiles(folder, ".*").ShouldBeEmpty();
     }
 
     [Fact]
     public async Task Import_OfWrongLines_WritesNothing()
     {
-        var map = Path.Combine(folder, "map.json");
-        var run = await Run.OfAsync("topology", "import", Sample("one-way.sh"), "-o", map);
+        var topology = Path.Combine(folder, "map.json");
+        var run = await Run.OfAsync("topology", "import", Sample("one-way.sh"), "-o", topology);
 
         run.ExitCode.ShouldBe(1);
         run.Out.ShouldBe("");
         run.Error.ShouldContain("[one-way]");
         run.Error.ShouldEndWith("rasctl: no topology was written.\n");
-        File.Exists(map).ShouldBeFalse();
+        File.Exists(topology).ShouldBeFalse();
     }
 
     [Theory]
@@ -200,7 +200,7 @@ public sealed class TopologyTests : IDisposable
     }
 
     [Fact]
-    public async Task Output_OnAFullDisk_IsToldAndIsNoSuccess()
+    public async Task Output_OnAFullDisk_IsReportedAndIsNoSuccess()
     {
         var error = new StringWriter();
         using var full = new StreamWriter(
@@ -253,7 +253,7 @@ public sealed class TopologyTests : IDisposable
         run.ExitCode.ShouldBe(1);
         run.Out.ShouldBe("");
         foreach (
-            var told in new[]
+            var text in new[]
             {
                 ":1:9: ",
                 "did you mean jetty=?",
@@ -269,7 +269,7 @@ public sealed class TopologyTests : IDisposable
             }
         )
         {
-            run.Error.ShouldContain(told);
+            run.Error.ShouldContain(text);
         }
     }
 
@@ -315,7 +315,7 @@ public sealed class TopologyTests : IDisposable
     }
 
     [Fact]
-    public async Task Plan_OfAnEidThatIsAllZero_IsToldAsInEveryOtherSource()
+    public async Task Plan_OfAnEidThatIsAllZero_IsReportedAsInEveryOtherSource()
     {
         var path = Write("nodes.txt", "n01 ::\nn02 0000:0000:0000:0000:0000:0000:0000:0000\n");
 
@@ -382,19 +382,22 @@ public sealed class TopologyTests : IDisposable
         run.ExitCode.ShouldBe(0);
         var picture = XDocument.Parse(run.Out).Root!;
         picture.Name.LocalName.ShouldBe("svg");
-        var map = TopologyFile
+        var topology = TopologyFile
             .Read(File.ReadAllText(Sample(name)), name)
             .ShouldBeOfType<TopologyReading.Accepted>()
             .Topology;
         var texts = picture.Descendants().Where(one => one.Name.LocalName == "text").Select(one => one.Value).ToList();
-        foreach (var node in map.Nodes)
+        foreach (var node in topology.Nodes)
         {
             texts.ShouldContain(node.Name);
             run.Out.ShouldContain($"{node.Dies[0].Eid}");
         }
 
         // A wire for each DIE, and nothing outside of the sheet.
-        picture.Descendants().Count(one => one.Name.LocalName == "path").ShouldBe(map.Nodes.Length * map.DieCount);
+        picture
+            .Descendants()
+            .Count(one => one.Name.LocalName == "path")
+            .ShouldBe(topology.Nodes.Length * topology.DieCount);
         var width = (int)picture.Attribute("width")!;
         picture
             .Descendants()
@@ -405,7 +408,7 @@ public sealed class TopologyTests : IDisposable
     }
 
     [Fact]
-    public async Task Diff_OfAMapWithItself_IsNothing()
+    public async Task Diff_OfATopologyWithItself_IsNothing()
     {
         var run = await Run.OfAsync("topology", "diff", Sample("lab.json"), Sample("lab.json"));
 

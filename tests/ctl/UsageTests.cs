@@ -32,7 +32,7 @@ public sealed class UsageTests
     }
 
     [Fact]
-    public async Task CommandLine_WithTwoMistakes_ToldAtOnce()
+    public async Task CommandLine_WithTwoMistakes_ReportedAtOnce()
     {
         var run = await Run.OfAsync("status", "--timeout", "x", "--foo");
 
@@ -47,25 +47,27 @@ public sealed class UsageTests
     }
 
     [Fact]
-    public async Task TopologyFile_ThatIsWrong_IsToldWithAllItsProblems()
+    public async Task TopologyFile_ThatIsWrong_IsReportedWithAllItsProblems()
     {
-        using var map = Map.Of("""{ "version": 2, "cluster": "Demo", "nodes": [] }""");
+        using var topology = TestTopology.Of("""{ "version": 2, "cluster": "Demo", "nodes": [] }""");
 
-        var run = await Run.OfAsync("status", "--topology", map.Path);
+        var run = await Run.OfAsync("status", "--topology", topology.Path);
 
         run.ExitCode.ShouldBe(2);
         run.Error.ShouldStartWith("rasctl: the topology is invalid:\n");
-        run.Error.Split('\n').Count(line => line.StartsWith($"  {map.Path}:1:", StringComparison.Ordinal)).ShouldBe(3);
+        run.Error.Split('\n')
+            .Count(line => line.StartsWith($"  {topology.Path}:1:", StringComparison.Ordinal))
+            .ShouldBe(3);
     }
 
     [Fact]
-    public async Task NodeOption_ThatTheMapDoesNotHave_NamesThoseThatItHas()
+    public async Task NodeOption_ThatTheTopologyDoesNotHave_NamesThoseThatItHas()
     {
-        using var map = Map.Of(Map.Nobody(1), Map.Nobody(2));
+        using var topology = TestTopology.Of(TestTopology.Nobody(1), TestTopology.Nobody(2));
 
-        var run = await Run.OfAsync("status", "--topology", map.Path, "--node", "n3");
+        var run = await Run.OfAsync("status", "--topology", topology.Path, "--node", "n3");
 
-        run.ShouldBe(new Run(2, "", $"rasctl: --node: {map.Path} has no node \"n3\"; it has n01, n02.\n"));
+        run.ShouldBe(new Run(2, "", $"rasctl: --node: {topology.Path} has no node \"n3\"; it has n01, n02.\n"));
     }
 
     [Theory]

@@ -109,8 +109,8 @@ public sealed class WatchTests : IAsyncDisposable
     {
         await using var first = await FakeNode.StartAsync(Samples.Status("n01"));
         await using var second = await FakeNode.StartAsync(Samples.Status("n02"));
-        using var map = Map.Of(first.Address, second.Address);
-        var running = RunAsync("events", "watch", "--topology", map.Path);
+        using var topology = TestTopology.Of(first.Address, second.Address);
+        var running = RunAsync("events", "watch", "--topology", topology.Path);
         var updates = await first.Watches.Reader.ReadAsync(stop.Token);
         Say(updates, 1, StateOf("n01", Samples.Opened()));
         var before = await output.NextAsync(6);
@@ -134,8 +134,8 @@ public sealed class WatchTests : IAsyncDisposable
     {
         await using var first = await FakeNode.StartAsync(Samples.Status("n01"));
         await using var second = await FakeNode.StartAsync(Samples.Status("n02"));
-        using var map = Map.Of(first.Address, second.Address);
-        var running = RunAsync("events", "watch", "--topology", map.Path);
+        using var topology = TestTopology.Of(first.Address, second.Address);
+        var running = RunAsync("events", "watch", "--topology", topology.Path);
         var updates = await first.Watches.Reader.ReadAsync(stop.Token);
 
         updates.Complete();
@@ -153,8 +153,8 @@ public sealed class WatchTests : IAsyncDisposable
     {
         await using var first = await FakeNode.StartAsync(Samples.Status("n01"));
         await using var second = await FakeNode.StartAsync(Samples.Status("n02"));
-        using var map = Map.Of(first.Address, second.Address);
-        var running = RunAsync("events", "watch", "--topology", map.Path, "--node", "n01");
+        using var topology = TestTopology.Of(first.Address, second.Address);
+        var running = RunAsync("events", "watch", "--topology", topology.Path, "--node", "n01");
         await first.Watches.Reader.ReadAsync(stop.Token);
 
         await first.DisposeAsync();
@@ -167,8 +167,8 @@ public sealed class WatchTests : IAsyncDisposable
     public async Task Watch_NobodyLeft_EndsWithOne()
     {
         await using var node = await FakeNode.StartAsync(Samples.Status("n01"));
-        using var map = Map.Of(node.Address, Map.Nobody(2));
-        var running = RunAsync("events", "watch", "--topology", map.Path);
+        using var topology = TestTopology.Of(node.Address, TestTopology.Nobody(2));
+        var running = RunAsync("events", "watch", "--topology", topology.Path);
         await node.Watches.Reader.ReadAsync(stop.Token);
 
         await node.DisposeAsync();

@@ -67,7 +67,7 @@ public sealed partial class AccessControlTests : IDisposable
         // n1 adds an audit entry for its list by itself. A drain that met that commit would be refused.
         File.WriteAllText(files.In("n1/tls/ca.crl"), ours.SignRevocations([revoked.Serial]));
         await cluster.UntilAsync("the revocation is in the audit log", async () =>
-            (await cluster[1].Operator.ListActsAsync(new())).Acts.Any(act => act.Kind == ActKind.Revoke)
+            (await cluster[1].Operator.ListActsAsync(new())).Acts.Any(entry => entry.Kind == ActKind.Revoke)
         );
         var before = await StateAsync();
 
@@ -262,8 +262,8 @@ public sealed partial class AccessControlTests : IDisposable
     private async Task<string> StateAsync()
     {
         var (node, status) = (cluster[1], (await cluster[1].StatusAsync())!);
-        var acts = (await node.Operator.ListActsAsync(new())).Acts;
-        return $"{status.Master.Term} {status.TopologyDigest} {status.Handlers} {acts} {(await node.IncidentsAsync())!.Count} {(await node.Operator.ListMutesAsync(new())).Mutes}";
+        var entries = (await node.Operator.ListActsAsync(new())).Acts;
+        return $"{status.Master.Term} {status.TopologyDigest} {status.Handlers} {entries} {(await node.IncidentsAsync())!.Count} {(await node.Operator.ListMutesAsync(new())).Mutes}";
     }
 
     private static AccessRole RoleOf(MethodDescriptor rpc) =>

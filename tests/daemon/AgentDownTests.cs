@@ -13,12 +13,12 @@ public sealed class AgentDownTests
     [InlineData("urma,grpc")]
     [InlineData("uvb,grpc")]
     [InlineData("urma,uvb,grpc")]
-    public async Task Agent_KilledWhateverTheWires_IsDownAndNotSilent(string wires)
+    public async Task Agent_KilledWhateverTheTransports_IsDownAndNotSilent(string transports)
     {
         using var cluster = new RealCluster(nodeCount: 3, control: 3);
         foreach (var node in cluster.Nodes)
         {
-            node.Wires = NativeWires.Named(wires, cluster.Folder, node);
+            node.Transports = NativeTransports.Named(transports, cluster.Folder, node);
         }
 
         await cluster.StartAsync(cluster.Nodes);
@@ -27,7 +27,7 @@ public sealed class AgentDownTests
         await cluster.UntilAsync("all its wires are open", async () =>
             (await killed.StatusAsync())?.Links.All(link =>
                 link.Condition == LinkCondition.Up
-                && (link.Wire.Length == 0 || link.Wire.Replace(" (simulated)", "").Replace(" + ", ",") == wires)
+                && (link.Wire.Length == 0 || link.Wire.Replace(" (simulated)", "").Replace(" + ", ",") == transports)
             ) == true
         );
         var marks = peers.ToDictionary(peer => peer, peer => peer.LogMark);
@@ -42,7 +42,7 @@ public sealed class AgentDownTests
                     ? member
                     : null
             );
-            peer.HasSaid($"Silent of {killed.Name}", marks[peer]).ShouldBeFalse(cluster.LastWords());
+            peer.HasSaid($"Silent of {killed.Name}", marks[peer]).ShouldBeFalse(cluster.FailureReports());
             seen.Health.ShouldBe(Health.AgentDown, peer.Name);
         }
     }

@@ -167,7 +167,7 @@ public sealed class AgentModeTests
     [Fact]
     public async Task BadOptions_AreAllNamed()
     {
-        var (status, said) = await Rasd.RunAsync(
+        var (status, text) = await Rasd.RunAsync(
             "agent",
             "--check",
             "--server",
@@ -180,7 +180,7 @@ public sealed class AgentModeTests
             "/dev/null"
         );
         status.ShouldBe(2);
-        said.Select(line => line.Split(' ')[1].TrimEnd(':'))
+        text.Select(line => line.Split(' ')[1].TrimEnd(':'))
             .ShouldBe(["--server", "--token-file", "--name", "--listen", "--ca"]);
         (await Rasd.RunAsync("--verbose", "agent", "--check"))
             .Said.ShouldHaveSingleItem()

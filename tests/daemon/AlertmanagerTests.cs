@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 using ClusterRas.Master.Notifications;
 using ClusterRas.Protocol;
 using Kind = ClusterRas.Protocol.EventKind;
-using Moment = ClusterRas.Protocol.NoticeMoment;
+using Moment = ClusterRas.Protocol.NotificationMoment;
 using Reason = ClusterRas.Protocol.CloseReason;
 using Stage = ClusterRas.Wire.V1.NoticeStage;
 

@@ -13,9 +13,9 @@ public sealed class ApplyTests : IDisposable
     [Fact]
     public async Task Nodes_AddedMovedAndRemoved_RestartNobodyElse()
     {
-        var before = Write("before.json", Map([1, 2, 3, 4]));
-        var place = ClusterMap.Create(nodeCount: 6).Nodes[5].Dies;
-        var after = Map([1, 2, 3, 5], movedTo: place);
+        var before = Write("before.json", TopologyOf([1, 2, 3, 4]));
+        var place = ClusterTopology.Create(nodeCount: 6).Nodes[5].Dies;
+        var after = TopologyOf([1, 2, 3, 5], movedTo: place);
         foreach (var node in cluster.Nodes)
         {
             node.TopologyPath = before;
@@ -30,7 +30,7 @@ public sealed class ApplyTests : IDisposable
                 new ApplyTopologyRequest
                 {
                     Text = TopologyFile.Write(after),
-                    ParentDigest = Map([1, 2, 3, 4]).Digest.ToString(),
+                    ParentDigest = TopologyOf([1, 2, 3, 4]).Digest.ToString(),
                     By = "anna",
                 },
                 RealNode.Soon
@@ -71,8 +71,8 @@ public sealed class ApplyTests : IDisposable
         cluster[4].Start();
         await cluster.SaidAsync(cluster[4], "map.removed");
         (await cluster[4].StatusAsync())?.Master.HasNode.ShouldBeFalse();
-        var acts = await stay[0].Operator.ListActsAsync(new ListActsRequest(), RealNode.Soon);
-        acts.Acts.ShouldContain(act => act.Kind == ActKind.Map && act.MapVersion == 1 && act.By == "anna");
+        var entries = await stay[0].Operator.ListActsAsync(new ListActsRequest(), RealNode.Soon);
+        entries.Acts.ShouldContain(entry => entry.Kind == ActKind.Map && entry.MapVersion == 1 && entry.By == "anna");
     }
 
     // The address that the ledger gives it is not this machine's: it would listen and dial there for ever, and read no newer map.
@@ -81,8 +81,8 @@ public sealed class ApplyTests : IDisposable
     public async Task Node_WhoseMoveIsTakenBackWhileItIsOff_IsThereAgainWhereItWas()
     {
         HostPort.TryParse("198.51.100.3:7400", out var elsewhere).ShouldBeTrue();
-        var before = Map([1, 2, 3]);
-        var after = Map([1, 2, 3], movedTo: [cluster.Topology.Nodes[2].Dies[0] with { Grpc = elsewhere }]);
+        var before = TopologyOf([1, 2, 3]);
+        var after = TopologyOf([1, 2, 3], movedTo: [cluster.Topology.Nodes[2].Dies[0] with { Grpc = elsewhere }]);
         var file = Write("before.json", before);
         foreach (var node in cluster.Nodes)
         {
@@ -107,14 +107,14 @@ public sealed class ApplyTests : IDisposable
     }
 
     [Fact]
-    public async Task Map_ThatIsRefused_ChangesNothing()
+    public async Task Topology_ThatIsRefused_ChangesNothing()
     {
         await cluster.StartAsync();
         var wrong = TopologyFile.Write(cluster.Topology).Replace("\"n5\"", "\"n4\"", StringComparison.Ordinal);
         var parent = cluster.Topology.Digest.ToString();
 
         var byRules = await RefusedAsync(wrong, parent);
-        var byParent = await RefusedAsync(TopologyFile.Write(Map([1, 2, 3])), new string('0', 64));
+        var byParent = await RefusedAsync(TopologyFile.Write(TopologyOf([1, 2, 3])), new string('0', 64));
         var named = TopologyFile
             .Write(cluster.Topology)
             .Replace($"{cluster[1].Node.Dies[0].Grpc}", "[fe80::1]:7400", StringComparison.Ordinal);
@@ -147,12 +147,12 @@ public sealed class ApplyTests : IDisposable
     private static long StartOf(RealNode node) =>
         long.Parse(Posix.Stat(node.ProcessId, Posix.StartTimeField), System.Globalization.CultureInfo.InvariantCulture);
 
-    private async Task ApplyAsync(Topology map, Topology parent) =>
+    private async Task ApplyAsync(Topology topology, Topology parent) =>
         await cluster[1]
             .Operator.ApplyTopologyAsync(
                 new ApplyTopologyRequest
                 {
-                    Text = TopologyFile.Write(map),
+                    Text = TopologyFile.Write(topology),
                     ParentDigest = parent.Digest.ToString(),
                     By = "anna",
                 },
@@ -168,7 +168,10 @@ public sealed class ApplyTests : IDisposable
                 )
         );
 
-    private Topology Map(int[] numbers, System.Collections.Immutable.ImmutableArray<TopologyDie> movedTo = default) =>
+    private Topology TopologyOf(
+        int[] numbers,
+        System.Collections.Immutable.ImmutableArray<TopologyDie> movedTo = default
+    ) =>
         Topology.Create(
             cluster.Topology.Cluster,
             [
@@ -187,10 +190,10 @@ public sealed class ApplyTests : IDisposable
             cluster.Topology.Ub
         );
 
-    private string Write(string name, Topology map)
+    private string Write(string name, Topology topology)
     {
         var path = Path.Combine(cluster.Folder, name);
-        File.WriteAllText(path, TopologyFile.Write(map));
+        File.WriteAllText(path, TopologyFile.Write(topology));
         return path;
     }
 }

@@ -12,10 +12,10 @@ public sealed class BadOptionsTests : IDisposable
     [Fact]
     public async Task EverythingWrong_IsSaidAtOnce()
     {
-        var map = Map(Node(0, "n1", "127.9.9.1:7400"), Node(1, "n2", "127.9.9.2:7400"));
-        var said = await RefusedAsync(
+        var topology = Topology(Node(0, "n1", "127.9.9.1:7400"), Node(1, "n2", "127.9.9.2:7400"));
+        var text = await RefusedAsync(
             "--topology",
-            map,
+            topology,
             "--node",
             "n9",
             "--events",
@@ -27,22 +27,22 @@ public sealed class BadOptionsTests : IDisposable
             "--boot-id-file",
             Path.Combine(folder, "no-boot-id")
         );
-        said.ShouldContain(line => line.Contains("n9", StringComparison.Ordinal));
-        said.ShouldContain(line => line.Contains("earthquake", StringComparison.Ordinal));
-        said.ShouldContain(line => line.Contains("sometimes", StringComparison.Ordinal));
-        said.ShouldContain(line => line.Contains("deadline \"0\"", StringComparison.Ordinal));
-        said.ShouldContain(line => line.Contains("/no/such/program", StringComparison.Ordinal));
-        said.ShouldContain(line => line.Contains("--handler has \"half\"", StringComparison.Ordinal));
-        said.ShouldContain(line => line.Contains("no-boot-id", StringComparison.Ordinal));
-        said.ShouldContain(line => line.Contains("--data is missing", StringComparison.Ordinal));
+        text.ShouldContain(line => line.Contains("n9", StringComparison.Ordinal));
+        text.ShouldContain(line => line.Contains("earthquake", StringComparison.Ordinal));
+        text.ShouldContain(line => line.Contains("sometimes", StringComparison.Ordinal));
+        text.ShouldContain(line => line.Contains("deadline \"0\"", StringComparison.Ordinal));
+        text.ShouldContain(line => line.Contains("/no/such/program", StringComparison.Ordinal));
+        text.ShouldContain(line => line.Contains("--handler has \"half\"", StringComparison.Ordinal));
+        text.ShouldContain(line => line.Contains("no-boot-id", StringComparison.Ordinal));
+        text.ShouldContain(line => line.Contains("--data is missing", StringComparison.Ordinal));
     }
 
     [Fact]
     public async Task Nothing_IsSaidToBeMissing()
     {
-        var said = await RefusedAsync();
-        said.ShouldContain(line => line.Contains("--topology is missing", StringComparison.Ordinal));
-        said.ShouldContain(line => line.Contains("--data is missing", StringComparison.Ordinal));
+        var text = await RefusedAsync();
+        text.ShouldContain(line => line.Contains("--topology is missing", StringComparison.Ordinal));
+        text.ShouldContain(line => line.Contains("--data is missing", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -61,20 +61,20 @@ public sealed class BadOptionsTests : IDisposable
     [Fact]
     public async Task Topology_NamingAnUnknownControlNode_IsRefused()
     {
-        var map = Written(
+        var topology = Written(
             "map.json",
             $$"""{ "version": 1, "cluster": "c", "control": ["n7"], "nodes": [ {{Node(0, "n1", "127.9.9.1:7400")}} ] }"""
         );
-        (await RefusedAsync(map)).ShouldContain(line =>
-            line.Contains(map, StringComparison.Ordinal) && line.Contains("n7", StringComparison.Ordinal)
+        (await RefusedAsync(topology)).ShouldContain(line =>
+            line.Contains(topology, StringComparison.Ordinal) && line.Contains("n7", StringComparison.Ordinal)
         );
     }
 
     [Fact]
     public async Task Topology_WithOneEidTwice_IsRefused()
     {
-        var map = Map(Node(0, "n1", "127.9.9.1:7400", eid: 5), Node(1, "n2", "127.9.9.2:7400", eid: 5));
-        (await RefusedAsync(map)).ShouldContain(line =>
+        var topology = Topology(Node(0, "n1", "127.9.9.1:7400", eid: 5), Node(1, "n2", "127.9.9.2:7400", eid: 5));
+        (await RefusedAsync(topology)).ShouldContain(line =>
             line.Contains("fd00:0000:0000:0000:0000:0000:0000:0005", StringComparison.Ordinal)
         );
     }
@@ -88,40 +88,40 @@ public sealed class BadOptionsTests : IDisposable
     [Fact]
     public async Task AddressOfTheNetwork_WithoutInsecure_IsRefused()
     {
-        var map = Map(Node(0, "n1", "192.0.2.1:7400"));
-        (await RefusedAsync(map)).ShouldContain(line => line.Contains("--insecure", StringComparison.Ordinal));
+        var topology = Topology(Node(0, "n1", "192.0.2.1:7400"));
+        (await RefusedAsync(topology)).ShouldContain(line => line.Contains("--insecure", StringComparison.Ordinal));
     }
 
     [Fact]
     public async Task Check_OfGoodOptions_SaysNothingAndWritesNothing()
     {
-        var map = Map(Node(0, "n1", "127.9.9.1:7400"));
-        var (status, said) = await Rasd.RunAsync([.. Good(map), "--check"]);
-        said.ShouldBeEmpty();
+        var topology = Topology(Node(0, "n1", "127.9.9.1:7400"));
+        var (status, text) = await Rasd.RunAsync([.. Good(topology), "--check"]);
+        text.ShouldBeEmpty();
         status.ShouldBe(0);
         Directory.Exists(Data).ShouldBeFalse();
     }
 
     [Fact]
-    public async Task Check_OfAMapWithWarnings_TellsThemAndTakesIt()
+    public async Task Check_OfATopologyWithWarnings_TellsThemAndTakesIt()
     {
-        var map = Written(
+        var topology = Written(
             "map.json",
             $$"""{ "version": 1, "cluster": "c", "timeouts": { "panic_ms": 999 }, "nodes": [ {{Node(0, "n1", "127.9.9.1:7400")}} ] }"""
         );
-        var (status, said) = await Rasd.RunAsync([.. Good(map), "--check"]);
-        said.ShouldHaveSingleItem().ShouldMatch(@"^rasd: .*map\.json:1:\d+: warning: .*\[window-never-sent\]$");
+        var (status, text) = await Rasd.RunAsync([.. Good(topology), "--check"]);
+        text.ShouldHaveSingleItem().ShouldMatch(@"^rasd: .*map\.json:1:\d+: warning: .*\[window-never-sent\]$");
         status.ShouldBe(0);
     }
 
     [Fact]
-    public async Task Topology_ThatBreaksARuleOfTheWholeMap_IsRefused()
+    public async Task Topology_ThatBreaksARuleOfTheWholeTopology_IsRefused()
     {
-        var map = Written(
+        var topology = Written(
             "map.json",
             $$"""{ "version": 1, "cluster": "c", "jetty": 2, "nodes": [ {{Node(0, "n1", "127.9.9.1:7400")}} ] }"""
         );
-        (await RefusedAsync(map))
+        (await RefusedAsync(topology))
             .ShouldHaveSingleItem()
             .ShouldContain("jetty is 2; expected a whole number, 3 to 1023");
     }
@@ -129,29 +129,29 @@ public sealed class BadOptionsTests : IDisposable
     [Fact]
     public async Task Check_OfBadOptions_Refuses()
     {
-        var (status, said) = await Rasd.RunAsync([.. Good(Path.Combine(folder, "no-map.json")), "--check"]);
+        var (status, text) = await Rasd.RunAsync([.. Good(Path.Combine(folder, "no-map.json")), "--check"]);
         status.ShouldBe(2);
-        said.ShouldHaveSingleItem().ShouldContain("no-map.json");
+        text.ShouldHaveSingleItem().ShouldContain("no-map.json");
     }
 
     public void Dispose() => Directory.Delete(folder, recursive: true);
 
-    private Task<IReadOnlyList<string>> RefusedAsync(string map) => RefusedAsync(Good(map));
+    private Task<IReadOnlyList<string>> RefusedAsync(string topology) => RefusedAsync(Good(topology));
 
     private async Task<IReadOnlyList<string>> RefusedAsync(params string[] arguments)
     {
-        var (status, said) = await Rasd.RunAsync(arguments);
-        status.ShouldBe(2, string.Join('\n', said));
-        said.ShouldNotBeEmpty();
-        said.ShouldAllBe(line => line.StartsWith("rasd: ", StringComparison.Ordinal));
+        var (status, text) = await Rasd.RunAsync(arguments);
+        status.ShouldBe(2, string.Join('\n', text));
+        text.ShouldNotBeEmpty();
+        text.ShouldAllBe(line => line.StartsWith("rasd: ", StringComparison.Ordinal));
         Directory.Exists(Data).ShouldBeFalse();
-        return said;
+        return text;
     }
 
-    private string[] Good(string map) =>
-        ["--topology", map, "--node", "n1", "--data", Data, "--boot-id-file", BootId, "--events", "all"];
+    private string[] Good(string topology) =>
+        ["--topology", topology, "--node", "n1", "--data", Data, "--boot-id-file", BootId, "--events", "all"];
 
-    private string Map(params string[] nodes) =>
+    private string Topology(params string[] nodes) =>
         Written("map.json", $$"""{ "version": 1, "cluster": "c", "nodes": [ {{string.Join(", ", nodes)}} ] }""");
 
     private string Written(string name, string text)

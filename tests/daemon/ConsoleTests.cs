@@ -61,7 +61,7 @@ public sealed class ConsoleTests : IDisposable
     }
 
     [Fact]
-    public async Task Names_ThatAreNotTheMaps_AreSentAway_AndOnlyConsolesMayAskFromElsewhere()
+    public async Task Names_ThatAreNotTheTopologies_AreSentAway_AndOnlyConsolesMayAskFromElsewhere()
     {
         await cluster.StartAsync();
         using var strange = new HttpRequestMessage(HttpMethod.Get, Address(cluster[1], "api/overview"));
@@ -87,11 +87,11 @@ public sealed class ConsoleTests : IDisposable
     {
         await cluster.StartAsync();
         var idle = new List<System.Net.Sockets.TcpClient>();
-        var door = cluster[1].Node.Dies[0].Grpc;
+        var endpoint = cluster[1].Node.Dies[0].Grpc;
         for (var at = 0; at < 100; at++)
         {
             var client = new System.Net.Sockets.TcpClient();
-            await client.ConnectAsync(door.Host, door.Port);
+            await client.ConnectAsync(endpoint.Host, endpoint.Port);
             idle.Add(client);
         }
 
@@ -120,9 +120,9 @@ public sealed class ConsoleTests : IDisposable
     )
     {
         using var late = new CancellationTokenSource(RealCluster.Patience);
-        await foreach (var (told, value) in stream.ReadAllAsync(late.Token))
+        await foreach (var (text, value) in stream.ReadAllAsync(late.Token))
         {
-            if (told == name && isWanted?.Invoke(value) != false)
+            if (text == name && isWanted?.Invoke(value) != false)
             {
                 return value;
             }

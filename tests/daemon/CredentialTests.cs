@@ -55,7 +55,7 @@ public sealed class CredentialTests : IDisposable
         var (fetched, copy) = (files.In("ana.json"), files.In("copy.json"));
         string[] atN1 = ["--credentials", files.Admin, "--node", "n1"];
         await files.RunAsync(["topology", "get", "-o", fetched, .. atN1]);
-        var n4 = ClusterMap.Create(nodeCount: 4).Nodes[3];
+        var n4 = ClusterTopology.Create(nodeCount: 4).Nodes[3];
         await files.RunAsync([
             "topology",
             "apply",

@@ -59,7 +59,7 @@ public sealed class DeviceRecordTests : IDisposable
     }
 
     [Fact]
-    public async Task Record_OfAnUnknownNode_IsToldAndIsNoIncident()
+    public async Task Record_OfAnUnknownNode_IsReportedAndIsNoIncident()
     {
         await cluster.StartAloneAsync(Node);
         Node.Kernel.Tell(RealCluster.Panic(77));

@@ -8,7 +8,7 @@ public sealed class FirstStartTests : IDisposable
     public void Dispose() => cluster.Dispose();
 
     [Fact]
-    public async Task Cluster_OneControlNodeMissing_IsFoundedByAnOperatorAndTakesItInLater()
+    public async Task Cluster_OneControlNodeMissing_IsBootstrappedByAnOperatorAndTakesItInLater()
     {
         foreach (var node in cluster.Nodes.Skip(1))
         {
@@ -28,9 +28,9 @@ public sealed class FirstStartTests : IDisposable
         done.Out.ShouldContain("bootstrapped; master is ");
         await cluster.MasterAsync();
         await cluster.AckedAsync(cluster[3].Kernel.Tell(RealCluster.Panic(1)));
-        var acts = await cluster[3].Operator.ListActsAsync(new ListActsRequest(), RealNode.Soon);
-        acts.Acts.ShouldHaveSingleItem().Kind.ShouldBe(ActKind.Init);
-        acts.Acts[0].LostNodeNames.ShouldBe(["n1"]);
+        var entries = await cluster[3].Operator.ListActsAsync(new ListActsRequest(), RealNode.Soon);
+        entries.Acts.ShouldHaveSingleItem().Kind.ShouldBe(ActKind.Init);
+        entries.Acts[0].LostNodeNames.ShouldBe(["n1"]);
 
         cluster[1].Start();
         await cluster.UntilAsync("the missing one has a seat", async () =>

@@ -18,7 +18,7 @@ public sealed class ForeignClientTests : IDisposable
         var node = cluster[1];
         await cluster.StartAloneAsync(node);
 
-        var (isGood, said, errors) = await RunAsync(
+        var (isGood, text, errors) = await RunAsync(
             Path.Combine(AppContext.BaseDirectory, "python", "client.py"),
             Path.Combine(AppContext.BaseDirectory, "clusterras.protoset"),
             node.Node.Dies[0].Grpc.ToString(),
@@ -27,7 +27,7 @@ public sealed class ForeignClientTests : IDisposable
 
         isGood.ShouldBeTrue(errors);
         var incident = (await cluster.SameOnAllAsync("it", list => list is [{ AckedCount: 1 }])).Single();
-        incident.Id.ToString(CultureInfo.InvariantCulture).ShouldBe(said.Trim());
+        incident.Id.ToString(CultureInfo.InvariantCulture).ShouldBe(text.Trim());
         incident.Verdict.ShouldBe(Verdict.Handled);
     }
 

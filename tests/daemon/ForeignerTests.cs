@@ -27,8 +27,8 @@ public sealed class ForeignerTests : IDisposable
         await ShouldBeRefusedAsync(foreigner, "topology mismatch");
 
         // An operator's tool can ask it for its map, and its log says what is odd about that.
-        var told = await foreigner.Operator.GetTopologyAsync(new Wire.V1.GetTopologyRequest());
-        told.Text.ShouldBe(TopologyFile.Write(other));
+        var reported = await foreigner.Operator.GetTopologyAsync(new Wire.V1.GetTopologyRequest());
+        reported.Text.ShouldBe(TopologyFile.Write(other));
         foreigner.HasSaid("map.warning", 0).ShouldBeTrue();
         cluster[1].HasSaid("map.warning", 0).ShouldBeFalse();
     }

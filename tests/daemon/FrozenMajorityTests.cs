@@ -15,14 +15,14 @@ public sealed class FrozenMajorityTests : IDisposable
         // n6 is the victim and never runs; another tag is another life of it.
         RealNode[] control = [.. cluster.Nodes.Take(5)];
         var master = await cluster.StartAsync(control);
-        await FreezeAsync([.. control.Where(node => node != master).Take(3)], firstTag: 100);
+        await FreezeAsync([.. control.Where(node => node != master).Take(3)], firstBootCounter: 100);
         master = await cluster.MasterAsync();
-        await FreezeAsync([master, .. control.Where(node => node != master).Take(2)], firstTag: 200);
+        await FreezeAsync([master, .. control.Where(node => node != master).Take(2)], firstBootCounter: 200);
     }
 
     public void Dispose() => cluster.Dispose();
 
-    private async Task FreezeAsync(RealNode[] frozen, int firstTag)
+    private async Task FreezeAsync(RealNode[] frozen, int firstBootCounter)
     {
         var before = (await cluster.SameOnAllAsync("the same", _ => true)).Count;
         foreach (var node in frozen)
@@ -31,7 +31,7 @@ public sealed class FrozenMajorityTests : IDisposable
         }
 
         var witness = cluster.Nodes.Take(5).Except(frozen).Last();
-        var telling = witness.Kernel.Tell(RealCluster.Panic(6, (ulong)(35_000 + firstTag)));
+        var telling = witness.Kernel.Tell(RealCluster.Panic(6, (ulong)(35_000 + firstBootCounter)));
         await cluster.SaidAsync(witness, "word.raised: Panic");
         await cluster.UntilAsync(
             "the kernel has asked in vain for seconds, and the live voters know no master",
@@ -55,7 +55,7 @@ public sealed class FrozenMajorityTests : IDisposable
         );
 
         // What comes after it in the same pipe comes after everything that belongs to it.
-        var after = witness.Kernel.Tell(RealCluster.Panic(6, (ulong)(35_001 + firstTag)));
+        var after = witness.Kernel.Tell(RealCluster.Panic(6, (ulong)(35_001 + firstBootCounter)));
         await cluster.AckedAsync(after);
         telling.Acks.ShouldBe(1);
         after.Acks.ShouldBe(1);

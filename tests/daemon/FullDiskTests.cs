@@ -157,8 +157,8 @@ public sealed class FullDiskTests : IDisposable
         node.Around = SmallDisk.Around(node, "ro");
         node.Start();
         (await node.EndAsync()).ShouldBe(1);
-        node.HasSaid("rasd.failed").ShouldBeTrue(cluster.LastWords());
-        node.HasSaid("nothing in it was lost").ShouldBeTrue(cluster.LastWords());
+        node.HasSaid("rasd.failed").ShouldBeTrue(cluster.FailureReports());
+        node.HasSaid("nothing in it was lost").ShouldBeTrue(cluster.FailureReports());
     }
 
     public void Dispose() => cluster.Dispose();

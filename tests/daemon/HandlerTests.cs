@@ -43,7 +43,7 @@ public sealed class HandlerTests : IDisposable
     }
 
     [Fact]
-    public async Task Subscriber_AnsweringTwice_IsToldAndChangesNothing()
+    public async Task Subscriber_AnsweringTwice_IsReportedAndChangesNothing()
     {
         await cluster.StartAloneAsync(Node);
         using var subscriber = await Subscriber.ConnectAsync(Node, Fence(LongMs));
@@ -126,9 +126,9 @@ public sealed class HandlerTests : IDisposable
         var master = await three.StartAsync(three[1], three[2], three[3]);
         var followers = three.Live.Where(node => node != master).ToList();
         using var subscriber = await Subscriber.ConnectAsync(followers[0], Fence(LongMs));
-        var word = Panic(LongMs);
-        word.NodeName = "n4";
-        using var report = followers[1].Programs.ReportAsync(word);
+        var reported = Panic(LongMs);
+        reported.NodeName = "n4";
+        using var report = followers[1].Programs.ReportAsync(reported);
         await subscriber.CompleteAsync(await subscriber.NextAsync(), HandlerOutcome.Done);
 
         (await report.ResponseAsync).Verdict.ShouldBe(Verdict.Handled);
@@ -144,13 +144,13 @@ public sealed class HandlerTests : IDisposable
         shrink.Kinds.Clear();
         shrink.Kinds.Add(EventKind.OutOfMemory);
         using var subscriber = await Subscriber.ConnectAsync(Node, shrink);
-        var word = new ReportRequest
+        var reported = new ReportRequest
         {
             Kind = EventKind.OutOfMemory,
             WindowMs = LongMs,
             OutOfMemory = new OutOfMemoryDetail { Sync = true },
         };
-        using var report = Node.Programs.ReportAsync(word);
+        using var report = Node.Programs.ReportAsync(reported);
         var call = await subscriber.NextAsync();
         call.Term.ShouldBe(0u);
         await Should.NotThrowAsync(() => subscriber.CompleteAsync(call, HandlerOutcome.Done, result: 4096));
@@ -194,8 +194,8 @@ public sealed class HandlerTests : IDisposable
         (await Node.Programs.ReportAsync(Panic(LongMs))).Verdict.ShouldBe(Verdict.Recorded);
         var again = await Should.ThrowAsync<RpcException>(async () => await Node.Operator.DropHandlerAsync(drop));
         again.StatusCode.ShouldBe(StatusCode.NotFound);
-        var act = (await Node.Operator.ListActsAsync(new())).Acts[0];
-        (act.By, act.Action, act.Detail, act.Why).ShouldBe(("ana", "drop_handler", "fence", "retired"));
+        var entry = (await Node.Operator.ListActsAsync(new())).Acts[0];
+        (entry.By, entry.Action, entry.Detail, entry.Why).ShouldBe(("ana", "drop_handler", "fence", "retired"));
     }
 
     public void Dispose() => cluster.Dispose();

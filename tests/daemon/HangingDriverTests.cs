@@ -8,7 +8,7 @@ public sealed class HangingDriverTests
     {
         using var cluster = new RealCluster(nodeCount: 3, dieCount: 2, control: 3);
         var witness = cluster[1];
-        witness.Wires = new NativeWires(cluster.Folder, witness, "urma,grpc", urmaFault: "init-hangs on");
+        witness.Transports = new NativeTransports(cluster.Folder, witness, "urma,grpc", urmaFault: "init-hangs on");
         await cluster.StartAsync(cluster.Nodes);
 
         await cluster.AckedAsync(witness.Kernel.Tell(RealCluster.Panic(3)));

@@ -39,7 +39,7 @@ public sealed class IncidentTimeTests : IDisposable
             var shown = await node.Operator.GetIncidentAsync(new GetIncidentRequest { Id = closed.Id }, RealNode.Soon);
             (shown.OpenedUnixMs, shown.ClosedUnixMs).ShouldBe((opened, closed.ClosedUnixMs));
             var audit = await node.Operator.ListActsAsync(new ListActsRequest(), RealNode.Soon);
-            audit.Acts.Single(act => act.Kind == ActKind.Close).SaidUnixMs.ShouldBe(closed.ClosedUnixMs);
+            audit.Acts.Single(entry => entry.Kind == ActKind.Close).SaidUnixMs.ShouldBe(closed.ClosedUnixMs);
         }
 
         (await ListsAsync(new() { SinceUnixMs = opened, UntilUnixMs = opened })).ShouldBeTrue();

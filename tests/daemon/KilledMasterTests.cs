@@ -9,7 +9,7 @@ public sealed class KilledMasterTests : IDisposable
 {
     private const int Rounds = 3;
     private const int RoundsSlow = 100;
-    private const int FirstTag = 100;
+    private const int FirstBootCounter = 100;
 
     /// <summary>n4 has died for good: every record speaks for another, unknown life of it, so each is an event of its own.</summary>
     private const int Victim = 4;
@@ -39,12 +39,12 @@ public sealed class KilledMasterTests : IDisposable
             var witness = round % 2 == 0 ? master : control.First(node => node != master);
             Telling? telling = null;
             await master.KillAtAsync(Moments[round / 2 % Moments.Length], () =>
-                telling = witness.Kernel.Tell(RealCluster.Panic(Victim, (ulong)(60_000 + FirstTag + round)))
+                telling = witness.Kernel.Tell(RealCluster.Panic(Victim, (ulong)(60_000 + FirstBootCounter + round)))
             );
             unacked += telling!.IsAcked ? 0 : 1;
             if (telling.IsAcked && witness == master)
             {
-                letGoBefore.Add(FirstTag + round);
+                letGoBefore.Add(FirstBootCounter + round);
             }
 
             master.Start();
@@ -55,8 +55,8 @@ public sealed class KilledMasterTests : IDisposable
         // its incident stands, and nobody can say how the word ended. That is once in hundreds of kills.
         bool IsEnded(IReadOnlyList<Incident> list)
         {
-            var untold = list.Where(incident => incident.ReleaseCount == 0).ToArray();
-            return untold.Length <= 2 && untold.All(incident => letGoBefore.Contains((int)incident.Life.Tag));
+            var unreported = list.Where(incident => incident.ReleaseCount == 0).ToArray();
+            return unreported.Length <= 2 && unreported.All(incident => letGoBefore.Contains((int)incident.Life.Tag));
         }
 
         await cluster.MasterAsync();
@@ -64,7 +64,10 @@ public sealed class KilledMasterTests : IDisposable
             list.Count >= rounds && IsEnded(list)
         );
         incidents.ShouldAllBe(incident => incident.Kind == EventKind.Panic && incident.VictimNodeName == "n4");
-        incidents.Select(incident => (int)incident.Life.Tag).Order().ShouldBe(Enumerable.Range(FirstTag, rounds));
+        incidents
+            .Select(incident => (int)incident.Life.Tag)
+            .Order()
+            .ShouldBe(Enumerable.Range(FirstBootCounter, rounds));
         foreach (var node in control)
         {
             (await node.StopAsync()).ShouldBe(0, node.Name);

@@ -39,8 +39,8 @@ public sealed class LedgerBackupTests : IDisposable
         await File.WriteAllTextAsync(Path.Combine(cluster[1].Data, "archive.db"), new string('x', 8192));
         await ExpectAsync(1, "the ledger is intact, but archive.db is not", "verify", cluster[1].Data);
         cluster[2].Data = Path.Combine(cluster.Folder, "other");
-        var (_, said) = await Rasd.RunAsync([.. cluster[2].Arguments(), "--restore", backup]);
-        said.ShouldContain(line => line.Contains("a backup of n3, not of n2"));
+        var (_, text) = await Rasd.RunAsync([.. cluster[2].Arguments(), "--restore", backup]);
+        text.ShouldContain(line => line.Contains("a backup of n3, not of n2"));
         await node.StopAsync();
         File.Copy(backup, damaged);
         Overwrite(damaged);

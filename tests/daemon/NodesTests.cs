@@ -89,8 +89,10 @@ public sealed class NodesTests : IDisposable
 
         var rest = (await server.ListMutesAsync(new(), RealNode.Soon)).Mutes.ShouldHaveSingleItem();
         (rest.Id, rest.NodeName).ShouldBe((window.Id, "cn[3-4]"));
-        var acts = (await server.ListActsAsync(new(), RealNode.Soon)).Acts.Where(act => act.LogIndex > window.Id);
-        acts.Select(act => $"{act.Kind} {act.NodeName}").Order().ShouldBe(["Unmute cn1", "Unmute cn2"]);
+        var entries = (await server.ListActsAsync(new(), RealNode.Soon)).Acts.Where(entry =>
+            entry.LogIndex > window.Id
+        );
+        entries.Select(entry => $"{entry.Kind} {entry.NodeName}").Order().ShouldBe(["Unmute cn1", "Unmute cn2"]);
         await SaysAsync("audit --search cn1", 0, $"maintenance {window.Id} for cn1", "maintenance of cn[1-4]");
     }
 
@@ -98,8 +100,8 @@ public sealed class NodesTests : IDisposable
     {
         string[] login = line.Contains("--credentials", StringComparison.Ordinal) ? [] : ["--credentials", files.Admin];
         var run = await Rasctl.RunAsync(cluster.TopologyPath, [.. line.Split(' '), .. login, "--timeout=60s"]);
-        var said = run.Out + run.Error;
-        run.Status.ShouldBe(exitCode, said);
-        Array.ForEach(texts, text => said.ShouldContain(text, customMessage: said));
+        var output = run.Out + run.Error;
+        run.Status.ShouldBe(exitCode, output);
+        Array.ForEach(texts, text => output.ShouldContain(text, customMessage: output));
     }
 }

@@ -10,7 +10,7 @@ public sealed class NotificationTests : IDisposable
 {
     private const int Rounds = 3;
     private const int RoundsSlow = 100;
-    private const int FirstTag = 100;
+    private const int FirstBootCounter = 100;
 
     private readonly RealCluster cluster = new(nodeCount: 4, control: 3);
     private readonly Receiver receiver = new();
@@ -22,7 +22,7 @@ public sealed class NotificationTests : IDisposable
     }
 
     [Fact]
-    public async Task Panic_AndItsEnd_AreToldOnceInEachForm()
+    public async Task Panic_AndItsEnd_AreNotifiedOnceInEachForm()
     {
         var token = Path.Combine(cluster.Folder, "token");
         await File.WriteAllTextAsync(token, "s3cret\n");
@@ -60,8 +60,10 @@ public sealed class NotificationTests : IDisposable
         var incident = (
             await cluster.SameOnAllAsync("six notices", list => list.Count == 1 && list[0].Notices.Count == 6)
         )[0];
-        incident.Notices.ShouldAllBe(notice =>
-            notice.Stage == NoticeStage.Sent && notice.Attempt == 1 && notice.Detail == "HTTP 200, 1 try"
+        incident.Notices.ShouldAllBe(notification =>
+            notification.Stage == NoticeStage.Sent
+            && notification.Attempt == 1
+            && notification.Detail == "HTTP 200, 1 try"
         );
     }
 
@@ -120,7 +122,7 @@ public sealed class NotificationTests : IDisposable
     {
         Channels(Hook("plain", "plain", ("events", new JsonArray("panic"))));
 
-        await StartWithPendingPanicAsync(FirstTag);
+        await StartWithPendingPanicAsync(FirstBootCounter);
 
         await cluster.SameOnAllAsync("the notification", list => list is [{ Notices: [{ Stage: NoticeStage.Sent }] }]);
         receiver.All.Select(one => Text(one.Body, "node")).Distinct().ShouldBe(["n4"]);
@@ -129,14 +131,14 @@ public sealed class NotificationTests : IDisposable
     [Fact]
     public async Task ChannelAddedLater_GetsTheFirstNewIncident_AndNoHistory()
     {
-        await StartWithPendingPanicAsync(FirstTag);
+        await StartWithPendingPanicAsync(FirstBootCounter);
         foreach (var node in cluster.Live.ToList())
         {
             (await node.StopAsync()).ShouldBe(0);
         }
 
         Channels(Hook("plain", "plain", ("events", new JsonArray("panic"))));
-        await StartWithPendingPanicAsync(FirstTag + 1);
+        await StartWithPendingPanicAsync(FirstBootCounter + 1);
 
         var incidents = await cluster.SameOnAllAsync("the notification", list =>
             list.Where(one => one.Kind == EventKind.Panic).ToList() is [_, { Notices: [{ Stage: NoticeStage.Sent }] }]
@@ -169,11 +171,11 @@ public sealed class NotificationTests : IDisposable
 
                 return 200;
             };
-            var telling = witness.Kernel.Tell(RealCluster.Panic(4, (ulong)(60_000 + FirstTag + round)));
+            var telling = witness.Kernel.Tell(RealCluster.Panic(4, (ulong)(60_000 + FirstBootCounter + round)));
             await killed.Task.WaitAsync(RealCluster.Patience);
-            var told = round + 1;
-            await cluster.UntilAsync($"{told} are told again", () =>
-                Task.FromResult(receiver.All.Count(one => one.Attempt > 1) >= told)
+            var notified = round + 1;
+            await cluster.UntilAsync($"{notified} are told again", () =>
+                Task.FromResult(receiver.All.Count(one => one.Attempt > 1) >= notified)
             );
             master.Start();
             await cluster.AckedAsync(telling);
@@ -231,7 +233,7 @@ public sealed class NotificationTests : IDisposable
     }
 
     [Fact]
-    public async Task Muted_IsToldOnlyAfterItsEnd_AndMaintenanceIsQuiet()
+    public async Task Muted_IsNotifiedOnlyAfterItsEnd_AndMaintenanceIsQuiet()
     {
         Channels(Hook("plain", "plain", ("events", new JsonArray("panic", "reboot"))));
         var victim = cluster[4];
@@ -273,8 +275,10 @@ public sealed class NotificationTests : IDisposable
         await cluster.UntilAsync("one is told", () => Task.FromResult(receiver.All.Count == 1));
         Text(receiver.All.Single().Body, "kind").ShouldBe("panic");
         (await cluster[1].Operator.ListMutesAsync(new ListMutesRequest(), RealNode.Soon)).Mutes.ShouldBeEmpty();
-        var acts = (await cluster[1].Operator.ListActsAsync(new ListActsRequest(), RealNode.Soon)).Acts;
-        acts.Select(act => (act.Kind, act.By)).ShouldBe([(ActKind.Unmute, "bob"), (ActKind.Maintenance, "anna")]);
+        var entries = (await cluster[1].Operator.ListActsAsync(new ListActsRequest(), RealNode.Soon)).Acts;
+        entries
+            .Select(entry => (entry.Kind, entry.By))
+            .ShouldBe([(ActKind.Unmute, "bob"), (ActKind.Maintenance, "anna")]);
     }
 
     [Fact]
@@ -302,7 +306,7 @@ public sealed class NotificationTests : IDisposable
     [Theory]
     [InlineData(400)]
     [InlineData(302)]
-    public async Task ReceiverThatRefusesOrFails_IsToldAgain_UnlessItsChannelGivesUp(int refusal)
+    public async Task ReceiverThatRefusesOrFails_IsNotifiedAgain_UnlessItsChannelGivesUp(int refusal)
     {
         receiver.Answer = one =>
             one.Path == "/never" || one.Attempt == 1 ? refusal
@@ -317,8 +321,11 @@ public sealed class NotificationTests : IDisposable
         var incidents = await cluster.SameOnAllAsync("how both went", list =>
             list is [{ Notices.Count: 2 }] && list[0].Notices.All(one => one.Stage != NoticeStage.Started)
         );
-        var notices = incidents[0].Notices.OrderBy(one => one.Channel).Select(one => (one.Stage, one.Detail));
-        notices.ShouldBe([(NoticeStage.Failed, $"HTTP {refusal}, 1 try"), (NoticeStage.Sent, "HTTP 204, 3 tries")]);
+        var notifications = incidents[0].Notices.OrderBy(one => one.Channel).Select(one => (one.Stage, one.Detail));
+        notifications.ShouldBe([
+            (NoticeStage.Failed, $"HTTP {refusal}, 1 try"),
+            (NoticeStage.Sent, "HTTP 204, 3 tries"),
+        ]);
         receiver.At("/plain").Select(one => one.Attempt).ShouldBe([1, 2, 3]);
         await cluster.UntilAsync("health names the channel", async () =>
             (await Rasctl.RunAsync(cluster.TopologyPath, "health")).Out.Contains(

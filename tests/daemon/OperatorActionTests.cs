@@ -9,7 +9,7 @@ namespace ClusterRas.Daemon.Tests;
 public sealed class OperatorActionTests
 {
     [Fact]
-    public async Task TwoOperators_DoingTheSameAtOnce_GiveOneAuditEntry_AndTheSecondIsTold()
+    public async Task TwoOperators_DoingTheSameAtOnce_GiveOneAuditEntry_AndTheSecondIsReported()
     {
         using var cluster = new RealCluster(3);
         var tls = await TlsFiles.StartAsync(cluster);
@@ -28,11 +28,12 @@ public sealed class OperatorActionTests
         var unknown = await BothAsync("incidents/999999/close", "");
 
         ((string)unknown[0]["message"]!).ShouldContain("no incident 999999");
-        var acts = await cluster.UntilAsync("n1 has the last entry", async () =>
+        var entries = await cluster.UntilAsync("n1 has the last entry", async () =>
             (await cluster[1].Operator.ListActsAsync(new())).Acts is { Count: >= 6 } all ? all : null
         );
-        acts.Reverse()
-            .Select(act => $"{act.Kind} {act.Detail}".Trim())
+        entries
+            .Reverse()
+            .Select(entry => $"{entry.Kind} {entry.Detail}".Trim())
             .ShouldBe(["NodeAction start", "NodeAction release", "Close", "Maintenance", "Unmute", "Unmute"]);
 
         async Task OneChangesAsync(string path, string members)

@@ -13,7 +13,7 @@ public sealed class PagingTests : IDisposable
         control: 3,
         // A busy machine must not make a node unresponsive, or depose the master.
         tuning: new([
-            .. TimingProfile.Calm.Tuning.Said.Select(said => KeyValuePair.Create(said.Option, said.Value)),
+            .. TimingProfile.Calm.Tuning.Overrides.Select(said => KeyValuePair.Create(said.Option, said.Value)),
             new(ClusterOption.AgentPort, Ports.Next()),
         ])
     );

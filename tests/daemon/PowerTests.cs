@@ -108,7 +108,7 @@ public sealed class PowerTests : IDisposable
         }
 
         (await cluster[1].Operator.ListActsAsync(new()))
-            .Acts.Single(act => act.Action == "power")
+            .Acts.Single(entry => entry.Action == "power")
             .NodeName.ShouldBe("n3");
         var calls = await File.ReadAllTextAsync(In("ipmitool.log"));
         calls.ShouldContain("chassis power off");
@@ -160,9 +160,9 @@ public sealed class PowerTests : IDisposable
 
         await cluster.SaidAsync(second, "switching it on took another attempt");
         bmc.Switches.ShouldBe("01");
-        var acts = (await second.Operator.ListActsAsync(new())).Acts;
-        acts.Count(act => act.Action == "vouch").ShouldBe(2);
-        acts.ShouldContain(act => act.Action == "vouch" && act.NodeName == "n3" && act.Why == "label");
+        var entries = (await second.Operator.ListActsAsync(new())).Acts;
+        entries.Count(entry => entry.Action == "vouch").ShouldBe(2);
+        entries.ShouldContain(entry => entry.Action == "vouch" && entry.NodeName == "n3" && entry.Why == "label");
     }
 
     [Fact]

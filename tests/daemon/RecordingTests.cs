@@ -48,10 +48,10 @@ public sealed class RecordingTests
         var node = cluster[1];
         node.Options.AddRange(["--record", cluster.TopologyPath]);
 
-        var (status, said) = await Rasd.RunAsync(node.Arguments());
+        var (status, text) = await Rasd.RunAsync(node.Arguments());
 
         status.ShouldBe(2);
-        said.ShouldHaveSingleItem()
+        text.ShouldHaveSingleItem()
             .ShouldBe(
                 $"rasd: --record \"{cluster.TopologyPath}\" already exists; expected the path of a file that does not exist"
             );

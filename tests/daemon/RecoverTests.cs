@@ -55,9 +55,9 @@ public sealed class RecoverTests : IDisposable
         await cluster.UntilAsync("both survivors have seats and know of the recovery", async () =>
         {
             var said = await Task.WhenAll(left.Select(node => node.StatusAsync()));
-            var acts = await left[0].Operator.ListActsAsync(new ListActsRequest(), RealNode.Soon);
+            var entries = await left[0].Operator.ListActsAsync(new ListActsRequest(), RealNode.Soon);
             return said.All(status => status?.Members.Count(member => member.Voter) == 2)
-                && acts.Acts is [{ Kind: ActKind.Recover, By: "anna", Why: "fire", LostNodeNames.Count: 3 }];
+                && entries.Acts is [{ Kind: ActKind.Recover, By: "anna", Why: "fire", LostNodeNames.Count: 3 }];
         });
 
         // The old disk is refused, and with an empty one the node belongs to the cluster again.
@@ -75,13 +75,13 @@ public sealed class RecoverTests : IDisposable
     private async Task<JsonDocument> PlanAsync(string[] names)
     {
         // Refused as long as somebody still hears a lost node: who was killed a moment ago was heard a moment ago.
-        var said = "";
+        var text = "";
         await cluster.UntilAsync("nobody hears the lost nodes any more", async () =>
         {
             var shown = await Rasctl.RunAsync(cluster.TopologyPath, ["recover", .. names, "--json"]);
-            said = shown.Out;
+            text = shown.Out;
             return shown.Status == 0;
         });
-        return JsonDocument.Parse(said);
+        return JsonDocument.Parse(text);
     }
 }

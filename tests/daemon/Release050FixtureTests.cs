@@ -36,7 +36,7 @@ public sealed class Release050FixtureTests() : InventoryFixtureTests("0.5.0", "1
     {
         foreach (var stored in Nodes.Select(StoredLog.Read).Append(LedgerExport.ReadVerified(At("backup.db"))))
         {
-            var revoked = new BackupLog(stored).Book.Revocations;
+            var revoked = new BackupLog(stored).State.Revocations;
 
             revoked.Holders.Keys.ShouldBe(["contractor"]);
             revoked.TokenSerials.ShouldBe(["5eed"]);

@@ -23,7 +23,7 @@ public sealed class ReportTests : IAsyncLifetime
         var replies = new List<ReportReply>();
         foreach (var window in windows)
         {
-            replies.Add(await follower.Programs.ReportAsync(Word(window)));
+            replies.Add(await follower.Programs.ReportAsync(Report(window)));
         }
 
         var incidents = await cluster.SameOnAllAsync("each word's one ending", list =>
@@ -44,7 +44,7 @@ public sealed class ReportTests : IAsyncLifetime
     {
         var others = cluster.Live.Where(node => node != follower).ToList();
         others.ForEach(node => node.Freeze());
-        var reply = await follower.Programs.ReportAsync(Word(500));
+        var reply = await follower.Programs.ReportAsync(Report(500));
         reply.Ending.ShouldBe(ReportEnding.WindowOver);
         reply.HasIncident.ShouldBeFalse();
         others.ForEach(node => node.Thaw());
@@ -57,10 +57,10 @@ public sealed class ReportTests : IAsyncLifetime
     [Fact]
     public async Task Nonce_SaidTwice_IsOneIncident()
     {
-        var word = Word(20_000);
-        word.Nonce = ByteString.CopyFrom(RandomNumberGenerator.GetBytes(16));
-        var first = await follower.Programs.ReportAsync(word);
-        var second = await follower.Programs.ReportAsync(word);
+        var report = Report(20_000);
+        report.Nonce = ByteString.CopyFrom(RandomNumberGenerator.GetBytes(16));
+        var first = await follower.Programs.ReportAsync(report);
+        var second = await follower.Programs.ReportAsync(report);
 
         first.Ending.ShouldBe(ReportEnding.Acked);
         second.Ending.ShouldBe(ReportEnding.Acked);
@@ -71,14 +71,14 @@ public sealed class ReportTests : IAsyncLifetime
     [Fact]
     public async Task Nonce_WithoutWindowSaidTwice_IsAnsweredTwice()
     {
-        var word = new ReportRequest
+        var report = new ReportRequest
         {
             Kind = EventKind.MemoryFault,
             NodeName = "n4",
             Nonce = ByteString.CopyFrom(RandomNumberGenerator.GetBytes(16)),
         };
-        var first = await follower.Programs.ReportAsync(word);
-        var second = await follower.Programs.ReportAsync(word, deadline: DateTime.UtcNow + RealCluster.Patience);
+        var first = await follower.Programs.ReportAsync(report);
+        var second = await follower.Programs.ReportAsync(report, deadline: DateTime.UtcNow + RealCluster.Patience);
         second.Ending.ShouldBe(ReportEnding.Acked);
         second.Incident.ShouldBe(first.Incident);
     }
@@ -86,14 +86,14 @@ public sealed class ReportTests : IAsyncLifetime
     [Fact]
     public async Task Nonce_SaidAgainAsItsFirstSenderLeaves_IsStillAnswered()
     {
-        var word = Word(20_000);
-        word.Nonce = ByteString.CopyFrom(RandomNumberGenerator.GetBytes(16));
+        var report = Report(20_000);
+        report.Nonce = ByteString.CopyFrom(RandomNumberGenerator.GetBytes(16));
         var others = cluster.Live.Where(node => node != follower).ToList();
         others.ForEach(node => node.Freeze());
         var mark = follower.LogMark;
-        using var first = follower.Programs.ReportAsync(word);
+        using var first = follower.Programs.ReportAsync(report);
         await cluster.SaidAsync(follower, "word.raised", mark);
-        using var second = follower.Programs.ReportAsync(word);
+        using var second = follower.Programs.ReportAsync(report);
 
         // An answer to a later call on the same connection: the second one has arrived.
         await follower.StatusAsync();
@@ -108,10 +108,10 @@ public sealed class ReportTests : IAsyncLifetime
     [Fact]
     public async Task Drill_ByReportAndByOperator_IsMarkedAsDrill()
     {
-        var word = Word(20_000);
-        word.Drill = true;
-        word.Text = "only to see";
-        (await follower.Programs.ReportAsync(word)).Ending.ShouldBe(ReportEnding.Acked);
+        var report = Report(20_000);
+        report.Drill = true;
+        report.Text = "only to see";
+        (await follower.Programs.ReportAsync(report)).Ending.ShouldBe(ReportEnding.Acked);
         var drill = new DrillRequest
         {
             VictimNodeName = "n4",
@@ -139,7 +139,7 @@ public sealed class ReportTests : IAsyncLifetime
         };
         using var handler = await Subscriber.ConnectAsync(cluster.Live.First(node => node != follower), drain);
         await follower.Programs.ReportAsync(
-            new() { Kind = EventKind.PowerOff, Cna = ClusterMap.CnaOf(follower.Number).Value }
+            new() { Kind = EventKind.PowerOff, Cna = ClusterTopology.CnaOf(follower.Number).Value }
         );
         (await handler.NextAsync()).Words.VictimBoot.ShouldNotBeEmpty();
     }
@@ -147,10 +147,10 @@ public sealed class ReportTests : IAsyncLifetime
     [Fact]
     public async Task PowerOff_OfAnotherNode_IsRefusedUnlessItIsADrill()
     {
-        var word = new ReportRequest { Kind = EventKind.PowerOff, NodeName = "n4" };
-        (await RefusedAsync(word)).ShouldBe(StatusCode.InvalidArgument);
-        word.Drill = true;
-        (await follower.Programs.ReportAsync(word)).HasIncident.ShouldBeTrue();
+        var report = new ReportRequest { Kind = EventKind.PowerOff, NodeName = "n4" };
+        (await RefusedAsync(report)).ShouldBe(StatusCode.InvalidArgument);
+        report.Drill = true;
+        (await follower.Programs.ReportAsync(report)).HasIncident.ShouldBeTrue();
     }
 
     [Fact]
@@ -160,7 +160,7 @@ public sealed class ReportTests : IAsyncLifetime
         (await RefusedAsync(new() { NodeName = "n4" })).ShouldBe(StatusCode.InvalidArgument);
         (await RefusedAsync(new() { NodeName = "n4", Kind = EventKind.Silent })).ShouldBe(StatusCode.InvalidArgument);
         (await RefusedAsync(new() { Eid = "fd00::1", Kind = EventKind.Panic })).ShouldBe(StatusCode.InvalidArgument);
-        var shortNonce = Word(1000);
+        var shortNonce = Report(1000);
         shortNonce.Nonce = ByteString.CopyFrom(1, 2, 3);
         (await RefusedAsync(shortNonce)).ShouldBe(StatusCode.InvalidArgument);
 
@@ -179,7 +179,7 @@ public sealed class ReportTests : IAsyncLifetime
         var stranger = new ReportRequest
         {
             Kind = EventKind.Panic,
-            Eid = ClusterMap.EidOf(77, 0).ToString(),
+            Eid = ClusterTopology.EidOf(77, 0).ToString(),
             WindowMs = 20_000,
         };
         var reply = await follower.Programs.ReportAsync(stranger);
@@ -195,7 +195,7 @@ public sealed class ReportTests : IAsyncLifetime
     }
 
     /// <summary>Of a kind where each word is an event of its own.</summary>
-    private static ReportRequest Word(ulong windowMs) =>
+    private static ReportRequest Report(ulong windowMs) =>
         new()
         {
             Kind = EventKind.MemoryFault,

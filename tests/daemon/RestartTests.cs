@@ -59,7 +59,7 @@ public sealed class RestartTests : IDisposable
     }
 
     [Fact]
-    public async Task Node_StartedAgainAlone_HasItsTermTagLedgerAndUnansweredWord()
+    public async Task Node_StartedAgainAlone_HasItsTermBootCounterLedgerAndUnansweredReport()
     {
         await cluster.StartAsync(Control);
         var node = cluster[3];
@@ -67,13 +67,13 @@ public sealed class RestartTests : IDisposable
         var shown = await cluster.SameOnAllAsync("the incident", list => list is [{ AckedCount: 1 }]);
         await cluster[1].StopAsync();
         await cluster[2].StopAsync();
-        var word = new ReportRequest
+        var report = new ReportRequest
         {
             Kind = EventKind.MemoryFault,
             NodeName = "n4",
             WindowMs = 300,
         };
-        (await node.Programs.ReportAsync(word)).Ending.ShouldBe(ReportEnding.WindowOver);
+        (await node.Programs.ReportAsync(report)).Ending.ShouldBe(ReportEnding.WindowOver);
         var before = (await node.StatusAsync())!;
         before.OutboxCount.ShouldBe(1u);
 
@@ -97,7 +97,7 @@ public sealed class RestartTests : IDisposable
     }
 
     [Fact]
-    public async Task Node_WithANewBoot_HasTheNextTag()
+    public async Task Node_WithANewBoot_HasTheNextBootCounter()
     {
         await cluster.StartAsync(Control);
         var node = cluster[2];
@@ -109,53 +109,53 @@ public sealed class RestartTests : IDisposable
     }
 
     [Fact]
-    public async Task Node_WhoseDataIsEmptiedWithinABoot_KeepsItsLifeAndCountsOn()
+    public async Task Node_WhoseDataIsEmptiedWithinABoot_KeepsItsBootAndCountsOn()
     {
         var node = cluster[1];
-        await LifeOfAStartAsync(node);
+        await BootOfAStartAsync(node);
         node.NewBoot();
-        var before = await LifeOfAStartAsync(node);
+        var before = await BootOfAStartAsync(node);
         before.Tag.ShouldBe(2u);
 
         Directory.Delete(node.Data, recursive: true);
 
-        (await LifeOfAStartAsync(node)).ShouldBe(before);
+        (await BootOfAStartAsync(node)).ShouldBe(before);
         node.NewBoot();
-        (await LifeOfAStartAsync(node)).Tag.ShouldBe(3u);
+        (await BootOfAStartAsync(node)).Tag.ShouldBe(3u);
     }
 
     [Fact]
-    public async Task Node_RestoredFromACopyOfAnEarlierBoot_KeepsItsLife()
+    public async Task Node_RestoredFromACopyOfAnEarlierBoot_KeepsItsBoot()
     {
         var node = cluster[1];
-        await LifeOfAStartAsync(node);
+        await BootOfAStartAsync(node);
         var copy = Path.Combine(cluster.Folder, "copy.db");
         File.Copy(Path.Combine(node.Data, "ledger.db"), copy);
         node.NewBoot();
-        await LifeOfAStartAsync(node);
+        await BootOfAStartAsync(node);
         node.NewBoot();
-        var before = await LifeOfAStartAsync(node);
+        var before = await BootOfAStartAsync(node);
 
         Directory.Delete(node.Data, recursive: true);
         (await Rasd.RunAsync([.. node.Arguments(), "--restore", copy])).Status.ShouldBe(0);
 
-        (await LifeOfAStartAsync(node)).ShouldBe(before);
+        (await BootOfAStartAsync(node)).ShouldBe(before);
     }
 
     [Fact]
-    public async Task Node_WhoseLedgerIsSetAsideUnread_KeepsItsLife()
+    public async Task Node_WhoseLedgerIsSetAsideUnread_KeepsItsBoot()
     {
         var node = cluster[1];
-        await LifeOfAStartAsync(node);
+        await BootOfAStartAsync(node);
         node.NewBoot();
-        var before = await LifeOfAStartAsync(node);
+        var before = await BootOfAStartAsync(node);
 
         foreach (var file in Directory.GetFiles(node.Data))
         {
             await File.WriteAllTextAsync(file, new string('x', 8192));
         }
 
-        (await LifeOfAStartAsync(node)).ShouldBe(before);
+        (await BootOfAStartAsync(node)).ShouldBe(before);
         Directory.GetDirectories(node.Data).ShouldHaveSingleItem("what was set aside");
     }
 
@@ -164,10 +164,10 @@ public sealed class RestartTests : IDisposable
     {
         await cluster.StartAsync(Control);
         var node = cluster[1];
-        var (status, said) = await Rasd.RunAsync(node.Arguments());
+        var (status, text) = await Rasd.RunAsync(node.Arguments());
         status.ShouldBe(1);
-        said.ShouldHaveSingleItem().ShouldContain("rasd.failed");
-        said[0].ShouldContain(node.Data);
+        text.ShouldHaveSingleItem().ShouldContain("rasd.failed");
+        text[0].ShouldContain(node.Data);
 
         await cluster.AckedAsync(node.Kernel.Tell(RealCluster.Panic(4)));
     }
@@ -176,7 +176,7 @@ public sealed class RestartTests : IDisposable
 
     private RealNode[] Control => [cluster[1], cluster[2], cluster[3]];
 
-    private async Task<LifeView> LifeOfAStartAsync(RealNode node)
+    private async Task<LifeView> BootOfAStartAsync(RealNode node)
     {
         node.Start();
         var status = await cluster.UntilAsync("it answers", node.StatusAsync);

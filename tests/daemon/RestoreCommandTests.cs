@@ -197,7 +197,7 @@ public sealed class RestoreCommandTests : IDisposable
     private async Task BackUpAsync()
     {
         var old = lost.Topology;
-        var nodes = old.Nodes.Select(node => node.Name == "n3" ? node with { Cna = ClusterMap.CnaOf(9) } : node);
+        var nodes = old.Nodes.Select(node => node.Name == "n3" ? node with { Cna = ClusterTopology.CnaOf(9) } : node);
         var initial = Topology.Create(old.Cluster, [.. nodes], old.ControlGroup, old.Ub, old.Tuning);
         await File.WriteAllTextAsync(lost.TopologyPath, TopologyFile.Write(initial));
         await lost.StartAsync();
@@ -231,7 +231,7 @@ public sealed class RestoreCommandTests : IDisposable
         var backup = new Protocol.BackupLog(LedgerExport.ReadVerified(Backup));
         var target = new RestoreTarget
         {
-            FirstEntry = ByteString.CopyFrom(EntryCodec.Encode(backup.Book.Founding!)),
+            FirstEntry = ByteString.CopyFrom(EntryCodec.Encode(backup.State.BootstrapEntry!)),
             Discard = discard,
         };
         var since = node.LogMark;

@@ -23,9 +23,9 @@ public sealed class RestoreTests : IDisposable
         );
         node.Data = Path.Combine(cluster.Folder, "restored");
 
-        var (status, said) = await Rasd.RunAsync([.. node.Arguments(), "--restore", ledger]);
+        var (status, text) = await Rasd.RunAsync([.. node.Arguments(), "--restore", ledger]);
 
-        status.ShouldBe(0, string.Join('\n', said));
+        status.ShouldBe(0, string.Join('\n', text));
         foreach (var each in cluster.Nodes)
         {
             each.Kill();

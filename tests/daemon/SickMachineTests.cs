@@ -72,10 +72,10 @@ public sealed class SickMachineTests : IDisposable
         const int Descriptors = 1024;
         Node.Around = ["prlimit", $"--nofile={Descriptors}"];
         await StartAsync();
-        var door = Node.Node.Dies[0].Grpc;
+        var endpoint = Node.Node.Dies[0].Grpc;
         for (var count = 0; count < Descriptors + 100; count++)
         {
-            idle.Add(new TcpClient(door.Host, door.Port));
+            idle.Add(new TcpClient(endpoint.Host, endpoint.Port));
 
             // The preface of HTTP/2, and no settings. Who is sent away may get an error.
             idle[^1].Client.Send("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\u0004\0\0\0\0\0"u8, SocketFlags.None, out _);

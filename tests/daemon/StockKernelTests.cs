@@ -15,10 +15,10 @@ public sealed class StockKernelTests : IDisposable
     {
         var cluster = NewCluster(daemons: 1);
         await cluster.StartAloneAsync(cluster[1]);
-        using var kernel = new StockKernel(ClusterMap.EidOf(2, 0));
+        using var kernel = new StockKernel(ClusterTopology.EidOf(2, 0));
         var panic = Panic(2);
 
-        await kernel.SayUntilAckedAsync(ClusterMap.EidOf(1, 0), panic);
+        await kernel.SayUntilAckedAsync(ClusterTopology.EidOf(1, 0), panic);
 
         // Its own address and nothing else, said again; and only what is committed is answered.
         kernel.Acks.ShouldAllBe(ack =>
@@ -34,12 +34,12 @@ public sealed class StockKernelTests : IDisposable
     {
         var cluster = NewCluster(daemons: 1);
         await cluster.StartAloneAsync(cluster[1]);
-        using var kernel = new StockKernel(ClusterMap.EidOf(2, 0));
-        await kernel.SayUntilAckedAsync(ClusterMap.EidOf(1, 0), Panic(2));
+        using var kernel = new StockKernel(ClusterTopology.EidOf(2, 0));
+        await kernel.SayUntilAckedAsync(ClusterTopology.EidOf(1, 0), Panic(2));
         var before = kernel.Acks.Count;
 
         // The ack was lost: the kernel says it once more.
-        kernel.Say(ClusterMap.EidOf(1, 0), Panic(2));
+        kernel.Say(ClusterTopology.EidOf(1, 0), Panic(2));
 
         await cluster.UntilAsync("it is answered again", () => Task.FromResult(kernel.Acks.Count > before));
         await cluster.SameOnAllAsync("one panic of n2", list => list is [{ VictimNodeName: "n2", AckedCount: 1 }]);
@@ -50,9 +50,9 @@ public sealed class StockKernelTests : IDisposable
     {
         var cluster = NewCluster(daemons: 1);
         await cluster.StartAloneAsync(cluster[1]);
-        using var kernel = new StockKernel(ClusterMap.EidOf(2, 0));
+        using var kernel = new StockKernel(ClusterTopology.EidOf(2, 0));
 
-        kernel.Say(ClusterMap.EidOf(1, 0), Panic(1));
+        kernel.Say(ClusterTopology.EidOf(1, 0), Panic(1));
 
         await cluster.SaidAsync(cluster[1], "source.message_refused");
         (await cluster[1].IncidentsAsync()).ShouldBeEmpty();
@@ -65,10 +65,10 @@ public sealed class StockKernelTests : IDisposable
         var cluster = NewCluster(daemons: 1);
         var witness = cluster[1];
         await cluster.StartAloneAsync(witness);
-        var eid = ClusterMap.EidOf(9, 0);
+        var eid = ClusterTopology.EidOf(9, 0);
         using var stranger = new StockKernel(eid);
 
-        stranger.Say(ClusterMap.EidOf(1, 0), Panic(2) with { Eid = eid });
+        stranger.Say(ClusterTopology.EidOf(1, 0), Panic(2) with { Eid = eid });
 
         await cluster.UntilAsync("it is heard", () =>
             Task.FromResult(witness.HasSaid("outside the topology") || witness.HasSaid("word.raised"))
@@ -82,9 +82,9 @@ public sealed class StockKernelTests : IDisposable
     {
         var cluster = NewCluster(daemons: 1);
         await cluster.StartAloneAsync(cluster[1]);
-        using var kernel = new StockKernel(ClusterMap.EidOf(2, 0));
+        using var kernel = new StockKernel(ClusterTopology.EidOf(2, 0));
         cluster[1].Freeze();
-        await kernel.SayThroughItsWindowAsync(ClusterMap.EidOf(1, 0), Panic(2) with { TimeoutMs = 2000 });
+        await kernel.SayThroughItsWindowAsync(ClusterTopology.EidOf(1, 0), Panic(2) with { TimeoutMs = 2000 });
 
         cluster[1].Thaw();
 
@@ -97,7 +97,7 @@ public sealed class StockKernelTests : IDisposable
 
     [Fact]
     [Trait(LongRun.Trait, LongRun.Only)]
-    public async Task Panic_ReadAfterItsVictimHasRebooted_IsOfTheLifeBefore()
+    public async Task Panic_ReadAfterItsVictimHasRebooted_IsOfThePreviousBoot()
     {
         var cluster = NewCluster(daemons: 3);
         var (witness, victim) = (cluster[1], cluster[4]);
@@ -105,9 +105,9 @@ public sealed class StockKernelTests : IDisposable
         await cluster.SaidAsync(cluster[2], "n4 joined with boot");
         victim.Kill();
         witness.Freeze();
-        using (var kernel = new StockKernel(ClusterMap.EidOf(4, 0)))
+        using (var kernel = new StockKernel(ClusterTopology.EidOf(4, 0)))
         {
-            await kernel.SayThroughItsWindowAsync(ClusterMap.EidOf(1, 0), Panic(4) with { TimeoutMs = 2000 });
+            await kernel.SayThroughItsWindowAsync(ClusterTopology.EidOf(1, 0), Panic(4) with { TimeoutMs = 2000 });
         }
 
         var mark = cluster[2].LogMark;
@@ -119,7 +119,7 @@ public sealed class StockKernelTests : IDisposable
 
         // Where the life was called silent meanwhile the word goes to that claim, else it is one that is closed at once.
         await cluster.SaidAsync(witness, "incident.released");
-        var line = witness.Log().First(said => said.Contains("Late at n1", StringComparison.Ordinal));
+        var line = witness.Log().First(text => text.Contains("Late at n1", StringComparison.Ordinal));
         var id = ulong.Parse(line.Split("Incident ")[1].Split(':')[0], CultureInfo.InvariantCulture);
 
         // By its number, since lists leave a silence out.
@@ -135,26 +135,31 @@ public sealed class StockKernelTests : IDisposable
     {
         // Without CNAs: with them a claim takes words for 40 s more.
         var cluster = NewCluster(daemons: 1);
-        var map = cluster.Topology;
-        TopologyNode[] nodes = [.. map.Nodes.Select(node => new TopologyNode(node.Id, node.Name, null, node.Dies))];
+        var topology = cluster.Topology;
+        TopologyNode[] nodes =
+        [
+            .. topology.Nodes.Select(node => new TopologyNode(node.Id, node.Name, null, node.Dies)),
+        ];
         await File.WriteAllTextAsync(
             cluster.TopologyPath,
-            TopologyFile.Write(Topology.Create(map.Cluster, nodes, map.ControlGroup, map.Ub, map.Tuning))
+            TopologyFile.Write(
+                Topology.Create(topology.Cluster, nodes, topology.ControlGroup, topology.Ub, topology.Tuning)
+            )
         );
         await cluster.StartAloneAsync(cluster[1]);
-        using var kernel = new StockKernel(ClusterMap.EidOf(2, 0));
+        using var kernel = new StockKernel(ClusterTopology.EidOf(2, 0));
         var panic = Panic(2) with { TimeoutMs = 3000 };
         cluster[1].Freeze();
 
         // For so long that a claim of the standstill's beginning would take no word of its end.
-        await kernel.SayThroughItsWindowAsync(ClusterMap.EidOf(1, 0), panic);
-        await kernel.SayThroughItsWindowAsync(ClusterMap.EidOf(1, 0), panic);
+        await kernel.SayThroughItsWindowAsync(ClusterTopology.EidOf(1, 0), panic);
+        await kernel.SayThroughItsWindowAsync(ClusterTopology.EidOf(1, 0), panic);
         cluster[1].Thaw();
 
         // More often than a kernel does: a busy machine may make this test miss a round.
         await cluster.UntilAsync("it is answered", () =>
         {
-            kernel.TrySay(ClusterMap.EidOf(1, 0), panic);
+            kernel.TrySay(ClusterTopology.EidOf(1, 0), panic);
             return Task.FromResult(kernel.Acks.Count > 0);
         });
 
@@ -169,9 +174,9 @@ public sealed class StockKernelTests : IDisposable
         await cluster.StartAsync(cluster[1], cluster[2], cluster[3]);
         cluster[2].Kill();
         cluster[3].Kill();
-        using var kernel = new StockKernel(ClusterMap.EidOf(4, 0));
+        using var kernel = new StockKernel(ClusterTopology.EidOf(4, 0));
 
-        kernel.Say(ClusterMap.EidOf(1, 0), Panic(4) with { TimeoutMs = 3000 });
+        kernel.Say(ClusterTopology.EidOf(1, 0), Panic(4) with { TimeoutMs = 3000 });
 
         await cluster.SaidAsync(cluster[1], "word.raised");
         await cluster.SaidAsync(cluster[1], "window.over");
@@ -187,7 +192,7 @@ public sealed class StockKernelTests : IDisposable
         foreach (var node in cluster.Nodes)
         {
             node.Around = StockKernel.Around(node.Node.Dies[0].Eid);
-            node.Options.AddRange(["--wires", "urma,grpc", "--urma-library", NativeWires.UrmaLibrary]);
+            node.Options.AddRange(["--wires", "urma,grpc", "--urma-library", NativeTransports.UrmaLibrary]);
         }
 
         return cluster;
@@ -196,10 +201,10 @@ public sealed class StockKernelTests : IDisposable
     private static NodeMessage Panic(int number) =>
         new(
             NodeMessageType.Panic,
-            (uint)ClusterMap.CnaOf(number).Value,
+            (uint)ClusterTopology.CnaOf(number).Value,
             35_000,
             0xdeadbeef,
             0,
-            ClusterMap.EidOf(number, 0)
+            ClusterTopology.EidOf(number, 0)
         );
 }

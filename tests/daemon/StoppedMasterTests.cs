@@ -28,9 +28,9 @@ public sealed class StoppedMasterTests : IDisposable
         after.Term.ShouldBe(before + 1);
         old.HasSaid("rasd.handed_over").ShouldBeTrue();
         await cluster.AckedAsync(telling);
-        var acts = await witness.Operator.ListActsAsync(new ListActsRequest(), RealNode.Soon);
-        var act = acts.Acts.ShouldHaveSingleItem();
-        (act.Kind, act.By, act.Why).ShouldBe((ActKind.Transfer, $"rasd on {old.Name}", "rasd is stopped"));
+        var entries = await witness.Operator.ListActsAsync(new ListActsRequest(), RealNode.Soon);
+        var entry = entries.Acts.ShouldHaveSingleItem();
+        (entry.Kind, entry.By, entry.Why).ShouldBe((ActKind.Transfer, $"rasd on {old.Name}", "rasd is stopped"));
     }
 
     // Its wish is first, or is refused since it hands over for the word already, or it is master no more by then.
@@ -101,7 +101,7 @@ public sealed class StoppedMasterTests : IDisposable
     }
 
     [Fact]
-    public async Task Drain_OfTheMaster_MovesTheMasterAndItsSeatAndIsOverOnceItBootsAnew()
+    public async Task Drain_OfTheMaster_MovesTheMasterAndItsVoteAndIsOverOnceItBootsAgain()
     {
         var old = await cluster.StartAsync();
         var asked = cluster.Nodes.First(node => node != old);
@@ -118,9 +118,9 @@ public sealed class StoppedMasterTests : IDisposable
 
         reply.VoterNodeNames.ShouldBe(cluster.Nodes.Where(node => node != old).Select(node => node.Name));
         reply.MasterNodeName.ShouldBeOneOf([.. reply.VoterNodeNames]);
-        var acts = await asked.Operator.ListActsAsync(new ListActsRequest(), RealNode.Soon);
-        var act = acts.Acts.ShouldHaveSingleItem();
-        (act.Kind, act.NodeName, act.By, act.Why).ShouldBe((ActKind.Stop, old.Name, "anna", "new memory"));
+        var entries = await asked.Operator.ListActsAsync(new ListActsRequest(), RealNode.Soon);
+        var entry = entries.Acts.ShouldHaveSingleItem();
+        (entry.Kind, entry.NodeName, entry.By, entry.Why).ShouldBe((ActKind.Stop, old.Name, "anna", "new memory"));
         var member = (await asked.StatusAsync())!.Members.Single(one => one.NodeName == old.Name);
         (member.Draining, member.Voter).ShouldBe((true, false));
 

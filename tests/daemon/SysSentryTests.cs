@@ -39,7 +39,9 @@ public sealed class SysSentryTests : IDisposable
             master.Kernel.Tell(RealCluster.Panic(victim.Number)),
             witness.Kernel.Tell(RealCluster.Panic(victim.Number)),
         ];
-        (await NextAsync(atMaster, AlarmId.Panic)).Text.ShouldEndWith($"eid:{ClusterMap.EidOf(victim.Number, 0)}}}");
+        (await NextAsync(atMaster, AlarmId.Panic)).Text.ShouldEndWith(
+            $"eid:{ClusterTopology.EidOf(victim.Number, 0)}}}"
+        );
         var alarm = await NextAsync(atWitness, AlarmId.Panic);
         (await NextAsync(atWitness, AlarmId.Panic)).ShouldBe(alarm);
         panic.ShouldAllBe(record => !record.IsAcked);
@@ -70,7 +72,7 @@ public sealed class SysSentryTests : IDisposable
         var panic = RealCluster.Panic(victim.Number, 120_000);
         Telling[] rails = [witness.Kernel.Tell(panic), witness.Kernel.Tell(panic)];
         var alarm = await NextAsync(subscriber, AlarmId.Panic);
-        alarm.Text.ShouldEndWith($"eid:{ClusterMap.EidOf(victim.Number, 0)}}}");
+        alarm.Text.ShouldEndWith($"eid:{ClusterTopology.EidOf(victim.Number, 0)}}}");
         Ack(witness, alarm, 0);
         await RepeatedWithoutAnAckAsync(rails);
 
@@ -95,7 +97,9 @@ public sealed class SysSentryTests : IDisposable
 
         using var subscriber = await SubscribeAsync(witness);
         var alarm = await NextAsync(subscriber, AlarmId.Panic);
-        alarm.Text.ShouldBe($"{panic.Record.Msgid}_{{cna:{ClusterMap.CnaOf(77)},eid:{ClusterMap.EidOf(77, 0)}}}");
+        alarm.Text.ShouldBe(
+            $"{panic.Record.Msgid}_{{cna:{ClusterTopology.CnaOf(77)},eid:{ClusterTopology.EidOf(77, 0)}}}"
+        );
         plain.Kill();
         cluster[3].Kill();
         panic.IsAcked.ShouldBeFalse();

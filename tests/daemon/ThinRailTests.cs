@@ -28,24 +28,24 @@ public sealed class ThinRailTests : IDisposable
         var master = await cluster.StartAsync();
         var away = cluster.Nodes.Last(node => node != master);
         away.Kill();
-        var told = 0;
-        while (told <= new ProtocolOptions().LogEntriesMax)
+        var reported = 0;
+        while (reported <= new ProtocolOptions().LogEntriesMax)
         {
-            foreach (var page in Enumerable.Range(told, FaultsAtOnce))
+            foreach (var page in Enumerable.Range(reported, FaultsAtOnce))
             {
                 master.Kernel.Tell(
                     (msgid, start) => new DeviceRecord.MemoryFault(msgid, start, null, (ulong)page << 12, 1, false, 2)
                 );
             }
 
-            told += FaultsAtOnce;
-            await UntilCommittedAsync(master, told);
+            reported += FaultsAtOnce;
+            await UntilCommittedAsync(master, reported);
         }
 
         rails.ForEach(rail => rail.BytesPerSecond = BytesPerSecond);
         var sinceStart = Stopwatch.StartNew();
         away.Start();
-        await UntilCommittedAsync(away, told);
+        await UntilCommittedAsync(away, reported);
         TestContext.Current.TestOutputHelper?.WriteLine(
             $"at {BytesPerSecond} bytes a second it was filled {sinceStart.Elapsed.TotalSeconds:F1} s after its start"
         );

@@ -11,7 +11,7 @@ public sealed class TimingTests
     private static readonly Tuning Calm = TimingProfile.Calm.Tuning;
 
     [Fact]
-    public async Task Map_OfOtherTiming_IsWhatAllNodesGoBy_AndNoWordIsLost()
+    public async Task Topology_OfOtherTiming_IsWhatAllNodesGoBy_AndNoReportIsLost()
     {
         using var cluster = new RealCluster(nodeCount: 3);
         foreach (var node in cluster.Nodes)
@@ -48,7 +48,7 @@ public sealed class TimingTests
 
     // At one moment it closes its servers, at the next it opens them, and at each a signal has something else to end.
     [Fact]
-    public async Task Signal_WhileANodeBeginsAnew_EndsItsProcess()
+    public async Task Signal_WhileANodeRestarts_EndsItsProcess()
     {
         using var cluster = new RealCluster(nodeCount: 5);
         await cluster.StartAsync();
@@ -89,7 +89,7 @@ public sealed class TimingTests
     }
 
     [Fact]
-    public async Task Master_ThatItsHandlerHasHeldUp_HandsOverBeforeItBeginsAnew()
+    public async Task Master_ThatItsHandlerHasHeldUp_HandsOverBeforeItRestarts()
     {
         using var cluster = new RealCluster(nodeCount: 3);
         var late = cluster[1];

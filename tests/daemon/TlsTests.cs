@@ -160,7 +160,7 @@ public sealed class TlsTests : IDisposable
         foreach (var node in cluster.Nodes)
         {
             files.Enable(node);
-            node.Wires = new NativeWires(cluster.Folder, node, $"{transport},grpc");
+            node.Transports = new NativeTransports(cluster.Folder, node, $"{transport},grpc");
         }
 
         await cluster.StartAsync();
@@ -183,7 +183,7 @@ public sealed class TlsTests : IDisposable
     public async Task AnotherNodesBundle_IsRefusedAtTheStart()
     {
         var files = await TlsFiles.InitAsync(cluster);
-        var (status, said) = await Rasd.RunAsync(
+        var (status, text) = await Rasd.RunAsync(
             "--config",
             files.In("n1/rasd.json"),
             "--tls",
@@ -191,6 +191,6 @@ public sealed class TlsTests : IDisposable
             "--check"
         );
         status.ShouldBe(2);
-        said.ShouldHaveSingleItem().ShouldContain("the certificate is for node n2, not for node n1");
+        text.ShouldHaveSingleItem().ShouldContain("the certificate is for node n2, not for node n1");
     }
 }

@@ -49,7 +49,9 @@ public sealed class UncleanBootTests : IDisposable
             return Ended(dumped) is { Signature.Length: > 0 } first
                 && first.Attachments.Any(one => one.Type == "dump")
                 && Ended(reset) is { Cause: "watchdog reset" } second
-                && new[] { first, second }.All(one => one.Notices.Any(notice => notice.Stage == NoticeStage.Sent));
+                && new[] { first, second }.All(one =>
+                    one.Notices.Any(notification => notification.Stage == NoticeStage.Sent)
+                );
         });
         var found = all.FindAll(one => one.FoundAtBoot);
         found.ShouldNotBeEmpty();

@@ -35,8 +35,8 @@ public sealed class UnconfirmedChangeTests : IDisposable
         await master.Operator.MuteAsync(new() { Mute = new() { UntilUnixMs = until } }, RealNode.Soon);
 
         // On a loaded machine, the master may have stepped down before it got the request.
-        var acts = (await master.Operator.ListActsAsync(new(), RealNode.Soon)).Acts;
-        var isAudited = acts.Any(act => act.Action == "quarantine");
+        var entries = (await master.Operator.ListActsAsync(new(), RealNode.Soon)).Acts;
+        var isAudited = entries.Any(entry => entry.Action == "quarantine");
         TestContext.Current.TestOutputHelper?.WriteLine($"audited: {isAudited}");
         await cluster.UntilAsync("the conditions agree with the audit", async () =>
             await master.StatusAsync() is { } status

@@ -9,11 +9,11 @@ public sealed class UrmaProviderTests : IDisposable
     private readonly RealCluster cluster = new(nodeCount: 3);
 
     [Fact]
-    public async Task Panic_OverTheProvider_IsAckedAndTheWireIsToldAsSimulatedUntilItIsLost()
+    public async Task Panic_OverTheProvider_IsAckedAndTheTransportIsReportedAsSimulatedUntilItIsLost()
     {
         foreach (var node in cluster.Nodes)
         {
-            node.Wires = new NativeWires(cluster.Folder, node, "urma,grpc", NativeWires.ProviderHost);
+            node.Transports = new NativeTransports(cluster.Folder, node, "urma,grpc", NativeTransports.ProviderHost);
             node.Options.Add("--verbose");
         }
 
@@ -30,7 +30,7 @@ public sealed class UrmaProviderTests : IDisposable
         await cluster.SameOnAllAsync("one acked panic", list => list is [{ Kind: EventKind.Panic, AckedCount: 1 }]);
         witness.Log().ShouldContain(line => line.Contains("libcras_provider_host.so and its simulated device sim0"));
 
-        witness.Wires!.KillUrma();
+        witness.Transports!.KillUrma();
         await cluster.UntilAsync("the loss is told", async () =>
             (await cluster.LinksAsync(witness)).Contains("grpc; no urma (simulated)", StringComparison.Ordinal)
         );

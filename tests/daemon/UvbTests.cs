@@ -13,14 +13,14 @@ public sealed class UvbTests : IDisposable
     public async Task Panic_WhereNoGrpcLinkIsOpen_IsAckedOverUvb()
     {
         LeadGrpcNowhere();
-        var master = await StartAsync(NativeWires.UvbLibrary);
+        var master = await StartAsync(NativeTransports.UvbLibrary);
         var victim = cluster.Nodes.Last(node => node != master);
         var witness = cluster.Nodes.First(node => node != master && node != victim);
 
         await cluster.UntilAsync("UVB alone carries all", async () =>
-            await cluster.LinksAsync(witness) is var told
-            && told.Contains("uvb (simulated)", StringComparison.Ordinal)
-            && !told.Contains("grpc", StringComparison.Ordinal)
+            await cluster.LinksAsync(witness) is var text
+            && text.Contains("uvb (simulated)", StringComparison.Ordinal)
+            && !text.Contains("grpc", StringComparison.Ordinal)
         );
 
         victim.Kill();
@@ -35,12 +35,12 @@ public sealed class UvbTests : IDisposable
     }
 
     [Fact]
-    public async Task Panic_WithBothWires_IsAckedOnceAndUvbCarriesTheLink()
+    public async Task Panic_WithBothTransports_IsAckedOnceAndUvbCarriesTheLink()
     {
-        var master = await StartAsync(NativeWires.UvbLibrary);
+        var master = await StartAsync(NativeTransports.UvbLibrary);
         var witness = cluster.Nodes.First(node => node != master);
         var victim = cluster.Nodes.Last(node => node != master);
-        await cluster.UntilAsync("both wires are told", () => IsToldAsync(witness, "uvb (simulated) + grpc"));
+        await cluster.UntilAsync("both wires are told", () => IsReportedAsync(witness, "uvb (simulated) + grpc"));
 
         var telling = witness.Kernel.Tell(RealCluster.Panic(victim.Number));
         await cluster.AckedAsync(telling);
@@ -49,21 +49,24 @@ public sealed class UvbTests : IDisposable
     }
 
     [Fact]
-    public async Task Road_CutAndHealed_IsCarriedByGrpcMeanwhile()
+    public async Task Route_CutAndHealed_IsCarriedByGrpcMeanwhile()
     {
-        await StartAsync(NativeWires.UvbLibrary);
+        await StartAsync(NativeTransports.UvbLibrary);
         var (one, other) = (cluster[1], cluster[2]);
-        await cluster.UntilAsync("UVB carries all", () => IsToldAsync(one, "uvb (simulated) + grpc"));
+        await cluster.UntilAsync("UVB carries all", () => IsReportedAsync(one, "uvb (simulated) + grpc"));
 
-        var cut = Path.Combine(Windows, $"cut-{ClusterMap.CnaOf(one.Number)}-{ClusterMap.CnaOf(other.Number)}");
+        var cut = Path.Combine(
+            Windows,
+            $"cut-{ClusterTopology.CnaOf(one.Number)}-{ClusterTopology.CnaOf(other.Number)}"
+        );
         await File.WriteAllTextAsync(cut, "", TestContext.Current.CancellationToken);
-        await cluster.UntilAsync("gRPC carries one", () => IsToldAsync(one, "grpc; no uvb (simulated): CNA"));
+        await cluster.UntilAsync("gRPC carries one", () => IsReportedAsync(one, "grpc; no uvb (simulated): CNA"));
         var telling = one.Kernel.Tell(RealCluster.Panic(3));
         await cluster.AckedAsync(telling);
 
         File.Delete(cut);
         await cluster.UntilAsync("UVB carries it again", async () =>
-            !await IsToldAsync(one, "no uvb (simulated)") && await IsToldAsync(one, "uvb (simulated) + grpc")
+            !await IsReportedAsync(one, "no uvb (simulated)") && await IsReportedAsync(one, "uvb (simulated) + grpc")
         );
     }
 
@@ -78,7 +81,7 @@ public sealed class UvbTests : IDisposable
         await cluster.AckedAsync(telling);
 
         witness.Log().Count(line => line.Contains("uvb.port.none", StringComparison.Ordinal)).ShouldBe(1);
-        await cluster.UntilAsync("gRPC is told, and why", () => IsToldAsync(witness, "grpc; no uvb (simulated): "));
+        await cluster.UntilAsync("gRPC is told, and why", () => IsReportedAsync(witness, "grpc; no uvb (simulated): "));
     }
 
     public void Dispose() => cluster.Dispose();
@@ -99,11 +102,11 @@ public sealed class UvbTests : IDisposable
     {
         var plain = cluster.Topology;
         var lost = plain.Nodes.Select(node => node with { Dies = [.. node.Dies.Select(Nowhere)] }).ToArray();
-        var map = Path.Combine(cluster.Folder, "nowhere.json");
-        File.WriteAllText(map, TopologyFile.Write(Topology.Create(plain.Cluster, lost, plain.ControlGroup)));
+        var topology = Path.Combine(cluster.Folder, "nowhere.json");
+        File.WriteAllText(topology, TopologyFile.Write(Topology.Create(plain.Cluster, lost, plain.ControlGroup)));
         foreach (var node in cluster.Nodes)
         {
-            node.TopologyPath = map;
+            node.TopologyPath = topology;
             node.Options.AddRange(["--listen", $"0={node.Node.Dies[0].Grpc}"]);
         }
     }
@@ -115,6 +118,6 @@ public sealed class UvbTests : IDisposable
         return die with { Grpc = nowhere };
     }
 
-    private async Task<bool> IsToldAsync(RealNode asked, string wire) =>
-        (await cluster.LinksAsync(asked)).Contains(wire, StringComparison.Ordinal);
+    private async Task<bool> IsReportedAsync(RealNode asked, string transport) =>
+        (await cluster.LinksAsync(asked)).Contains(transport, StringComparison.Ordinal);
 }

@@ -12,7 +12,7 @@ public sealed class WrongClockTests : IDisposable
     [Theory]
     [InlineData(90, "90 s ahead")]
     [InlineData(-7200, "2 h behind")]
-    public async Task WrongClock_IsToldByEveryNode_AndItsOwnTimesCanBeReadByTheMasters(int seconds, string words)
+    public async Task WrongClock_IsReportedByEveryNode_AndItsOwnTimesCanBeReadByTheMasters(int seconds, string words)
     {
         Assert.SkipWhen(WrongClock.Absence is not null, WrongClock.Absence ?? "");
         await cluster.StartAsync();
@@ -70,8 +70,8 @@ public sealed class WrongClockTests : IDisposable
 
         var list = await wrong.Operator.ListIncidentsAsync(new ListIncidentsRequest(), RealNode.Soon);
         ShouldBeRecent(list.Incidents.Single(incident => incident.Kind == EventKind.Panic).OpenedUnixMs);
-        var acts = await wrong.Operator.ListActsAsync(new ListActsRequest(), RealNode.Soon);
-        ShouldBeRecent(acts.Acts.Single(act => act.Why == "firmware").SaidUnixMs);
+        var entries = await wrong.Operator.ListActsAsync(new ListActsRequest(), RealNode.Soon);
+        ShouldBeRecent(entries.Acts.Single(entry => entry.Why == "firmware").SaidUnixMs);
         (await wrong.StatusAsync())!.MuteCount.ShouldBe(1u);
         using var client = new HttpClient();
         await cluster.UntilAsync("n2 goes by the majority", async () =>

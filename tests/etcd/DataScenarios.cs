@@ -115,7 +115,7 @@ internal static class DataScenarios
         var topology = await File.ReadAllTextAsync(lab.PathOf("topology.json"));
         await File.WriteAllTextAsync(
             lab.PathOf("topology.json"),
-            TopologyFile.Write(BedMap.Create("lab", 4, lab.Bed.GrpcOf))
+            TopologyFile.Write(FixtureTopology.Create("lab", 4, lab.Fixture.GrpcOf))
         );
         Directory.Delete(victim.DataPath, recursive: true);
         await victim.SetRailsAsync(isUp: true);

@@ -16,11 +16,11 @@ internal sealed class Lab(string home)
 
     private const int WindowSeconds = 90;
 
-    private readonly HashSet<LifeName> panics = [];
-    private readonly Dictionary<Machine, int> tags = [];
+    private readonly HashSet<BootName> panics = [];
+    private readonly Dictionary<Machine, int> bootCounters = [];
     private Dictionary<Machine, V1.Cluster.ClusterClient> clients = [];
 
-    public NamespaceBed Bed { get; } = new(home, null);
+    public NamespaceFixture Fixture { get; } = new(home, null);
 
     public EtcdCluster Etcd { get; private set; } = null!;
 
@@ -53,11 +53,11 @@ internal sealed class Lab(string home)
     /// <summary>Creates the network and the topology, and starts nothing.</summary>
     public async Task CreateAsync(int nodeCount, Tuning? tuning = null, string scheme = "http")
     {
-        await Bed.OpenAsync(nodeCount, default);
-        var site = new Site(home, Programs.Rasd, Bed);
+        await Fixture.OpenAsync(nodeCount, default);
+        var site = new Site(home, Programs.Rasd, Fixture);
         (_, Nodes) = await site.FurnishAsync("lab", nodeCount, tuning, default);
-        clients = Nodes.ToDictionary(node => node, node => new NodeDoor(node.Node).Clusters.Last());
-        Etcd = new EtcdCluster(home) { Address = IPAddress.Parse(Bed.SwitchAddress(0)), Scheme = scheme };
+        clients = Nodes.ToDictionary(node => node, node => new NodeInjector(node.Node).Clusters.Last());
+        Etcd = new EtcdCluster(home) { Address = IPAddress.Parse(Fixture.SwitchAddress(0)), Scheme = scheme };
         EtcdOptions = ["--etcd", Etcd.Endpoints];
         await File.WriteAllTextAsync(PathOf("handler"), $"echo $CLUSTERRAS_INCIDENT >>'{PathOf("handled.log")}'\n");
         await File.WriteAllTextAsync(PathOf("handled.log"), "");
@@ -110,14 +110,14 @@ internal sealed class Lab(string home)
             var all = await Task.WhenAll(running.Select(StatusAsync));
             foreach (var (node, status) in running.Zip(all))
             {
-                var picture = Picture.Of(node.Number, status);
+                var picture = ObservedStatus.Of(node.Number, status);
                 (status.Etcd?.Problem).ShouldBeNullOrEmpty();
                 (status.Master, status.CommitIndex, status.Handlers.Count).ShouldBe(
                     (all[0].Master, all[0].CommitIndex, 1)
                 );
                 running.Where(other => !picture.IsFit(other)).Select(other => other.Name).ShouldBeEmpty(node.Name);
                 Master = running.Find(other => other.Number == picture.Master).ShouldNotBeNull();
-                tags[node] = picture.TagOf(node.Number);
+                bootCounters[node] = picture.BootCounterOf(node.Number);
             }
         });
 
@@ -125,7 +125,7 @@ internal sealed class Lab(string home)
 
     public async Task<V1.Status> StatusAsync(Machine node) =>
         node.HasFailed
-            ? throw new BedFailedException($"rasd on {node.Name} has exited:\n{string.Join('\n', node.LogTail())}")
+            ? throw new FixtureFailedException($"rasd on {node.Name} has exited:\n{string.Join('\n', node.LogTail())}")
             : await clients[node].GetStatusAsync(new(), deadline: DateTime.UtcNow.AddSeconds(5));
 
     public Task ProblemAsync(Machine node, string text) =>
@@ -141,8 +141,8 @@ internal sealed class Lab(string home)
     /// <summary>Hands the panic record to the witness before it returns. The task ends with the ack.</summary>
     public async Task<TimeSpan> ReportAsync(Machine victim, Machine witness)
     {
-        panics.Add(LifeName.Of(victim));
-        var window = (ulong)new ArmedTimeout(WindowSeconds, tags[victim]).Ms;
+        panics.Add(BootName.Of(victim));
+        var window = (ulong)new ArmedTimeout(WindowSeconds, bootCounters[victim]).Ms;
         var ack = await witness.Kernel.TellAsync(
             (id, at) => new DeviceRecord.Panic(id, at, window, victim.Node.Cna ?? default, victim.Node.Dies[0].Eid),
             default
@@ -153,7 +153,7 @@ internal sealed class Lab(string home)
     /// <summary>Drops matching packets at the switch.</summary>
     /// <param name="hook">forward: between nodes; output: from etcd.</param>
     public Task DropAsync(string hook, params string[] matches) =>
-        Bed.RunToolAsync(
+        Fixture.RunToolAsync(
             $"add table bridge lab\nadd chain bridge lab {hook} {{ type filter hook {hook} priority 0; }}\n"
                 + string.Concat(matches.Select(match => $"add rule bridge lab {hook} {match} drop\n")),
             "nft",
@@ -161,7 +161,7 @@ internal sealed class Lab(string home)
             "-"
         );
 
-    public Task HealAsync() => Bed.RunToolAsync("", "nft", "delete", "table", "bridge", "lab");
+    public Task HealAsync() => Fixture.RunToolAsync("", "nft", "delete", "table", "bridge", "lab");
 
     /// <summary>The keys under the cluster's prefix. A version counts the writes to a key.</summary>
     public async Task<List<(string Key, byte[] Value, long Version)>> KeysAsync(string prefix) =>
@@ -207,9 +207,9 @@ internal sealed class Lab(string home)
             Ledgers
                 .Judge(
                     [.. Nodes.Select(node => new NodeLedger(node.Name, node.DataPath))],
-                    Nodes.Select(LifeName.Of).ToHashSet(),
+                    Nodes.Select(BootName.Of).ToHashSet(),
                     panics,
-                    new HashSet<LifeName>()
+                    new HashSet<BootName>()
                 )
                 .Findings.Where(finding =>
                     !(HasDrills && finding.Text.EndsWith("nobody told", StringComparison.Ordinal))

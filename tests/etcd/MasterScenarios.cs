@@ -143,7 +143,10 @@ internal static class MasterScenarios
     {
         var path = lab.PathOf("next.json");
         await lab.RasctlAsync(0, "topology", "get", "-o", path, "--force");
-        await File.WriteAllTextAsync(path, TopologyFile.Write(BedMap.Create("lab", nodeCount, lab.Bed.GrpcOf, tuning)));
+        await File.WriteAllTextAsync(
+            path,
+            TopologyFile.Write(FixtureTopology.Create("lab", nodeCount, lab.Fixture.GrpcOf, tuning))
+        );
         await lab.RasctlAsync(0, "topology", "apply", path);
     }
 }

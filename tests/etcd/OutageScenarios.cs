@@ -70,7 +70,7 @@ internal static class OutageScenarios
         var ports = sockets
             .Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Select(line => line.Split(':')[^1].Trim());
-        await lab.Bed.RunToolAsync(
+        await lab.Fixture.RunToolAsync(
             $"flush chain bridge lab output\nadd rule bridge lab output oifname \"{master.Name}.0\" tcp dport {{ {string.Join(',', ports)} }} drop\n",
             "nft",
             "-f",

@@ -14,7 +14,7 @@ public class RuleTests
     );
 
     [Fact]
-    public void Map_WithOnePlantedMistake_IsToldByItsRuleAlone()
+    public void Topology_WithOnePlantedMistake_IsReportedByItsRuleAlone()
     {
         var seed = Dice.FreshSeed();
         var planted = new int[Mutator.All.Count];
@@ -33,15 +33,15 @@ public class RuleTests
 
             for (var at = 0; at < Mutator.All.Count; at++)
             {
-                var map = JsonNode.Parse(text)!.AsObject();
-                if (Mutator.All[at].Plant(map, dice))
+                var topology = JsonNode.Parse(text)!.AsObject();
+                if (Mutator.All[at].Plant(topology, dice))
                 {
                     Interlocked.Increment(ref planted[at]);
-                    Codes(map.ToJsonString())
+                    Codes(topology.ToJsonString())
                         .Distinct()
                         .ShouldBe(
                             [Mutator.All[at].Code],
-                            $"CLUSTERRAS_SEED={seed} round {round} mutator {at}: {map.ToJsonString()}"
+                            $"CLUSTERRAS_SEED={seed} round {round} mutator {at}: {topology.ToJsonString()}"
                         );
                 }
             }
@@ -60,7 +60,7 @@ public class RuleTests
     }
 
     [Fact]
-    public void Map_OfMoreNodesThanAllowed_IsOneMistake()
+    public void Topology_OfMoreNodesThanAllowed_IsOneMistake()
     {
         var seed = Dice.FreshSeed();
         var dice = new Dice(seed);
@@ -83,7 +83,7 @@ public class RuleTests
     }
 
     [Fact]
-    public void Map_OfThirtyTwoNodesThatAreAllowed_IsTakenWithANote()
+    public void Topology_OfThirtyTwoNodesThatAreAllowed_IsTakenWithANote()
     {
         var text = TopologyFile.Write(RandomTopology.Make(new Dice(1), 32));
         var reading = TopologyFile.Read(text, "t", new TopologyReadOptions { NodeCountMax = 32 });
@@ -94,16 +94,16 @@ public class RuleTests
     }
 
     [Fact]
-    public void Map_WithWarningsOnly_IsTakenAndTellsThem()
+    public void Topology_WithWarningsOnly_IsTakenAndTellsThem()
     {
-        var map = JsonNode.Parse(TopologyFile.Write(RandomTopology.Make(new Dice(2), 5)))!.AsObject();
-        map["timeouts"] = new JsonObject { ["panic_ms"] = 999, ["kernel_reboot_ms"] = 1999 };
-        var told = TopologyFile
-            .Read(map.ToJsonString(), "t", new TopologyReadOptions { NodeCountMax = 32 })
+        var topology = JsonNode.Parse(TopologyFile.Write(RandomTopology.Make(new Dice(2), 5)))!.AsObject();
+        topology["timeouts"] = new JsonObject { ["panic_ms"] = 999, ["kernel_reboot_ms"] = 1999 };
+        var reported = TopologyFile
+            .Read(topology.ToJsonString(), "t", new TopologyReadOptions { NodeCountMax = 32 })
             .ShouldBeOfType<TopologyReading.Accepted>()
             .Warnings;
-        told.Select(problem => problem.Rule.Name).ShouldBe(["window-never-sent", "window-too-short"]);
-        told[0]
+        reported.Select(problem => problem.Rule.Name).ShouldBe(["window-never-sent", "window-too-short"]);
+        reported[0]
             .ToString()
             .ShouldContain("warning: file: panic_ms is 999: a stock kernel never sends with a window under 1000 ms");
     }
@@ -118,11 +118,11 @@ public class RuleTests
     [InlineData(4001, TopologyProblemCode.WindowFraction)]
     [InlineData(3_600_000, null)]
     [InlineData(3_600_001, TopologyProblemCode.Timeout)]
-    public void Window_AtItsLimits_IsToldForWhatItDoes(int ms, TopologyProblemCode? code)
+    public void Window_AtItsLimits_IsReportedForWhatItDoes(int ms, TopologyProblemCode? code)
     {
-        var map = JsonNode.Parse(TopologyFile.Write(RandomTopology.Make(new Dice(3), 3)))!.AsObject();
-        map["timeouts"] = new JsonObject { ["panic_ms"] = ms };
-        Codes(map.ToJsonString()).ShouldBe(code is { } known ? [known] : []);
+        var topology = JsonNode.Parse(TopologyFile.Write(RandomTopology.Make(new Dice(3), 3)))!.AsObject();
+        topology["timeouts"] = new JsonObject { ["panic_ms"] = ms };
+        Codes(topology.ToJsonString()).ShouldBe(code is { } known ? [known] : []);
     }
 
     [Theory]
@@ -131,11 +131,11 @@ public class RuleTests
     [InlineData("", false)]
     public void Window_OfEachNodeItsOwn_IsNotTheDriversOwn(string ofTheNode, bool isClean)
     {
-        var map = $$"""
+        var topology = $$"""
             { "version": 1, "cluster": "demo", "timing": { "election_max_ms": 40000, "heartbeat_ms": 10000, "heartbeats_missed": 5 },
               "nodes": [ { "id": 0, "name": "a", {{ofTheNode}} "dies": [ { "eid": "fd00:0000:0000:0000:0000:0000:0000:0001" } ] } ] }
             """;
-        Codes(map).ShouldBe(isClean ? [] : [TopologyProblemCode.TuningWindow]);
+        Codes(topology).ShouldBe(isClean ? [] : [TopologyProblemCode.TuningWindow]);
     }
 
     [Theory]
@@ -150,17 +150,17 @@ public class RuleTests
         TopologyProblemCode? warns
     )
     {
-        var map = $$"""
+        var topology = $$"""
             { "version": 1, "cluster": "demo", "timing": { "heartbeat_ms": {{heartbeatMs}}, "{{name}}": {{value}} },
               "nodes": [ { "id": 0, "name": "a", "dies": [ { "eid": "fd00:0000:0000:0000:0000:0000:0000:0001" } ] } ] }
             """;
-        Codes(map).ShouldBe(warns is { } code ? [code] : []);
+        Codes(topology).ShouldBe(warns is { } code ? [code] : []);
     }
 
     [Fact]
-    public void Switch_ThatCarriesBothRailsAcrossNodes_IsToldOnceAtTheStray()
+    public void Switch_ThatCarriesBothRailsAcrossNodes_IsReportedOnceAtTheStray()
     {
-        var map = JsonNode
+        var topology = JsonNode
             .Parse(
                 """
                 { "version": 1, "cluster": "demo", "nodes": [
@@ -172,7 +172,7 @@ public class RuleTests
             )!
             .ToJsonString();
         TopologyFile
-            .Read(map, "t")
+            .Read(topology, "t")
             .All.Where(problem => problem.Code != TopologyProblemCode.TwoNodes)
             .ShouldHaveSingleItem()
             .Found.ShouldBe("switch \"sa\" carries both rails: die1 of node \"b\" and die0 of node \"a\", node \"b\"");

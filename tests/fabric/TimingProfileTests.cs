@@ -7,17 +7,17 @@ public class TimingProfileTests
     [InlineData("default", 1050)]
     [InlineData("fast", 255)]
     [InlineData("calm", 4050)]
-    public void Profile_InAMap_IsTakenWithoutAWarning(string name, long silentAfterMs)
+    public void Profile_InATopology_IsTakenWithoutAWarning(string name, long silentAfterMs)
     {
-        var map = Read($$"""{ "profile": "{{name}}" }""").ShouldBeOfType<TopologyReading.Accepted>();
+        var topology = Read($$"""{ "profile": "{{name}}" }""").ShouldBeOfType<TopologyReading.Accepted>();
 
-        map.Warnings.ShouldBeEmpty();
-        map.Topology.Tuning.SilentAfterMs.ShouldBe(silentAfterMs);
-        TimingProfile.Of(map.Topology.Tuning).ShouldBe(TimingProfile.Find(name));
+        topology.Warnings.ShouldBeEmpty();
+        topology.Topology.Tuning.SilentAfterMs.ShouldBe(silentAfterMs);
+        TimingProfile.Of(topology.Topology.Tuning).ShouldBe(TimingProfile.Find(name));
     }
 
     [Fact]
-    public void Profile_AndItsRhythmsWrittenOut_HaveOneDigest()
+    public void Profile_AndItsTimingsWrittenOut_HaveOneDigest()
     {
         var named = Read("""{ "profile": "fast" }""").ShouldBeOfType<TopologyReading.Accepted>();
         var written = string.Join(
@@ -34,23 +34,23 @@ public class TimingProfileTests
     }
 
     [Fact]
-    public void Rhythm_BesideAProfile_GoesBeforeIt()
+    public void Timing_BesideAProfile_GoesBeforeIt()
     {
         foreach (
             var timing in (string[])
                 ["""{ "profile": "fast", "resend_ms": 300 }""", """{ "resend_ms": 300, "profile": "fast" }"""]
         )
         {
-            var map = Read(timing).ShouldBeOfType<TopologyReading.Accepted>().Topology;
+            var topology = Read(timing).ShouldBeOfType<TopologyReading.Accepted>().Topology;
 
-            map.Tuning[ClusterOption.ResendMs].ShouldBe(300);
-            map.Tuning[ClusterOption.BeatMs].ShouldBe(30);
-            TimingProfile.Of(map.Tuning).ShouldBeNull();
+            topology.Tuning[ClusterOption.ResendMs].ShouldBe(300);
+            topology.Tuning[ClusterOption.BeatMs].ShouldBe(30);
+            TimingProfile.Of(topology.Tuning).ShouldBeNull();
         }
     }
 
     [Fact]
-    public void Rhythm_ThatDoesNotFitItsProfile_IsRefusedWhereItStands()
+    public void Timing_ThatDoesNotFitItsProfile_IsRefusedWhereItStands()
     {
         var refused = Read("""{ "profile": "fast", "election_max_ms": 300 }""")
             .ShouldBeOfType<TopologyReading.Refused>();

@@ -3,17 +3,17 @@ namespace ClusterRas.Fabric.Tests;
 public class TopologyDiffTests
 {
     [Fact]
-    public void Diff_OfAMapWithItself_IsEmpty()
+    public void Diff_OfATopologyWithItself_IsEmpty()
     {
-        var map = RandomTopology.Make(new Dice(5), 16, hasAllOfUb: true);
-        var diff = TopologyDiff.Between(map, map);
+        var topology = RandomTopology.Make(new Dice(5), 16, hasAllOfUb: true);
+        var diff = TopologyDiff.Between(topology, topology);
         diff.IsEmpty.ShouldBeTrue();
         diff.Links.ShouldAllBe(link => link.Fate == LinkFate.Stays);
-        diff.Links.Length.ShouldBe(PlannedLink.AllOf(map).Length);
+        diff.Links.Length.ShouldBe(PlannedLink.AllOf(topology).Length);
     }
 
     [Fact]
-    public void Links_OfEitherMap_AreAllAccountedFor()
+    public void Links_OfEitherTopology_AreAllAccountedFor()
     {
         var seed = Dice.FreshSeed();
         var dice = new Dice(seed);
@@ -33,23 +33,25 @@ public class TopologyDiffTests
     public void Node_ThatIsReaddressedOrGone_ChangesItsOwnLinksOnly()
     {
         var dice = new Dice(6);
-        var map = RandomTopology.Make(dice, 8, hasAllOfUb: true);
-        var moved = map.Nodes[3];
+        var topology = RandomTopology.Make(dice, 8, hasAllOfUb: true);
+        var moved = topology.Nodes[3];
         var die = moved.Dies[0] with { Eid = new Eid(7, 7) };
-        var nodes = map
-            .Nodes.Where(node => node.Id != map.Nodes[7].Id)
+        var nodes = topology
+            .Nodes.Where(node => node.Id != topology.Nodes[7].Id)
             .Select(node => node == moved ? node with { Dies = node.Dies.SetItem(0, die) } : node);
-        var gaps = map.Ub.Gaps.RemoveAll(gap => gap.Lower == map.Nodes[7].Id || gap.Higher == map.Nodes[7].Id);
-        var after = Topology.Create(map.Cluster, [.. nodes], null, map.Ub with { Gaps = gaps });
+        var gaps = topology.Ub.Gaps.RemoveAll(gap =>
+            gap.Lower == topology.Nodes[7].Id || gap.Higher == topology.Nodes[7].Id
+        );
+        var after = Topology.Create(topology.Cluster, [.. nodes], null, topology.Ub with { Gaps = gaps });
 
-        var diff = TopologyDiff.Between(map, after);
+        var diff = TopologyDiff.Between(topology, after);
 
-        diff.Nodes.Keys.Order().ShouldBe(new[] { moved.Name, map.Nodes[7].Name }.Order());
+        diff.Nodes.Keys.Order().ShouldBe(new[] { moved.Name, topology.Nodes[7].Name }.Order());
         diff.Nodes[moved.Name].Select(change => change.What).ShouldBe(["die0 eid"]);
         var changed = diff.Links.Where(link => link.Fate != LinkFate.Stays).ToList();
         changed.ShouldAllBe(link =>
             link.Fate == LinkFate.GoesDown
-                ? link.One == map.Nodes[7].Name || link.Other == map.Nodes[7].Name
+                ? link.One == topology.Nodes[7].Name || link.Other == topology.Nodes[7].Name
                 : link.Fate == LinkFate.Remade
                     && link.Transport == TransportKind.Urma
                     && link.Die.Value == 0
@@ -61,7 +63,7 @@ public class TopologyDiffTests
     [Fact]
     public void Plan_LeavesOutWhatCannotBe()
     {
-        var map = Topology.Create(
+        var topology = Topology.Create(
             "demo",
             [
                 .. RandomTopology
@@ -69,9 +71,9 @@ public class TopologyDiffTests
                     .Nodes.Select((node, at) => at == 0 ? node with { Cna = null } : node),
             ]
         );
-        var links = PlannedLink.AllOf(map).CountBy(link => link.Transport).ToDictionary();
+        var links = PlannedLink.AllOf(topology).CountBy(link => link.Transport).ToDictionary();
         links.ContainsKey(TransportKind.Urma).ShouldBeFalse("no jetty, no URMA");
         links[TransportKind.Uvb].ShouldBe(1);
-        links[TransportKind.Grpc].ShouldBe(3 * map.DieCount);
+        links[TransportKind.Grpc].ShouldBe(3 * topology.DieCount);
     }
 }

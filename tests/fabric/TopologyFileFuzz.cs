@@ -90,13 +90,15 @@ public class TopologyFileFuzz
         var options = new TopologyReadOptions { NodeCountMax = 32 };
         switch (TopologyFile.Read(bytes, "t.json", options))
         {
-            case TopologyReading.Accepted { Topology: var map }:
-                map.Nodes.ShouldNotBeEmpty();
-                map.Nodes.All(n => n.Dies.Length == map.DieCount && map.FindNode(n.Name) == n).ShouldBeTrue();
-                map.Nodes.SelectMany(n => n.Dies).All(d => d.Eid != Eid.None && d.Grpc.Port > 0).ShouldBeTrue();
-                map.ControlGroup.Length.ShouldBeOneOf(1, 3, 5);
-                var again = TopologyFile.Read(TopologyFile.Write(map), "t", options);
-                again.ShouldBeOfType<TopologyReading.Accepted>().Topology.ShouldBe(map);
+            case TopologyReading.Accepted { Topology: var topology }:
+                topology.Nodes.ShouldNotBeEmpty();
+                topology
+                    .Nodes.All(n => n.Dies.Length == topology.DieCount && topology.FindNode(n.Name) == n)
+                    .ShouldBeTrue();
+                topology.Nodes.SelectMany(n => n.Dies).All(d => d.Eid != Eid.None && d.Grpc.Port > 0).ShouldBeTrue();
+                topology.ControlGroup.Length.ShouldBeOneOf(1, 3, 5);
+                var again = TopologyFile.Read(TopologyFile.Write(topology), "t", options);
+                again.ShouldBeOfType<TopologyReading.Accepted>().Topology.ShouldBe(topology);
                 return true;
 
             case TopologyReading.Refused { Problems: var problems }:

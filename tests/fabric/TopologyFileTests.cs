@@ -54,16 +54,17 @@ public class TopologyFileTests
     [Fact]
     public void File_WithCommentsAndTrailingCommas_IsRead()
     {
-        var map = Accept(ThreeNodes);
-        map.Cluster.ShouldBe("demo");
-        map.Nodes.Select(n => n.Name).ShouldBe(["n01", "n02", "n03"]);
-        map.Nodes.Select(n => n.Id.Value).ShouldBe([0, 1, 2]);
-        map.Nodes.Select(n => n.Cna?.Value).ShouldBe([1u, 16777214u, null]);
-        map.Nodes.Select(n => n.Dies[0].Eid.ToString()).ShouldBe([Eid(1), Eid(2), Eid(3)]);
-        map.Nodes.Select(n => n.Dies[0].Grpc.ToString())
+        var topology = Accept(ThreeNodes);
+        topology.Cluster.ShouldBe("demo");
+        topology.Nodes.Select(n => n.Name).ShouldBe(["n01", "n02", "n03"]);
+        topology.Nodes.Select(n => n.Id.Value).ShouldBe([0, 1, 2]);
+        topology.Nodes.Select(n => n.Cna?.Value).ShouldBe([1u, 16777214u, null]);
+        topology.Nodes.Select(n => n.Dies[0].Eid.ToString()).ShouldBe([Eid(1), Eid(2), Eid(3)]);
+        topology
+            .Nodes.Select(n => n.Dies[0].Grpc.ToString())
             .ShouldBe(["127.1.0.1:7400", "n02.example:7401", $"[{Eid(3)}]:7400"]);
-        map.ControlGroup.Select(id => id.Value).ShouldBe([0, 1, 2]);
-        map.DieCount.ShouldBe(1);
+        topology.ControlGroup.Select(id => id.Value).ShouldBe([0, 1, 2]);
+        topology.DieCount.ShouldBe(1);
     }
 
     [Fact]
@@ -288,12 +289,12 @@ public class TopologyFileTests
         var dice = new Dice(seed);
         for (var round = 0; round < 300; round++)
         {
-            var map = RandomTopology.Make(dice);
-            var back = Accept(TopologyFile.Write(map), nodeCountMax: 32);
-            back.ShouldBe(map, $"seed {seed} round {round}");
-            back.Nodes.ShouldBe(map.Nodes, $"seed {seed} round {round}");
-            back.ControlGroup.ShouldBe(map.ControlGroup, $"seed {seed} round {round}");
-            TopologyFile.Write(back).ShouldBe(TopologyFile.Write(map), $"seed {seed} round {round}");
+            var topology = RandomTopology.Make(dice);
+            var back = Accept(TopologyFile.Write(topology), nodeCountMax: 32);
+            back.ShouldBe(topology, $"seed {seed} round {round}");
+            back.Nodes.ShouldBe(topology.Nodes, $"seed {seed} round {round}");
+            back.ControlGroup.ShouldBe(topology.ControlGroup, $"seed {seed} round {round}");
+            TopologyFile.Write(back).ShouldBe(TopologyFile.Write(topology), $"seed {seed} round {round}");
         }
     }
 }

@@ -20,7 +20,7 @@ public class TopologyTests
     }
 
     [Fact]
-    public void Node_ThatTheMapHas_IsFoundByIdNameCnaAndEid()
+    public void Node_ThatTheTopologyHas_IsFoundByIdNameCnaAndEid()
     {
         var node = Two.Nodes[1];
         Two[new NodeId(1)].ShouldBe(node);
@@ -33,7 +33,7 @@ public class TopologyTests
     }
 
     [Fact]
-    public void Node_ThatTheMapDoesNotHave_IsNotFound()
+    public void Node_ThatTheTopologyDoesNotHave_IsNotFound()
     {
         Two.FindNode(new NodeId(2)).ShouldBeNull();
         Two.FindNode("N1").ShouldBeNull();
@@ -43,7 +43,7 @@ public class TopologyTests
     }
 
     [Fact]
-    public void Digest_OfAKnownMap_IsWhatItAlwaysWas()
+    public void Digest_OfAKnownTopology_IsWhatItAlwaysWas()
     {
         // Made with sha256sum of the canonical lines. A new value here is a break between versions.
         Two.Digest.ToString().ShouldBe("563c8e11243766acdd4928963d9df3a05617e4c160a14cdb98a34b975a8662d1");
@@ -54,7 +54,7 @@ public class TopologyTests
     }
 
     [Fact]
-    public void Digest_OfTheSameMapWrittenOtherwise_IsTheSame()
+    public void Digest_OfTheSameTopologyWrittenOtherwise_IsTheSame()
     {
         const string text = """
             { "nodes": [ // n1 first
@@ -65,13 +65,13 @@ public class TopologyTests
                           { "eid": "FD00:0000:0000:0000:0000:0000:0000:0002" } ], "name": "n\u0030", "id": 0 } ],
               "cluster": "demo", "version": 1 }
             """;
-        var map = TopologyFile.Read(text, "t.json").ShouldBeOfType<TopologyReading.Accepted>().Topology;
-        map.Digest.ShouldBe(Two.Digest);
-        map.ShouldBe(Two);
+        var topology = TopologyFile.Read(text, "t.json").ShouldBeOfType<TopologyReading.Accepted>().Topology;
+        topology.Digest.ShouldBe(Two.Digest);
+        topology.ShouldBe(Two);
     }
 
     [Fact]
-    public void Digest_OfAnyOtherMap_IsAnother()
+    public void Digest_OfAnyOtherTopology_IsAnother()
     {
         TopologyNode[] nodes = [Make(0, null), Make(1, 11)];
         var third = nodes[1].Dies[0] with { Eid = new Eid(1, 9) };

@@ -54,7 +54,7 @@ internal static partial class Seeds
         [
             new KernelDatagram(
                 DatagramType.Report,
-                new(new(3), Samples.Life, EventKind.Panic, 1),
+                new(new(3), Samples.Boot, EventKind.Panic, 1),
                 new(1),
                 5,
                 true,

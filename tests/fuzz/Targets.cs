@@ -117,7 +117,7 @@ internal static class Targets
             _ = KernelLogRule.Find(record.Text);
         }
 
-        _ = MapFiles.Read([new ReadFile("input", bytes, null)], nodeCountMax: null);
+        _ = TopologyLoader.Read([new ReadFile("input", bytes, null)], nodeCountMax: null);
         CheckTopology(
             HostInventory.Read(
                 SourceText.Decode("input", bytes),

@@ -19,7 +19,7 @@ public sealed class HeartbeatTap
     private readonly Dictionary<(int From, int To, int Die), Queue<(long At, bool TakesTurns)>> beats = [];
     private readonly Dictionary<
         (int From, int To, int Die),
-        (long MendedAt, TaskCompletionSource<TimeSpan> Heard)
+        (long RepairedAt, TaskCompletionSource<TimeSpan> Heard)
     > awaited = [];
     private readonly Dictionary<(UInt128, UInt128, uint), uint> sequences = [];
 
@@ -53,7 +53,7 @@ public sealed class HeartbeatTap
             }
 
             var (at, takesTurns) = list.Last();
-            var until = every * (takesTurns ? BedMap.DieCount : 1);
+            var until = every * (takesTurns ? FixtureTopology.DieCount : 1);
             return (at, at + (long)(until.TotalSeconds * Stopwatch.Frequency));
         }
     }
@@ -70,7 +70,7 @@ public sealed class HeartbeatTap
 
     /// <summary>From a mend to the first heartbeat of that direction that the switch lets through after it.</summary>
     /// <remarks>What enters proves nothing: where a cut is still in force, a node that has not yet noticed says its heartbeats into it.</remarks>
-    public Task<TimeSpan> FirstAfter(int from, int to, int die, long mendedAt)
+    public Task<TimeSpan> FirstAfter(int from, int to, int die, long repairedAt)
     {
         lock (gate)
         {
@@ -80,7 +80,7 @@ public sealed class HeartbeatTap
                 before.Heard.TrySetCanceled();
             }
 
-            awaited.Add((from, to, die), (mendedAt, heard));
+            awaited.Add((from, to, die), (repairedAt, heard));
             return heard.Task;
         }
     }
@@ -186,10 +186,10 @@ public sealed class HeartbeatTap
     {
         lock (gate)
         {
-            if (awaited.TryGetValue(link, out var wish) && at > wish.MendedAt)
+            if (awaited.TryGetValue(link, out var proposal) && at > proposal.RepairedAt)
             {
                 awaited.Remove(link);
-                wish.Heard.TrySetResult(Stopwatch.GetElapsedTime(wish.MendedAt, at));
+                proposal.Heard.TrySetResult(Stopwatch.GetElapsedTime(proposal.RepairedAt, at));
             }
         }
     }

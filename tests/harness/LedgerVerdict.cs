@@ -7,6 +7,6 @@ namespace ClusterRas.Harness;
 public sealed record LedgerVerdict(
     int Lost,
     int Doubled,
-    IReadOnlySet<LifeName> FalselySilent,
+    IReadOnlySet<BootName> FalselySilent,
     IReadOnlyList<Finding> Findings
 );

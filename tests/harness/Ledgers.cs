@@ -13,49 +13,49 @@ public static class Ledgers
     /// <param name="trulySilent">Lives that it was right to call silent.</param>
     public static LedgerVerdict Judge(
         IReadOnlyList<NodeLedger> ledgers,
-        IReadOnlySet<LifeName> present,
-        IReadOnlySet<LifeName> panics,
-        IReadOnlySet<LifeName> trulySilent
+        IReadOnlySet<BootName> present,
+        IReadOnlySet<BootName> panics,
+        IReadOnlySet<BootName> trulySilent
     )
     {
         var findings = new List<Finding>();
-        var lost = new HashSet<LifeName>();
-        var doubled = new HashSet<LifeName>();
-        var falselySilent = new HashSet<LifeName>();
+        var lost = new HashSet<BootName>();
+        var doubled = new HashSet<BootName>();
+        var falselySilent = new HashSet<BootName>();
         var essences = new List<(NodeLedger Ledger, HashSet<string> Rows)>();
         foreach (var ledger in ledgers)
         {
-            var byLife = ledger.Read().ToLookup(NameOf);
-            foreach (var life in panics)
+            var byBoot = ledger.Read().ToLookup(NameOf);
+            foreach (var boot in panics)
             {
-                var rows = byLife[life].ToList();
-                var told = rows.Count(row => row.Kind == EventKind.Panic);
-                if (told == 0)
+                var rows = byBoot[boot].ToList();
+                var reported = rows.Count(row => row.Kind == EventKind.Panic);
+                if (reported == 0)
                 {
-                    lost.Add(life);
-                    findings.Add(new("S3", $"the panic of {life} is not in the ledger of {ledger.Name}"));
+                    lost.Add(boot);
+                    findings.Add(new("S3", $"the panic of {boot} is not in the ledger of {ledger.Name}"));
                 }
-                else if (told > 1 || rows.GroupBy(row => row.Claim).Any(claim => claim.Count() > 1))
+                else if (reported > 1 || rows.GroupBy(row => row.SurvivedIncidents).Any(claim => claim.Count() > 1))
                 {
-                    doubled.Add(life);
+                    doubled.Add(boot);
                     var ids = string.Join(
                         ", ",
-                        rows.Select(row => $"#{row.Id.Index.Value} {row.Kind} claim {row.Claim}")
+                        rows.Select(row => $"#{row.Id.Index.Value} {row.Kind} claim {row.SurvivedIncidents}")
                     );
-                    findings.Add(new("S6", $"the panic of {life} is doubled in the ledger of {ledger.Name}: {ids}"));
+                    findings.Add(new("S6", $"the panic of {boot} is doubled in the ledger of {ledger.Name}: {ids}"));
                 }
-                else if (rows.Exists(row => row.IsOpen) && !present.Contains(life))
+                else if (rows.Exists(row => row.IsOpen) && !present.Contains(boot))
                 {
                     findings.Add(
                         new(
                             "L5",
-                            $"the panic of {life} is still open in the ledger of {ledger.Name}; its machine is back"
+                            $"the panic of {boot} is still open in the ledger of {ledger.Name}; its machine is back"
                         )
                     );
                 }
             }
 
-            foreach (var rows in byLife.Where(rows => !panics.Contains(rows.Key)))
+            foreach (var rows in byBoot.Where(rows => !panics.Contains(rows.Key)))
             {
                 if (rows.Any(row => row.Kind != EventKind.Silent))
                 {
@@ -67,15 +67,15 @@ public static class Ledgers
                 }
             }
 
-            essences.Add((ledger, [.. byLife.SelectMany(rows => rows).Select(Essence)]));
+            essences.Add((ledger, [.. byBoot.SelectMany(rows => rows).Select(Essence)]));
         }
 
         findings.AddRange(Differences(essences));
         return new LedgerVerdict(lost.Count, doubled.Count, falselySilent, findings);
     }
 
-    private static LifeName NameOf(Incident row) =>
-        new(row.Victim.Value + 1, row.Life.Boot.Value.ToString("x32", CultureInfo.InvariantCulture));
+    private static BootName NameOf(Incident row) =>
+        new(row.Victim.Value + 1, row.Boot.Id.Value.ToString("x32", CultureInfo.InvariantCulture));
 
     private static string Essence(Incident row) =>
         $"#{row.Id.Index.Value} {row.Kind} of {NameOf(row)}: {(row.IsOpen ? "open" : "closed " + row.Closed)}";

@@ -88,11 +88,11 @@ public sealed class Machine : IDisposable
             "panic,reboot",
             "--boot-id-file",
             bootId,
-            .. site.Bed.RasdOptions(Number),
+            .. site.Fixture.RasdOptions(Number),
             .. MoreOptions,
         ];
         process?.Dispose();
-        process = Rasd.Start(arguments, site.Prepare(site.Bed.OnNode(Number)) with { OnLine = Log }, site.Rasd);
+        process = Rasd.Start(arguments, site.Prepare(site.Fixture.OnNode(Number)) with { OnLine = Log }, site.Rasd);
         Volatile.Write(ref isMeantToRun, true);
     }
 
@@ -138,7 +138,7 @@ public sealed class Machine : IDisposable
     }
 
     /// <summary>Cuts or mends both rails at the switch.</summary>
-    public Task SetRailsAsync(bool isUp) => site.Bed.SetRailsAsync(Number, isUp);
+    public Task SetRailsAsync(bool isUp) => site.Fixture.SetRailsAsync(Number, isUp);
 
     /// <summary>The last lines of rasd's log.</summary>
     public IReadOnlyList<string> LogTail() => process?.Tail ?? [];

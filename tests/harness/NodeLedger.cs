@@ -32,18 +32,18 @@ public sealed record NodeLedger(string Name, string DataPath)
         return [.. logged.Values.Concat(dropped).OrderBy(incident => incident.Id)];
     }
 
-    private static IncidentBook Replay(SqliteConnection ledger)
+    private static ClusterState Replay(SqliteConnection ledger)
     {
         var rows = ledger.Statement(
             "SELECT log_index, term, payload FROM snapshot_entries UNION ALL "
                 + "SELECT log_index, term, payload FROM entries WHERE log_index <= (SELECT shown_index FROM meta) ORDER BY 1"
         );
-        var book = IncidentBook.Empty;
+        var state = ClusterState.Empty;
         while (rows.Step())
         {
-            book = book.Apply(LedgerCodec.Read(new(rows.Long(0)), new(rows.Long(1)), rows.Blob(2)), Instant.Zero);
+            state = state.Apply(LedgerCodec.Read(new(rows.Long(0)), new(rows.Long(1)), rows.Blob(2)), Instant.Zero);
         }
 
-        return book;
+        return state;
     }
 }

@@ -8,7 +8,7 @@ namespace ClusterRas.Harness;
 /// A cut rail passes nothing on and closes nothing, as a cable does: whoever dials or writes just hears no more. Who
 /// dials is known by the source address, since a rasd dials from the address that it listens on.
 /// </remarks>
-public sealed class Relay(IPEndPoint inMap, IPEndPoint real, Rail target, Func<IPAddress, Rail?> railOfSource)
+public sealed class Relay(IPEndPoint inTopology, IPEndPoint real, Rail target, Func<IPAddress, Rail?> railOfSource)
     : IDisposable
 {
     private const int BufferLength = 16 * 1024;
@@ -18,7 +18,7 @@ public sealed class Relay(IPEndPoint inMap, IPEndPoint real, Rail target, Func<I
     /// <summary>Takes the address; throws if somebody else has it.</summary>
     public void Open()
     {
-        listener.Bind(inMap);
+        listener.Bind(inTopology);
         listener.Listen(backlog: 512);
         _ = AcceptAsync();
     }

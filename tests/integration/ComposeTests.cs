@@ -12,7 +12,7 @@ public abstract class ComposeTests(string word, int nodeCount)
     [Fact]
     public async Task File_StartsOneCluster_WhichRecordsADrillOnceEverywhere()
     {
-        var file = Path.Combine(Stand.Compose, $"{word}-nodes.yml");
+        var file = Path.Combine(IntegrationSetup.Compose, $"{word}-nodes.yml");
         var started = Stopwatch.GetTimestamp();
         await ComposeAsync(file, word, "up", "-d");
         try
@@ -27,20 +27,22 @@ public abstract class ComposeTests(string word, int nodeCount)
                 $"{nodeCount} nodes up {Stopwatch.GetElapsedTime(started).TotalSeconds:0.0} s after docker-compose began"
             );
             var drill = (
-                await RasctlAsync(file, word, 2, "drill", "panic", BedMap.NameOf(nodeCount))
+                await RasctlAsync(file, word, 2, "drill", "panic", FixtureTopology.NameOf(nodeCount))
             ).ShouldNotBeNull();
             for (var number = 1; number <= nodeCount; number++)
             {
                 // Followers get a committed entry with the next beat.
-                await UntilAsync($"the drill in the ledger of {BedMap.NameOf(number)}, and nothing else", async () =>
-                    await RasctlAsync(file, word, number, "events", "list") is { } events
-                    && events
-                        .GetProperty("incidents")
-                        .EnumerateArray()
-                        .Select(i => i.GetProperty("id").GetUInt64())
-                        .ToList()
-                        is [var only]
-                    && only == drill.GetProperty("incident").GetUInt64()
+                await UntilAsync(
+                    $"the drill in the ledger of {FixtureTopology.NameOf(number)}, and nothing else",
+                    async () =>
+                        await RasctlAsync(file, word, number, "events", "list") is { } events
+                        && events
+                            .GetProperty("incidents")
+                            .EnumerateArray()
+                            .Select(i => i.GetProperty("id").GetUInt64())
+                            .ToList()
+                            is [var only]
+                        && only == drill.GetProperty("incident").GetUInt64()
                 );
             }
         }
@@ -60,7 +62,7 @@ public abstract class ComposeTests(string word, int nodeCount)
         params string[] question
     )
     {
-        var name = BedMap.NameOf(number);
+        var name = FixtureTopology.NameOf(number);
         try
         {
             string[] words = ["exec", $"{project}_{name}_1", "rasctl", "--node", name, "--json", .. question];

@@ -23,8 +23,8 @@ public sealed class ContainerCluster : IAsyncLifetime
     private static readonly TimeSpan SettleWithin = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan LedgersAgreeWithin = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LookAgainAfter = TimeSpan.FromMilliseconds(50);
-    private readonly HashSet<LifeName> panics = [];
-    private readonly HashSet<LifeName> trulySilent = [];
+    private readonly HashSet<BootName> panics = [];
+    private readonly HashSet<BootName> trulySilent = [];
     private readonly List<INetwork> networks = [];
 
     /// <summary>n01 to n05. The last has a disk that is soon full, and that does not outlive its container.</summary>
@@ -44,8 +44,8 @@ public sealed class ContainerCluster : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         // Read first: without the script this fails before Testcontainers searches for an engine.
-        var engine = Stand.Engine;
-        for (var die = 0; die < BedMap.DieCount; die++)
+        var engine = IntegrationSetup.Engine;
+        for (var die = 0; die < FixtureTopology.DieCount; die++)
         {
             var network = new NetworkBuilder()
                 .WithDockerEndpoint(engine)
@@ -75,19 +75,19 @@ public sealed class ContainerCluster : IAsyncLifetime
         }
 
         var tuning = new Tuning([KeyValuePair.Create(ClusterOption.HeartbeatMs, HeartbeatMs)]);
-        var map = BedMap.Create(
+        var topology = FixtureTopology.Create(
             "containers",
             NodeCount,
-            (number, die) => FormattableString.Invariant($"[{BedMap.EidOf(number, die)}]:{Port}"),
+            (number, die) => FormattableString.Invariant($"[{FixtureTopology.EidOf(number, die)}]:{Port}"),
             tuning
         );
-        var mapPath = Path.Combine(Stand.Home, "topology.json");
-        await File.WriteAllTextAsync(mapPath, TopologyFile.Write(map));
+        var topologyPath = Path.Combine(IntegrationSetup.Home, "topology.json");
+        await File.WriteAllTextAsync(topologyPath, TopologyFile.Write(topology));
         Nodes =
         [
-            .. map.Nodes.Select(n => new ContainerNode(
+            .. topology.Nodes.Select(n => new ContainerNode(
                 n,
-                mapPath,
+                topologyPath,
                 networks[0],
                 n.Id.Value == NodeCount - 1 ? SmallDiskBytes : null
             )),
@@ -112,15 +112,15 @@ public sealed class ContainerCluster : IAsyncLifetime
 
     /// <summary>Waits until all nodes show the same master, and everybody up in the life that its container began.</summary>
     /// <returns>How they show it.</returns>
-    internal async Task<Picture> SettleAsync() => await UntilAsync("one cluster of all nodes", async () =>
+    internal async Task<ObservedStatus> SettleAsync() => await UntilAsync("one cluster of all nodes", async () =>
         {
-            var all = (await Task.WhenAll(Nodes.Select(n => n.AskAsync()))).OfType<Picture>().ToList();
+            var all = (await Task.WhenAll(Nodes.Select(n => n.AskAsync()))).OfType<ObservedStatus>().ToList();
             return
                 all.Count == Nodes.Count
                 && all.TrueForAll(p =>
                     p.Master is not null
                     && (p.Master, p.Term) == (all[0].Master, all[0].Term)
-                    && Nodes.All(n => p.IsFit(n.Life))
+                    && Nodes.All(n => p.IsFit(n.Boot))
                 )
                 ? all[0]
                 : null;
@@ -131,7 +131,7 @@ public sealed class ContainerCluster : IAsyncLifetime
         ContainerNode Master,
         ContainerNode Witness,
         ContainerNode Victim,
-        Picture Picture
+        ObservedStatus Picture
     )> CastAsync()
     {
         var picture = await SettleAsync();
@@ -147,13 +147,13 @@ public sealed class ContainerCluster : IAsyncLifetime
     }
 
     /// <summary>The victim is killed with SIGKILL, and the witness's kernel is told that it has panicked.</summary>
-    internal async Task<Task<KernelAck?>> PanicAsync(ContainerNode victim, ContainerNode witness, Picture before)
+    internal async Task<Task<KernelAck?>> PanicAsync(ContainerNode victim, ContainerNode witness, ObservedStatus before)
     {
-        var life = victim.Life;
-        panics.Add(life);
-        trulySilent.Add(life);
+        var boot = victim.Boot;
+        panics.Add(boot);
+        trulySilent.Add(boot);
         await victim.KillAsync();
-        var armed = new ArmedTimeout(WindowSeconds, before.TagOf(victim.Number));
+        var armed = new ArmedTimeout(WindowSeconds, before.BootCounterOf(victim.Number));
         return witness.Kernel.TellAsync(
             (msgid, at) =>
                 new DeviceRecord.Panic(msgid, at, (ulong)armed.Ms, victim.Node.Cna ?? default, victim.Node.Dies[0].Eid),
@@ -162,7 +162,7 @@ public sealed class ContainerCluster : IAsyncLifetime
     }
 
     /// <summary>It is right to call the node silent from now on, in this life.</summary>
-    internal void MaySilence(ContainerNode node) => trulySilent.Add(node.Life);
+    internal void MaySilence(ContainerNode node) => trulySilent.Add(node.Boot);
 
     /// <summary>Waits until both directions of a link have just had a heartbeat.</summary>
     /// <returns>The later of the two, and when the next is due; on <see cref="Stopwatch"/>'s clock.</returns>
@@ -212,7 +212,7 @@ public sealed class ContainerCluster : IAsyncLifetime
         {
             verdict = Ledgers.Judge(
                 [.. Nodes.Select(n => n.Ledger)],
-                Nodes.Select(n => n.Life).ToHashSet(),
+                Nodes.Select(n => n.Boot).ToHashSet(),
                 panics,
                 trulySilent
             );

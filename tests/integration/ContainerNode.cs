@@ -14,25 +14,25 @@ internal sealed class ContainerNode : IAsyncDisposable
     private readonly string kernelPath;
     private readonly IVolume volume;
     private readonly IContainer container;
-    private readonly NodeDoor door;
+    private readonly NodeInjector source;
 
     /// <summary>Says what it is to be; nothing is made yet but its kernel.</summary>
     /// <param name="diskBytes">Of its volume, which then is in memory and gone with the container. Null: a folder of the engine.</param>
-    public ContainerNode(TopologyNode node, string mapPath, INetwork firstNetwork, long? diskBytes)
+    public ContainerNode(TopologyNode node, string topologyPath, INetwork firstNetwork, long? diskBytes)
     {
         Node = node;
-        kernelPath = Path.Combine(Stand.Home, "kernels", node.Name);
+        kernelPath = Path.Combine(IntegrationSetup.Home, "kernels", node.Name);
         Directory.CreateDirectory(kernelPath);
         Kernel = new KernelDevice(Path.Combine(kernelPath, "sentry"), DeviceRecordLayout.A);
-        door = new NodeDoor(node);
+        source = new NodeInjector(node);
         volume = new VolumeBuilder()
-            .WithDockerEndpoint(Stand.Engine)
+            .WithDockerEndpoint(IntegrationSetup.Engine)
             .WithLogger(NullLogger.Instance)
             .WithName(node.Name)
             .WithCreateParameterModifier(p => p.DriverOpts = diskBytes is { } size ? InMemory(size) : [])
             .Build();
-        container = new ContainerBuilder(Stand.Image)
-            .WithDockerEndpoint(Stand.Engine)
+        container = new ContainerBuilder(IntegrationSetup.Image)
+            .WithDockerEndpoint(IntegrationSetup.Engine)
             .WithLogger(NullLogger.Instance)
             .WithImagePullPolicy(PullPolicy.Never)
             .WithName(node.Name)
@@ -40,7 +40,7 @@ internal sealed class ContainerNode : IAsyncDisposable
             // Also with its volume in memory, so that the full disk is a voter's.
             .WithCommand("--vote", "always")
             .WithNetwork(firstNetwork)
-            .WithBindMount(mapPath, "/etc/clusterras/topology.json")
+            .WithBindMount(topologyPath, "/etc/clusterras/topology.json")
             .WithBindMount(kernelPath, "/run/clusterras")
             .WithVolumeMount(volume, DataPath)
             .WithCreateParameterModifier(p =>
@@ -64,11 +64,11 @@ internal sealed class ContainerNode : IAsyncDisposable
     public KernelDevice Kernel { get; }
 
     /// <summary>The boot that its container wrote down when it started last.</summary>
-    public LifeName Life =>
+    public BootName Boot =>
         new(Number, Guid.Parse(File.ReadAllText(Path.Combine(kernelPath, "boot_id"))).ToString("N"));
 
     /// <summary>As the engine keeps it.</summary>
-    public NodeLedger Ledger => new(Name, Path.Combine(Stand.Volumes, volume.Name, "_data", "data"));
+    public NodeLedger Ledger => new(Name, Path.Combine(IntegrationSetup.Volumes, volume.Name, "_data", "data"));
 
     public async Task CreateAsync()
     {
@@ -92,10 +92,10 @@ internal sealed class ContainerNode : IAsyncDisposable
     public Task DisconnectAsync(int die) => Outside.DisconnectAsync(ContainerCluster.NetworkOf(die), Name);
 
     public Task ConnectAsync(int die) =>
-        Outside.ConnectAsync(ContainerCluster.NetworkOf(die), Name, BedMap.EidOf(Number, die).ToString());
+        Outside.ConnectAsync(ContainerCluster.NetworkOf(die), Name, FixtureTopology.EidOf(Number, die).ToString());
 
     /// <summary>How it shows the cluster; null: it does not answer.</summary>
-    public Task<Picture?> AskAsync() => door.AskAsync(CancellationToken.None);
+    public Task<ObservedStatus?> AskAsync() => source.AskAsync(CancellationToken.None);
 
     /// <summary>Writes into its volume until nothing goes in any more.</summary>
     public Task<ExecResult> FillDiskAsync() =>
@@ -125,7 +125,7 @@ internal sealed class ContainerNode : IAsyncDisposable
     {
         await container.DisposeAsync();
         await volume.DisposeAsync();
-        door.Dispose();
+        source.Dispose();
         Kernel.Dispose();
     }
 

@@ -19,20 +19,20 @@ public sealed class ContainerTests(ContainerCluster cluster) : IClassFixture<Con
         for (var trial = 0; counted < GapTrials; trial++)
         {
             trial.ShouldBeLessThan(GapTries, "cuts did not fit between two heartbeats");
-            var die = trial % BedMap.DieCount;
+            var die = trial % FixtureTopology.DieCount;
             var (master, witness, victim, picture) = await cluster.CastAsync();
             var (cutFrom, nextDueAt) = await cluster.GapAsync(witness, master, die);
             await witness.DisconnectAsync(die);
             var acking = await cluster.PanicAsync(victim, witness, picture);
-            var told = Stopwatch.GetTimestamp();
+            var reported = Stopwatch.GetTimestamp();
             var isBetween =
-                told < nextDueAt
-                && !cluster.Tap.HasBetween(witness.Number, master.Number, die, cutFrom, told)
-                && !cluster.Tap.HasBetween(master.Number, witness.Number, die, cutFrom, told);
+                reported < nextDueAt
+                && !cluster.Tap.HasBetween(witness.Number, master.Number, die, cutFrom, reported)
+                && !cluster.Tap.HasBetween(master.Number, witness.Number, die, cutFrom, reported);
             counted += isBetween ? 1 : 0;
             var ack = (await acking).ShouldNotBeNull();
             Say(
-                $"die{die} of {witness.Name} cut, {victim.Name} dead and told after {Ms(cutFrom, told)} of {Ms(cutFrom, nextDueAt)}"
+                $"die{die} of {witness.Name} cut, {victim.Name} dead and told after {Ms(cutFrom, reported)} of {Ms(cutFrom, nextDueAt)}"
                     + $"{(isBetween ? "" : " (does not count)")}; acked after {ack.After.TotalMilliseconds:0} ms"
             );
             await witness.ConnectAsync(die);
@@ -110,7 +110,7 @@ public sealed class ContainerTests(ContainerCluster cluster) : IClassFixture<Con
     }
 
     [Fact]
-    public async Task RestartedWithItsVolume_KeepsItsLedgerAndBeginsTheNextLife()
+    public async Task RestartedWithItsVolume_KeepsItsLedgerAndBeginsTheNextBoot()
     {
         var (_, witness, node, picture) = await cluster.CastAsync();
         (await await cluster.PanicAsync(node, witness, picture)).ShouldNotBeNull();
@@ -125,7 +125,7 @@ public sealed class ContainerTests(ContainerCluster cluster) : IClassFixture<Con
         await node.StartAsync();
 
         var after = await cluster.SettleAsync();
-        after.TagOf(node.Number).ShouldBe(before.TagOf(node.Number) + 1);
+        after.BootCounterOf(node.Number).ShouldBe(before.BootCounterOf(node.Number) + 1);
         node.Ledger.Read().Select(row => row.Id).ShouldBe(kept.Select(row => row.Id), ignoreOrder: true);
         await cluster.JudgeAsync();
     }

@@ -8,7 +8,7 @@ public sealed class EtcdComposeTests
     [Fact]
     public async Task Etcd_WithOneNodeAndTwoMembersLeft_AcksADrill()
     {
-        await Outside.RunAsync(Path.Combine(Stand.Compose, "make-image"), "--with-etcd");
+        await Outside.RunAsync(Path.Combine(IntegrationSetup.Compose, "make-image"), "--with-etcd");
         try
         {
             await ComposeAsync("up -d");
@@ -32,7 +32,7 @@ public sealed class EtcdComposeTests
                 "docker-compose",
                 [
                     "-f",
-                    Path.Combine(Stand.Compose, "etcd.yml"),
+                    Path.Combine(IntegrationSetup.Compose, "etcd.yml"),
                     "exec",
                     "-T",
                     "n03",
@@ -50,5 +50,8 @@ public sealed class EtcdComposeTests
     }
 
     private static Task<string> ComposeAsync(string arguments) =>
-        Outside.RunAsync("docker-compose", ["-f", Path.Combine(Stand.Compose, "etcd.yml"), .. arguments.Split(' ')]);
+        Outside.RunAsync(
+            "docker-compose",
+            ["-f", Path.Combine(IntegrationSetup.Compose, "etcd.yml"), .. arguments.Split(' ')]
+        );
 }

@@ -60,5 +60,8 @@ public sealed class QuickStartTests
     }
 
     private static Task<string> ComposeAsync(string arguments) =>
-        Outside.RunAsync("docker-compose", ["-f", Path.Combine(Stand.Compose, "compose.yml"), .. arguments.Split(' ')]);
+        Outside.RunAsync(
+            "docker-compose",
+            ["-f", Path.Combine(IntegrationSetup.Compose, "compose.yml"), .. arguments.Split(' ')]
+        );
 }

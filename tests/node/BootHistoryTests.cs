@@ -40,7 +40,10 @@ public sealed class BootHistoryTests : IDisposable
     {
         var boots = Enumerable
             .Range(980, 20)
-            .Select(tag => new UnfinishedBoot(new Life(new BootId(UInt128.MaxValue), tag), 253_402_300_799_999))
+            .Select(bootCounter => new UnfinishedBoot(
+                new BootIdentity(new BootId(UInt128.MaxValue), bootCounter),
+                253_402_300_799_999
+            ))
             .ToList();
         BootFile.Write(FilePath, boots, sync: true);
         BootFile.Read(FilePath).ShouldBe(boots.TakeLast(BootFile.BootsMax));

@@ -50,13 +50,13 @@ public sealed class ChannelHealthTests : TimeProvider
     [Fact]
     public void GivenUpMessage_IsShownBehindAStorm_UntilOneSucceeds()
     {
-        Record(Open(), NoticeStage.Failed);
+        Record(Open(), NotificationStage.Failed);
         var last = Enumerable.Range(0, 600).Select(_ => Open()).ToList()[^1];
         now += TimeSpan.FromHours(2);
 
         Problems.ShouldHaveSingleItem().Message.ShouldBe("channel pager was not notified of incident 3: HTTP 503");
         Metric().ShouldBe(["chat 1", "pager 0"]);
-        Record(last, NoticeStage.Sent);
+        Record(last, NotificationStage.Sent);
         Metric().ShouldBe(["chat 1", "pager 1"]);
     }
 
@@ -64,7 +64,7 @@ public sealed class ChannelHealthTests : TimeProvider
     public void MessageThatIsBeingRetried_IsShownAfter30Seconds_AndAsDroppedOnceItsChannelIsRemoved()
     {
         var id = Open();
-        Record(id, NoticeStage.Started);
+        Record(id, NotificationStage.Started);
         now += TimeSpan.FromSeconds(29);
         Problems.ShouldBeEmpty();
 
@@ -120,7 +120,7 @@ public sealed class ChannelHealthTests : TimeProvider
         var message = new Notification
         {
             Channel = "pager",
-            Moment = NoticeMoment.Opened,
+            Moment = NotificationMoment.Opened,
             Cluster = "test",
             ClusterId = default,
             Incident = default,
@@ -133,11 +133,20 @@ public sealed class ChannelHealthTests : TimeProvider
     }
 
     private IncidentId Open() =>
-        new(new LogIndex(known.Open(2, EventKind.Panic, Known.Word(1, 2, EventKind.Panic, ++msgid))));
+        new(new LogIndex(known.Open(2, EventKind.Panic, Known.Report(1, 2, EventKind.Panic, ++msgid))));
 
-    private void Record(IncidentId id, NoticeStage stage)
+    private void Record(IncidentId id, NotificationStage stage)
     {
-        var entry = new EntryPayload.Notified(id, "pager", NoticeMoment.Opened, stage, 1, Known.Node(1), 1, "HTTP 503");
+        var entry = new EntryPayload.Notified(
+            id,
+            "pager",
+            NotificationMoment.Opened,
+            stage,
+            1,
+            Known.Node(1),
+            1,
+            "HTTP 503"
+        );
         known.Times[known.Log(entry)] = GetUtcNow().ToUnixTimeMilliseconds();
     }
 

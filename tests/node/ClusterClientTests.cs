@@ -12,10 +12,10 @@ public class ClusterClientTests
     private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(10);
 
     private readonly Channel<Input> posted = Channel.CreateUnbounded<Input>();
-    private readonly WishDesk desk = new();
+    private readonly ProposalRegistry registry = new();
     private readonly ClusterClient client;
 
-    public ClusterClientTests() => client = new(desk, input => posted.Writer.TryWrite(input));
+    public ClusterClientTests() => client = new(registry, input => posted.Writer.TryWrite(input));
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
@@ -33,7 +33,7 @@ public class ClusterClientTests
 
         // A master remembers its refusal of a nonce.
         second.Nonce.ShouldNotBe(first.Nonce);
-        second.Wish.ShouldBe(Entry);
+        second.Proposal.ShouldBe(Entry);
     }
 
     [Theory]
@@ -64,7 +64,7 @@ public class ClusterClientTests
         await NextAsync<Input.Asked>();
         await NextAsync<Input.Asked>();
 
-        desk.Interrupt();
+        registry.Interrupt();
 
         await Should.ThrowAsync<CoreRestartedException>(once);
         await AnswerAsync("");
@@ -125,8 +125,8 @@ public class ClusterClientTests
         );
 
         result.IsCommitted.ShouldBeTrue();
-        (await NextAsync<Input.Asked>()).Wish.ShouldBe(Entry);
-        (await NextAsync<Input.Asked>()).Wish.ShouldBe(new EntryPayload.HandlerDropped("page"));
+        (await NextAsync<Input.Asked>()).Proposal.ShouldBe(Entry);
+        (await NextAsync<Input.Asked>()).Proposal.ShouldBe(new EntryPayload.HandlerDropped("page"));
     }
 
     [Fact]
@@ -164,7 +164,7 @@ public class ClusterClientTests
     private async Task<Input.Asked> AnswerAsync(string refusal, RefusalCode code = RefusalCode.Final)
     {
         var asked = await NextAsync<Input.Asked>();
-        desk.Answer(new Effect.Granted(asked.Nonce, refusal, code));
+        registry.Answer(new Effect.Granted(asked.Nonce, refusal, code));
         return asked;
     }
 

@@ -188,7 +188,7 @@ public sealed class ConfigurationTests : IDisposable
         new(new NodeId(1000 + agent), new BootId(1), new NodeId(0), new Die(0), 1, default, WantsReply: true);
 
     private static List<string> Findings(ConfiguredNode[] nodes) =>
-        [.. ConfigurationPicture.Problems(nodes).Select(one => $"{one.Code} {one.Message.Split(": ", 2)[1]}")];
+        [.. ConfigurationViewBuilder.Problems(nodes).Select(one => $"{one.Code} {one.Message.Split(": ", 2)[1]}")];
 
     private string Digest(string channel, bool withSecrets)
     {

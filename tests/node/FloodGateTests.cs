@@ -9,7 +9,7 @@ public sealed class FloodGateTests
     private readonly List<ulong> shed = [];
     private readonly FloodGate gate;
 
-    public FloodGateTests() => gate = new FloodGate(EventKind.MemoryFault, word => shed.Add(word.High));
+    public FloodGateTests() => gate = new FloodGate(EventKind.MemoryFault, reportId => shed.Add(reportId.High));
 
     [Fact]
     public void Flood_PassesInItsOrder_AThousandASecond()
@@ -25,8 +25,8 @@ public sealed class FloodGateTests
             passed.AddRange(turn);
         }
 
-        passed.Select(word => (int)word.Report.Id.High).ShouldBe(Enumerable.Range(FloodGate.Burst, 3200));
-        passed.ShouldAllBe(word => word.Device == null);
+        passed.Select(report => (int)report.Report.Id.High).ShouldBe(Enumerable.Range(FloodGate.Burst, 3200));
+        passed.ShouldAllBe(report => report.Device == null);
         (now - Records.Now).ShouldBe(TimeSpan.FromSeconds(3.2));
         shed.ShouldBeEmpty();
     }

@@ -80,7 +80,7 @@ public sealed class HealthTests
     {
         var watch = new OverloadWatch();
 
-        watch.Note(new Fact.OutboxShed(default(ReportId) with { Kind = kind }));
+        watch.Note(new DiagnosticEvent.OutboxShed(default(ReportId) with { Kind = kind }));
 
         watch.Problems(known.Status()).ShouldHaveSingleItem().Message.ShouldEndWith(" and 1 reports");
     }
@@ -117,7 +117,7 @@ public sealed class HealthTests
         here.Update(known.Status(), []).ShouldBeTrue();
 
         var status = known.Status() with { Problems = here.ProblemsOf(known.Status()) };
-        var overview = ClusterPicture.Overview(status, "1");
+        var overview = ClusterViewBuilder.Overview(status, "1");
         overview.Headline.Level.ShouldBe(level);
         overview.Problems.ShouldHaveSingleItem().Code.ShouldBe("storage_stalled");
         var metrics = MetricsText.Of(status, "1");
@@ -148,11 +148,11 @@ public sealed class HealthTests
             codes.Select(code => HealthProblem.Warning(code, "n02", "", ""))
         );
         here.Note(peer, there.Stamp(Heartbeat()));
-        var sound = known.Status() with { Master = known.Status().Node, Voters = [new(peer, default)] };
-        var stalled = sound with { StorageStalled = "its disk hangs" };
+        var healthy = known.Status() with { Master = known.Status().Node, Voters = [new(peer, default)] };
+        var stalled = healthy with { StorageStalled = "its disk hangs" };
         var policy = new DiskHandover(here);
 
-        Successors(sound, DiskHandover.ChecksBeforeHandover).ShouldBeEmpty();
+        Successors(healthy, DiskHandover.ChecksBeforeHandover).ShouldBeEmpty();
         Successors(stalled with { Master = peer }, DiskHandover.ChecksBeforeHandover).ShouldBeEmpty();
         Successors(stalled, DiskHandover.ChecksBeforeHandover - 1).ShouldBeEmpty();
         Successors(stalled, DiskHandover.ChecksBetweenAttempts).ShouldBe(handsOver ? [peer] : []);
@@ -170,7 +170,7 @@ public sealed class HealthTests
         Codes().ShouldBe(("", ""));
 
         known.Join(3);
-        known.Open(3, EventKind.Panic, Known.Word(1, 3, EventKind.Panic, 3));
+        known.Open(3, EventKind.Panic, Known.Report(1, 3, EventKind.Panic, 3));
         Codes().ShouldBe(("catching_up", "catching_up"));
 
         there.NoteStarted();
@@ -187,5 +187,5 @@ public sealed class HealthTests
         string Of(ProblemBoard board) => string.Join(' ', board.ProblemsOf(known.Status()).Select(one => one.Code));
     }
 
-    private static Frame Heartbeat() => new(0, 0, 0, new Message.Heartbeat(Known.LifeOf(2), []));
+    private static Frame Heartbeat() => new(0, 0, 0, new Message.Heartbeat(Known.BootOf(2), []));
 }

@@ -15,9 +15,11 @@ public sealed class IncidentTracingTests : IDisposable
 
     private readonly ActivitySource source = new($"{IncidentTracing.SourceName}.{Guid.NewGuid()}");
     private readonly ActivityListener listener;
-    private readonly List<Activity> told = [];
+    private readonly List<Activity> reported = [];
     private readonly Hand clock = new() { Now = Start };
-    private readonly CurrentMap map = new(new MapStatus(Topology.Create("test", [.. Nodes()], null), 0, [], []));
+    private readonly CurrentTopology currentTopology = new(
+        new TopologyStatus(Topology.Create("test", [.. Nodes()], null), 0, [], [])
+    );
     private readonly ReportId report = ReportId.ForDevice(Witness, new BootId(77), EventKind.Panic, 5, 123);
 
     public IncidentTracingTests()
@@ -26,7 +28,7 @@ public sealed class IncidentTracingTests : IDisposable
         {
             ShouldListenTo = one => one == source,
             Sample = (ref ActivityCreationOptions<ActivityContext> _) => ActivitySamplingResult.AllDataAndRecorded,
-            ActivityStopped = told.Add,
+            ActivityStopped = reported.Add,
         };
         ActivitySource.AddActivityListener(listener);
     }
@@ -35,18 +37,19 @@ public sealed class IncidentTracingTests : IDisposable
     public void Panic_IsOneTrace_OfItsWitnessItsMasterAndItsHandlers()
     {
         IncidentTracing[] nodes = [NewTracing(Master), NewTracing(Witness), NewTracing(Victim)];
-        Tell(nodes, 0, new Fact.MasterChanged(Master, new Term(3)));
-        Tell([nodes[1]], 10, new Fact.WordRaised(Words(), 34_000));
-        Tell([nodes[0]], 12, new Fact.WordReceived(report, Witness));
+        Tell(nodes, 0, new DiagnosticEvent.MasterChanged(Master, new Term(3)));
+        Tell([nodes[1]], 10, new DiagnosticEvent.ReportRaised(Report(), 34_000));
+        Tell([nodes[0]], 12, new DiagnosticEvent.ReportReceived(report, Witness));
         Tell(nodes, 20, Committed(9, Opened()));
         Tell(nodes, 40, Committed(10, Answered()));
-        Tell([nodes[0]], 41, new Fact.AnswerSent(report, Incident, Verdict.Handled));
-        Tell([nodes[1]], 45, new Fact.ReleaseDone(report, Verdict.Handled, ReleaseOutcome.Acked, 33_000));
+        Tell([nodes[0]], 41, new DiagnosticEvent.AnswerSent(report, Incident, Verdict.Handled));
+        Tell([nodes[1]], 45, new DiagnosticEvent.ReleaseDone(report, Verdict.Handled, ReleaseOutcome.Acked, 33_000));
         Tell(nodes, 50, Committed(11, Released(ReleaseOutcome.Acked)));
         Tell(nodes, 9000, Closed(term: 3));
 
-        told.Select(span => span.TraceId).Distinct().Count().ShouldBe(1);
-        told.Select(span => (span.OperationName, At(span), (int)span.Duration.TotalMilliseconds))
+        reported.Select(span => span.TraceId).Distinct().Count().ShouldBe(1);
+        reported
+            .Select(span => (span.OperationName, At(span), (int)span.Duration.TotalMilliseconds))
             .ShouldBe([
                 ("clusterras.incident", 2, 18),
                 ("clusterras.handler", 20, 20),
@@ -54,51 +57,51 @@ public sealed class IncidentTracingTests : IDisposable
                 ("clusterras.witness", 10, 35),
                 ("clusterras.open", 20, 8980),
             ]);
-        told[0].ParentSpanId.ShouldBe(default);
-        told[0].SpanId.ShouldBe(Root(9, Opened()).SpanId);
-        told.Skip(1).ShouldAllBe(span => span.ParentSpanId == told[0].SpanId);
-        told.Select(span => span.SpanId).ShouldBeUnique();
-        told[1].GetTagItem("clusterras.handler.name").ShouldBe("drain");
-        told[1].Status.ShouldBe(ActivityStatusCode.Ok);
-        told[3].GetTagItem("clusterras.release.outcome").ShouldBe("acked");
-        told.ShouldAllBe(span => (string?)span.GetTagItem("clusterras.incident.victim") == "n3");
+        reported[0].ParentSpanId.ShouldBe(default);
+        reported[0].SpanId.ShouldBe(Root(9, Opened()).SpanId);
+        reported.Skip(1).ShouldAllBe(span => span.ParentSpanId == reported[0].SpanId);
+        reported.Select(span => span.SpanId).ShouldBeUnique();
+        reported[1].GetTagItem("clusterras.handler.name").ShouldBe("drain");
+        reported[1].Status.ShouldBe(ActivityStatusCode.Ok);
+        reported[3].GetTagItem("clusterras.release.outcome").ShouldBe("acked");
+        reported.ShouldAllBe(span => (string?)span.GetTagItem("clusterras.incident.victim") == "n3");
     }
 
     [Fact]
     public void LateRelease_IsAnError_AndAnotherIncidentIsAnotherTrace()
     {
         var node = NewTracing(Witness);
-        Tell([node], 0, new Fact.WordRaised(Words(), 34_000));
+        Tell([node], 0, new DiagnosticEvent.ReportRaised(Report(), 34_000));
         Tell([node], 1, Committed(9, Opened()));
         Tell([node], 2, Committed(10, Released(ReleaseOutcome.Late)));
 
-        told.Single().Status.ShouldBe(ActivityStatusCode.Error);
-        told[0].ParentSpanId.ShouldBe(Root(9, Opened()).SpanId);
-        Root(10, Opened()).TraceId.ShouldNotBe(told[0].TraceId);
-        Root(10, Opened()).SpanId.ShouldNotBe(told[0].ParentSpanId);
+        reported.Single().Status.ShouldBe(ActivityStatusCode.Error);
+        reported[0].ParentSpanId.ShouldBe(Root(9, Opened()).SpanId);
+        Root(10, Opened()).TraceId.ShouldNotBe(reported[0].TraceId);
+        Root(10, Opened()).SpanId.ShouldNotBe(reported[0].ParentSpanId);
         Root(10, Opened(), "other").TraceId.ShouldNotBe(Root(10, Opened()).TraceId);
     }
 
     /// <summary>Two nodes that both believe to be master see the same entries committed; the one that appended them tells.</summary>
     [Fact]
-    public void EntriesOfATerm_AreToldByItsMaster_AlsoWhenAnotherOneCommitsThem()
+    public void EntriesOfATerm_AreReportedByItsMaster_AlsoWhenAnotherOneCommitsThem()
     {
         IncidentTracing[] nodes = [NewTracing(Master), NewTracing(Witness)];
-        Tell(nodes, 0, new Fact.MasterChanged(Master, new Term(3)));
-        Tell([nodes[1]], 5, new Fact.MasterChanged(Witness, new Term(4)));
+        Tell(nodes, 0, new DiagnosticEvent.MasterChanged(Master, new Term(3)));
+        Tell([nodes[1]], 5, new DiagnosticEvent.MasterChanged(Witness, new Term(4)));
         Tell([nodes[1]], 10, Committed(9, Opened()));
         Tell([nodes[1]], 10, Committed(10, Answered()));
-        told.ShouldBeEmpty();
+        reported.ShouldBeEmpty();
 
         Tell([nodes[0]], 20, Committed(9, Opened()));
-        Tell([nodes[0]], 20, new Fact.MasterChanged(Witness, new Term(4)));
+        Tell([nodes[0]], 20, new DiagnosticEvent.MasterChanged(Witness, new Term(4)));
         Tell([nodes[0]], 21, Committed(10, Answered()));
-        told.Select(span => span.OperationName).ShouldBe(["clusterras.incident", "clusterras.handler"]);
+        reported.Select(span => span.OperationName).ShouldBe(["clusterras.incident", "clusterras.handler"]);
 
         Tell(nodes, 30, Closed(term: 4));
-        told.Count(span => span.OperationName == "clusterras.open").ShouldBe(1);
-        told.Count(span => span.ParentSpanId == default).ShouldBe(1);
-        told.Skip(1).ShouldAllBe(span => span.ParentSpanId == told[0].SpanId);
+        reported.Count(span => span.OperationName == "clusterras.open").ShouldBe(1);
+        reported.Count(span => span.ParentSpanId == default).ShouldBe(1);
+        reported.Skip(1).ShouldAllBe(span => span.ParentSpanId == reported[0].SpanId);
     }
 
     [Theory]
@@ -107,23 +110,23 @@ public sealed class IncidentTracingTests : IDisposable
     public void AgeThatCannotBe_BreaksNothing(long ageMs)
     {
         var node = NewTracing(Master);
-        Tell([node], 0, new Fact.MasterChanged(Master, new Term(3)));
+        Tell([node], 0, new DiagnosticEvent.MasterChanged(Master, new Term(3)));
         Tell([node], 1, Committed(9, Opened() with { AgeMs = ageMs }));
 
-        told.Single().Duration.ShouldBeInRange(TimeSpan.Zero, TimeSpan.FromDays(1));
+        reported.Single().Duration.ShouldBeInRange(TimeSpan.Zero, TimeSpan.FromDays(1));
     }
 
     [Fact]
     public void RuntimeThatKeepsItsIds_TellsNoParentThatNobodyHas()
     {
-        var node = new IncidentTracing(Witness, map, source, isRooted: false, clock);
-        Tell([node], 0, new Fact.MasterChanged(Witness, new Term(3)));
-        Tell([node], 0, new Fact.WordRaised(Words(), 34_000));
+        var node = new IncidentTracing(Witness, currentTopology, source, isRooted: false, clock);
+        Tell([node], 0, new DiagnosticEvent.MasterChanged(Witness, new Term(3)));
+        Tell([node], 0, new DiagnosticEvent.ReportRaised(Report(), 34_000));
         Tell([node], 1, Committed(9, Opened()));
         Tell([node], 2, Committed(10, Released(ReleaseOutcome.Acked)));
 
-        told.Select(span => span.OperationName).ShouldBe(["clusterras.incident", "clusterras.witness"]);
-        told.ShouldAllBe(span => span.ParentSpanId == default && span.TraceId == told[0].TraceId);
+        reported.Select(span => span.OperationName).ShouldBe(["clusterras.incident", "clusterras.witness"]);
+        reported.ShouldAllBe(span => span.ParentSpanId == default && span.TraceId == reported[0].TraceId);
     }
 
     /// <summary>The wall between us and a field of the runtime: where this fails, so do roots.</summary>
@@ -134,11 +137,11 @@ public sealed class IncidentTracingTests : IDisposable
     public void IncidentOfBeforeTheStart_IsNotMadeUp()
     {
         var node = NewTracing(Witness);
-        Tell([node], 0, new Fact.MasterChanged(Witness, new Term(3)));
+        Tell([node], 0, new DiagnosticEvent.MasterChanged(Witness, new Term(3)));
         Tell([node], 1, Committed(10, Released(ReleaseOutcome.Acked)));
         Tell([node], 2, Closed(term: 3));
 
-        told.ShouldBeEmpty();
+        reported.ShouldBeEmpty();
     }
 
     public void Dispose()
@@ -149,10 +152,11 @@ public sealed class IncidentTracingTests : IDisposable
 
     private static IncidentId Incident => new(new LogIndex(9));
 
-    private static Fact.EntryCommitted Committed(long index, EntryPayload payload) =>
+    private static DiagnosticEvent.EntryCommitted Committed(long index, EntryPayload payload) =>
         new(new Entry(new LogIndex(index), new Term(3), payload));
 
-    private static Fact.IncidentClosed Closed(long term) => new(Incident, new Term(term), CloseReason.Rebooted, "");
+    private static DiagnosticEvent.IncidentClosed Closed(long term) =>
+        new(Incident, new Term(term), CloseReason.Rebooted, "");
 
     private static ActivityContext Root(long index, EntryPayload.Opened opened, string cluster = "test") =>
         IncidentTracing.RootOf(cluster, new Entry(new LogIndex(index), new Term(3), opened));
@@ -176,22 +180,22 @@ public sealed class IncidentTracingTests : IDisposable
                     : throw new InvalidOperationException("no address")
             );
 
-    private IncidentTracing NewTracing(NodeId self) => new(self, map, source, isRooted: true, clock);
+    private IncidentTracing NewTracing(NodeId self) => new(self, currentTopology, source, isRooted: true, clock);
 
-    private Words Words() => new(report, null, null, Victim, default, 1, Waiter.StockRemote, 35_001, null);
+    private EventReport Report() => new(report, null, null, Victim, default, 1, Waiter.StockRemote, 35_001, null);
 
     private EntryPayload.Opened Opened() =>
-        new(Victim, new Life(new BootId(99), 1), 0, EventKind.Panic, Words(), 10, 34_000, []);
+        new(Victim, new BootIdentity(new BootId(99), 1), 0, EventKind.Panic, Report(), 10, 34_000, []);
 
     private EntryPayload.Released Released(ReleaseOutcome outcome) =>
         new(Incident, report, Verdict.Handled, outcome, 33_000);
 
-    private void Tell(IEnumerable<IncidentTracing> nodes, int ms, Fact fact)
+    private void Tell(IEnumerable<IncidentTracing> nodes, int ms, DiagnosticEvent diagnostic)
     {
         clock.Now = Start.AddMilliseconds(ms);
         foreach (var node in nodes)
         {
-            node.Note(fact);
+            node.Note(diagnostic);
         }
     }
 

@@ -5,7 +5,7 @@ namespace ClusterRas.Node.Tests;
 
 public sealed class InventoryPlanTests
 {
-    private static readonly Warrant Anna = new("anna", "", 1);
+    private static readonly AuditDetails Anna = new("anna", "", 1);
 
     private readonly KnownSite site = new(3);
 

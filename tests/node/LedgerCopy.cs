@@ -8,17 +8,19 @@ internal sealed record LedgerCopy(NodeStatus Status)
     public const long NowUnixMs = 1_830_000_000_000;
 
     public static readonly Fabric.NodeId Agent = KnownSite.Agent(1);
-    public static readonly Life FirstBoot = Known.LifeOf(Agent.Value + 1);
+    public static readonly BootIdentity FirstBoot = Known.BootOf(Agent.Value + 1);
 
-    private static readonly Warrant Ana = new("ana", "", NowUnixMs);
+    private static readonly AuditDetails Ana = new("ana", "", NowUnixMs);
 
-    public IncidentBook Book => Status.Book;
+    public ClusterState State => Status.State;
 
     public IncidentId Last => new(Status.CommitIndex);
 
     /// <summary>What emptied servers have once cn1 has joined. They count from 1.</summary>
     public static LedgerCopy Bootstrap(uint cluster) =>
-        new LedgerCopy(new KnownSite(1).Status()).Append(new EntryPayload.Founded(new((UInt128)cluster << 96), []));
+        new LedgerCopy(new KnownSite(1).Status()).Append(
+            new EntryPayload.Bootstrapped(new((UInt128)cluster << 96), [])
+        );
 
     public LedgerCopy Append(EntryPayload payload, long unixMs = NowUnixMs) =>
         With(new(Status.CommitIndex.Next, Status.Term, payload) { UnixMs = unixMs });
@@ -31,12 +33,12 @@ internal sealed record LedgerCopy(NodeStatus Status)
         );
 
     /// <summary>Emptied servers have met an agent of the earlier cluster.</summary>
-    public LedgerCopy NoticeLoss() => Resume(new EntryPayload.LedgerLost(Ana), NowUnixMs);
+    public LedgerCopy NotificationLoss() => Resume(new EntryPayload.LedgerLost(Ana), NowUnixMs);
 
     public LedgerCopy ConfirmLoss() => Append(new EntryPayload.LedgerLossAccepted(Ana));
 
     public LedgerCopy Set(Condition condition) =>
-        Book.Conditions.Find(Agent, condition.Key) is { } active
+        State.Conditions.Find(Agent, condition.Key) is { } active
             ? Append(new EntryPayload.ConditionChanged(active.Incident, condition, false, ""))
             : Append(
                 new EntryPayload.Opened(Agent, FirstBoot, 0, EventKind.Condition, null, 0, null, [])
@@ -48,19 +50,23 @@ internal sealed record LedgerCopy(NodeStatus Status)
     /// <param name="by">Empty: the node itself.</param>
     public LedgerCopy Clear(string type, string by = "ana")
     {
-        var active = Book.Conditions.ActiveOf(Agent).Single(one => one.Condition.Type == type);
+        var active = State.Conditions.ActiveOf(Agent).Single(one => one.Condition.Type == type);
         return Append(new EntryPayload.ConditionChanged(active.Incident, active.Condition, true, by));
     }
 
     public LedgerCopy Panic(long unixMs = NowUnixMs) =>
         Append(
-            new EntryPayload.Opened(Agent, Book.Lives[Agent].Current, 0, EventKind.Panic, null, 0, null, []),
+            new EntryPayload.Opened(Agent, State.NodeBoots[Agent].Current, 0, EventKind.Panic, null, 0, null, []),
             unixMs
         );
 
     public LedgerCopy Reboot() =>
         Append(
-            new EntryPayload.Joined(Agent, Known.LifeOf(Agent.Value + 1, Book.Lives[Agent].Current.Tag + 1), new(1))
+            new EntryPayload.Joined(
+                Agent,
+                Known.BootOf(Agent.Value + 1, State.NodeBoots[Agent].Current.Counter + 1),
+                new(1)
+            )
         );
 
     private LedgerCopy Resume(EntryPayload payload, long unixMs) =>
@@ -70,7 +76,7 @@ internal sealed record LedgerCopy(NodeStatus Status)
         new(
             Status with
             {
-                Book = Book.Apply(entry, Known.Now),
+                State = State.Apply(entry, Known.Now),
                 CommitIndex = entry.Index,
                 AgentsSeen = new(entry.Index, []),
             }

@@ -74,7 +74,7 @@ public sealed class LineLogTests
     }
 
     private static void Say(ILogger logger, string text) =>
-        logger.Log(LogLevel.Information, new EventId(0, "test"), text, null, (said, _) => said);
+        logger.Log(LogLevel.Information, new EventId(0, "test"), text, null, (output, _) => output);
 
     private sealed class Disk : MemoryStream
     {

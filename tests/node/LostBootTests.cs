@@ -29,13 +29,13 @@ public sealed class LostBootTests : ILocalEvidenceSink, IDisposable
         IsSpared(intact.Panic().Restore()).ShouldBeTrue();
         IsSpared(intact.Restore().Panic(HourLater - 1)).ShouldBeTrue();
         IsSpared(intact.Restore().Panic(HourLater)).ShouldBeFalse();
-        IsSpared(intact.NoticeLoss().Panic(HourLater)).ShouldBeTrue();
+        IsSpared(intact.NotificationLoss().Panic(HourLater)).ShouldBeTrue();
 
         bool IsSpared(LedgerCopy copy)
         {
             ledger = copy;
-            var incident = ledger.Book.OpenFatal(LedgerCopy.Agent)!;
-            return HangRules.ObjectionAfterLoss(ledger.Book.LostHistory, incident) is { } objection
+            var incident = ledger.State.OpenFatal(LedgerCopy.Agent)!;
+            return HangRules.ObjectionAfterLoss(ledger.State.LostHistory, incident) is { } objection
                 && RecoveryRules.ObjectionToCycle(View, incident, HourLater) == objection;
         }
     }
@@ -45,13 +45,13 @@ public sealed class LostBootTests : ILocalEvidenceSink, IDisposable
     [InlineData(true, 0)]
     public async Task TheCrashOfABootThatTheBackupLacks_GetsOneIncident(bool wasMissed, int requests)
     {
-        var lostBoot = new Life(new(77), 2);
+        var lostBoot = new BootIdentity(new(77), 2);
         BootFile.Write(scratch.Path("boots"), [new(lostBoot, 0)], sync: false);
         ledger = (wasMissed ? ledger.Restore().Panic() : ledger.Restore()).Reboot();
         List<EntryPayload> asked = [];
         var boots = new UncleanBoots(
             scratch.Path("boots"),
-            _ => Task.FromResult(ledger.Book.Lives[LedgerCopy.Agent].Current),
+            _ => Task.FromResult(ledger.State.NodeBoots[LedgerCopy.Agent].Current),
             lostPrevious: false,
             this,
             (create, _) =>
@@ -68,7 +68,7 @@ public sealed class LostBootTests : ILocalEvidenceSink, IDisposable
         await end.CancelAsync();
         await running;
 
-        asked.Cast<EntryPayload.Opened>().Select(one => one.Life).ShouldBe(Enumerable.Repeat(lostBoot, requests));
+        asked.Cast<EntryPayload.Opened>().Select(one => one.Boot).ShouldBe(Enumerable.Repeat(lostBoot, requests));
     }
 
     Task<ClusterView> ILocalEvidenceSink.ViewAsync(CancellationToken stop) => Task.FromResult(View);

@@ -33,8 +33,10 @@ public sealed class NodeLoopTests
 
         void Run(IReadOnlyList<Effect> effects)
         {
-            var facts = effects.OfType<Effect.Note>().Select(note => note.Fact);
-            raised.AddRange(facts.OfType<Fact.WordRaised>().Select(fact => fact.Words.Kind));
+            var diagnostics = effects.OfType<Effect.Note>().Select(note => note.Diagnostic);
+            raised.AddRange(
+                diagnostics.OfType<DiagnosticEvent.ReportRaised>().Select(diagnostic => diagnostic.Report.Kind)
+            );
             if (raised.Count > Faults)
             {
                 done.TrySetResult();
@@ -47,7 +49,7 @@ public sealed class NodeLoopTests
     {
         var start = RunRecordingTests.Start();
         var machine = new NodeMachine(start.Self, start.Topology, start.Options, start.Stored, MonotonicClock.Now);
-        var word = Records.Here.Report(Records.Panic(), MonotonicClock.Now);
+        var report = Records.Here.Report(Records.Panic(), MonotonicClock.Now);
         var stopped = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var written = new List<StoredReport>();
         NodeLoop? loop = null;
@@ -57,14 +59,14 @@ public sealed class NodeLoopTests
             await stopped.Task;
         }
 
-        written.Select(kept => kept.Report.Id).ShouldBe([word.Id]);
+        written.Select(kept => kept.Report.Id).ShouldBe([report.Id]);
 
         void Run(IReadOnlyList<Effect> effects)
         {
             written.AddRange(effects.OfType<Effect.Persist>().SelectMany(persist => persist.Write.OutboxPut));
             if (!stopped.Task.IsCompleted)
             {
-                loop!.Post(new Input.Raised(word, null));
+                loop!.Post(new Input.Raised(report, null));
                 loop.Dispose();
                 stopped.SetResult();
             }

@@ -8,7 +8,7 @@ namespace ClusterRas.Node.Tests;
 
 public sealed class NodesServiceTests
 {
-    private static readonly Warrant Anna = new("anna", "", 1);
+    private static readonly AuditDetails Anna = new("anna", "", 1);
 
     private readonly KnownSite site = new(6);
 
@@ -54,7 +54,7 @@ public sealed class NodesServiceTests
     {
         var decision = new EntryPayload.Ordered(Label("cn[1-2]", "b=2 c=3 a"), OrderRefusal.None);
 
-        var row = ActView.Of(new(new(9), new(1), decision), new StatusView(site.Status().Nodes.NameOf, "1"));
+        var row = AuditView.Of(new(new(9), new(1), decision), new StatusView(site.Status().Nodes.NameOf, "1"));
 
         (row.Kind, row.NodeName, row.Detail).ShouldBe((V1.ActKind.Label, "cn[1-2]", "set b=2,c=3; unset a"));
     }

@@ -56,7 +56,7 @@ public sealed class OptionsTests : IDisposable
 
     [Fact]
     public void EventWords_AreThoseOfTheFile() =>
-        EventWords.All.Select(known => known.Word).ShouldBe(NodeOption.EventWords);
+        EventKindNames.All.Select(known => known.Word).ShouldBe(NodeOption.EventWords);
 
     [Theory]
     [InlineData("", "urma,grpc", "the topology has no jetty")]
@@ -65,12 +65,12 @@ public sealed class OptionsTests : IDisposable
     [InlineData("\"jetty\": 20, ", "urma,urma,grpc", "that ends with grpc")]
     [InlineData("\"jetty\": 20, ", "tcp,grpc", "that ends with grpc")]
     [InlineData("\"jetty\": 20, ", "uvb,grpc", "n2 has no CNA")]
-    public void Wires_ThatCannotBe_AreOneProblem(string said, string wires, string problem)
+    public void Wires_ThatCannotBe_AreOneProblem(string text, string transports, string problem)
     {
-        var map = Written("map.json", Map(said));
+        var topology = Written("map.json", Topology(text));
 
         var (_, problems) = NodeOptionsReader.Read(
-            Raw(("--topology", map), ("--data", folder), ("--node", "n2"), ("--wires", wires))
+            Raw(("--topology", topology), ("--data", folder), ("--node", "n2"), ("--wires", transports))
         );
 
         problems.ShouldHaveSingleItem().ShouldContain(problem);
@@ -82,17 +82,17 @@ public sealed class OptionsTests : IDisposable
     [InlineData("urma,grpc", new[] { TransportKind.Urma, TransportKind.Grpc })]
     [InlineData("uvb,grpc", new[] { TransportKind.Uvb, TransportKind.Grpc })]
     [InlineData("urma,uvb,grpc", new[] { TransportKind.Urma, TransportKind.Uvb, TransportKind.Grpc })]
-    public void Wires_AreThoseThatAreSaid(string? wires, TransportKind[] expected)
+    public void Wires_AreThoseThatAreSaid(string? transports, TransportKind[] expected)
     {
-        var withCna = Map("\"jetty\": 20, ").Replace("\"n2\", ", "\"n2\", \"cna\": 7, ", StringComparison.Ordinal);
-        var map = Written("map.json", withCna);
+        var withCna = Topology("\"jetty\": 20, ").Replace("\"n2\", ", "\"n2\", \"cna\": 7, ", StringComparison.Ordinal);
+        var topology = Written("map.json", withCna);
 
         var (options, problems) = NodeOptionsReader.Read(
-            Raw(("--topology", map), ("--data", folder), ("--node", "n2"), ("--wires", wires))
+            Raw(("--topology", topology), ("--data", folder), ("--node", "n2"), ("--wires", transports))
         );
 
         problems.ShouldBeEmpty();
-        options.ShouldNotBeNull().Wires.ShouldBe(expected);
+        options.ShouldNotBeNull().Transports.ShouldBe(expected);
     }
 
     // No node can read an entry with more kinds than there are.
@@ -101,7 +101,7 @@ public sealed class OptionsTests : IDisposable
     {
         var (options, _) = NodeOptionsReader.Read(
             Raw(
-                ("--topology", Written("map.json", Map(""))),
+                ("--topology", Written("map.json", Topology(""))),
                 ("--data", folder),
                 ("--node", "n2"),
                 ("--handler", $"x:{string.Join('+', Enumerable.Repeat("panic", 8))}:5000=/bin/true")
@@ -112,7 +112,7 @@ public sealed class OptionsTests : IDisposable
     }
 
     [Fact]
-    public void Channel_OfAnUnknownFormat_IsToldAndNeverThrows()
+    public void Channel_OfAnUnknownFormat_IsReportedAndNeverThrows()
     {
         var file = Written(
             "channels.json",
@@ -121,7 +121,7 @@ public sealed class OptionsTests : IDisposable
 
         var (_, problems) = NodeOptionsReader.Read(
             Raw(
-                ("--topology", Written("map.json", Map(""))),
+                ("--topology", Written("map.json", Topology(""))),
                 ("--data", folder),
                 ("--node", "n2"),
                 ("--notifications", file)
@@ -134,11 +134,11 @@ public sealed class OptionsTests : IDisposable
     [Fact]
     public void File_SaysWhatTheCommandLineDoesNot()
     {
-        var map = Written("map.json", Map("\"timing\": { \"beat_ms\": 80 }, "));
+        var topology = Written("map.json", Topology("\"timing\": { \"beat_ms\": 80 }, "));
         var file = Written(
             "rasd.json",
             $$"""
-            { "version": 1, "topology": {{Quoted(map)}}, "node": "n2", "data": {{Quoted(
+            { "version": 1, "topology": {{Quoted(topology)}}, "node": "n2", "data": {{Quoted(
                 folder
             )}}, "events": ["panic"], "verbose": true,
               "listen": [ { "die": 0, "address": "127.0.0.9:7401" } ], "devices": ["/nowhere/a"],
@@ -165,7 +165,7 @@ public sealed class OptionsTests : IDisposable
     [Fact]
     public void File_WithRelativePaths_MeansItsOwnFolder()
     {
-        Written("map.json", Map(""));
+        Written("map.json", Topology(""));
         var file = Written(
             "rasd.json",
             """{ "version": 1, "topology": "map.json", "node": "n2", "data": "d", "devices": ["fifo"] }"""
@@ -179,7 +179,7 @@ public sealed class OptionsTests : IDisposable
     }
 
     [Fact]
-    public void Paths_ThatAreNone_AreToldAndNeverThrow()
+    public void Paths_ThatAreNone_AreReportedAndNeverThrow()
     {
         var file = Written("rasd.json", """{ "version": 1, "topology": "a\u0000b", "data": "x\u0000" }""");
 
@@ -202,18 +202,18 @@ public sealed class OptionsTests : IDisposable
     }
 
     [Fact]
-    public void File_WithMistakes_IsToldBesideThoseOfTheCommandLine()
+    public void File_WithMistakes_IsReportedBesideThoseOfTheCommandLine()
     {
-        var map = Written("map.json", Map(""));
+        var topology = Written("map.json", Topology(""));
         var file = Written(
             "rasd.json",
             $$"""
-            { "version": 1, "topology": {{Quoted(map)}}, "node": "n7", "colour": 1,
+            { "version": 1, "topology": {{Quoted(topology)}}, "node": "n7", "colour": 1,
               "handlers": [ { "name": "f", "events": ["panic"], "deadline_ms": 7, "command": ["/no/such/program"] } ] }
             """
         );
 
-        var (options, problems) = NodeOptionsReader.Read(Raw(("--config", file), ("--record", map)));
+        var (options, problems) = NodeOptionsReader.Read(Raw(("--config", file), ("--record", topology)));
 
         options.ShouldBeNull();
         problems.Count(problem => problem.StartsWith($"{file}:1:", StringComparison.Ordinal)).ShouldBe(2);
@@ -221,18 +221,18 @@ public sealed class OptionsTests : IDisposable
         problems.ShouldContain(
             $"{file}:2: handler f: no program /no/such/program; expected the path of an executable file"
         );
-        problems.ShouldContain(problem => problem.StartsWith($"--record \"{map}\"", StringComparison.Ordinal));
+        problems.ShouldContain(problem => problem.StartsWith($"--record \"{topology}\"", StringComparison.Ordinal));
     }
 
     [Fact]
-    public void Map_ThatIsWrong_IsRefusedWithHowBadEachProblemIsAndItsRule()
+    public void Topology_ThatIsWrong_IsRefusedWithHowBadEachProblemIsAndItsRule()
     {
-        var map = Written("map.json", Map("\"jetty\": 2, "));
+        var topology = Written("map.json", Topology("\"jetty\": 2, "));
 
-        var (_, problems) = NodeOptionsReader.Read(Raw(("--topology", map), ("--data", folder)));
+        var (_, problems) = NodeOptionsReader.Read(Raw(("--topology", topology), ("--data", folder)));
 
         var problem = problems.ShouldHaveSingleItem();
-        problem.ShouldStartWith($"{map}:1:");
+        problem.ShouldStartWith($"{topology}:1:");
         problem.ShouldContain(": error: ");
         problem.ShouldEndWith("[jetty-range]");
     }
@@ -266,7 +266,7 @@ public sealed class OptionsTests : IDisposable
         var plain = Read("").Options.ShouldNotBeNull();
         plain.Sources.ShouldBeEmpty();
         plain.EventsOn.ShouldBeEmpty();
-        plain.HostEvents.Count.ShouldBe(EventWords.All.Length);
+        plain.HostEvents.Count.ShouldBe(EventKindNames.All.Length);
 
         var chosen = Read(""" "sources": ["logind"], "events": ["oom"] """, ("--sources", "kmsg")).Options!;
         chosen.Sources.ShouldBe([HostSource.Kmsg]);
@@ -330,9 +330,9 @@ public sealed class OptionsTests : IDisposable
 
         var options = Read(members).Options.ShouldNotBeNull();
 
-        options.Wires.ShouldBe([TransportKind.Urma, TransportKind.Grpc]);
+        options.Transports.ShouldBe([TransportKind.Urma, TransportKind.Grpc]);
         (options.UrmaLibrary, options.UvbLibrary).ShouldBe((Path.Combine(folder, "a.so"), "/b.so"));
-        Read(members, ("--transports", "grpc")).Options!.Wires.ShouldBe([TransportKind.Grpc]);
+        Read(members, ("--transports", "grpc")).Options!.Transports.ShouldBe([TransportKind.Grpc]);
         Read(""" "wires": ["urma"] """).Problems.ShouldHaveSingleItem().ShouldContain("does not end with grpc");
         Read(""" "wires": [] """).Problems.ShouldHaveSingleItem().ShouldContain("wires is empty");
     }
@@ -365,7 +365,7 @@ public sealed class OptionsTests : IDisposable
         params (string, string?)[] flags
     )
     {
-        Written("map.json", Map("\"jetty\": 20, "));
+        Written("map.json", Topology("\"jetty\": 20, "));
         var file = Written(
             "rasd.json",
             $$"""{ "version": 1, "topology": "map.json", "node": "n2", "data": "d", {{members}} }"""
@@ -384,7 +384,7 @@ public sealed class OptionsTests : IDisposable
         return commandLine.Read(parsed);
     }
 
-    private static string Map(string more) =>
+    private static string Topology(string more) =>
         $$"""
             { "version": 1, "cluster": "c", {{more}}"nodes": [
               { "id": 0, "name": "n1", "dies": [ { "eid": "fd00:0000:0000:0000:0000:0000:0000:0001", "grpc": "127.0.0.1:7400" } ] },

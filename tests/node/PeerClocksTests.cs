@@ -12,7 +12,7 @@ public sealed class PeerClocksTests
     private readonly Hand there = new() { UnixMs = 100_000_000 };
 
     [Fact]
-    public void Clock_ThatWasNotTold_IsNotKnown()
+    public void Clock_ThatWasNotReported_IsNotKnown()
     {
         var clocks = new PeerClocks(Here, here);
 
@@ -112,7 +112,7 @@ public sealed class PeerClocksTests
         new PeerClocks(Here, here).Stamp(frame).ShouldBeSameAs(frame);
     }
 
-    private static Frame Beat() => new(1, 0, 0, new Message.Heartbeat(new Life(new BootId(1), 0), []));
+    private static Frame Beat() => new(1, 0, 0, new Message.Heartbeat(new BootIdentity(new BootId(1), 0), []));
 
     private (PeerClocks Clocks, MajorityClock Time) Hearing(params long[] peersAheadMs)
     {

@@ -84,7 +84,7 @@ public sealed class ProbeTests
             },
             status with
             {
-                Life = Known.LifeOf(1, tag: 2),
+                Boot = Known.BootOf(1, bootCounter: 2),
             },
             status with
             {

@@ -55,7 +55,9 @@ public sealed class ReleaseFormatTests
     public void AgentKeys_AreDerivedAsBefore()
     {
         AgentKeys.Heartbeat(ClusterKey, "fixture", Agent, Boot).ShouldBe(Joined.HeartbeatKey.ToByteArray());
-        BootKey.Derive(ClusterKey, "fixture", Agent, new Life(Boot, 2)).ShouldBe(Joined.KernelKey.ToByteArray());
+        BootKey
+            .Derive(ClusterKey, "fixture", Agent, new BootIdentity(Boot, 2))
+            .ShouldBe(Joined.KernelKey.ToByteArray());
     }
 
     [Fact]
@@ -142,7 +144,7 @@ public sealed class ReleaseFormatTests
         history.Outages.Select(outage => outage.Id).ShouldBe([16, 58, 72, 76, 300, 307]);
         (history.Outages[0].Kind, history.Outages[0].Signature).ShouldBe((OutageKind.Panic, "490648a5e5644e26"));
         (history.Outages[4].Kind, history.Outages[4].InMaintenance).ShouldBe((OutageKind.Planned, true));
-        BootFile.Read(scratch.Path("n1/data/boots")).ShouldHaveSingleItem().Life.Boot.ShouldBe(history.Boots[0].Boot);
+        BootFile.Read(scratch.Path("n1/data/boots")).ShouldHaveSingleItem().Boot.Id.ShouldBe(history.Boots[0].Boot);
     }
 
     private static string Written(string name) => Path.Combine(Fixture, "written", name);

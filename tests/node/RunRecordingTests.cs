@@ -95,7 +95,7 @@ public sealed class RunRecordingTests : IDisposable
     {
         var nodes = Enumerable.Range(0, 3).Select(id => new TopologyNode(new NodeId(id), $"n{id}", null, [DieOf(id)]));
         return new RunStart(
-            new NodeIdentity(new NodeId(0), new Life(new BootId(1), 1), Seed: 7),
+            new NodeIdentity(new NodeId(0), new BootIdentity(new BootId(1), 1), Seed: 7),
             Topology.Create("three", [.. nodes], [new NodeId(0), new NodeId(1), new NodeId(2)]),
             new ProtocolOptions(),
             StoredState.Empty(new DiskId(1)),

@@ -15,8 +15,8 @@ public sealed class SavedRevocationsTests : IDisposable
     private const long Now = 1000;
     private const long FarAhead = 4_000_000_000_000;
 
-    private static readonly IncidentBook Revoking = Replay(
-        IncidentBook.Empty,
+    private static readonly ClusterState Revoking = Replay(
+        ClusterState.Empty,
         new EntryPayload.Revoked(["4a"]),
         Ordered(OrderKind.RevokeSerial, "4b", 400),
         Ordered(OrderKind.RevokeHolder, "Bob van Dijk", 500),
@@ -41,7 +41,7 @@ public sealed class SavedRevocationsTests : IDisposable
 
         var enforced = RevocationSet.Empty;
         var after = new RevocationKeeper(Saved, set => enforced = set, NullLogger.Instance);
-        after.Follow(Replay(IncidentBook.Empty, Ordered(OrderKind.RevokeHolder, "bob van dijk", 100)));
+        after.Follow(Replay(ClusterState.Empty, Ordered(OrderKind.RevokeHolder, "bob van dijk", 100)));
 
         enforced.Refusal(Token(role, serial: "4a"), new(900)).ShouldBe("the token of eve is revoked");
         enforced.Refusal(Token(role, serial: "4b"), new(900)).ShouldBe("the token of eve is revoked");
@@ -61,11 +61,11 @@ public sealed class SavedRevocationsTests : IDisposable
     public void LostLedger_EndsEarlierTokens_ExceptThoseOfAgentsAndPrometheus(AccessRole role, bool ends)
     {
         var emptied = Replay(
-            IncidentBook.Empty,
-            new EntryPayload.Founded(new(1), [], new("anna", "", 800)) { StartsEmpty = true }
+            ClusterState.Empty,
+            new EntryPayload.Bootstrapped(new(1), [], new("anna", "", 800)) { StartsEmpty = true }
         );
         Saved.Write(RevocationSet.Empty.With(emptied, Now), keepsDamaged: false);
-        var known = Saved.Read(out _).With(IncidentBook.Empty, Now);
+        var known = Saved.Read(out _).With(ClusterState.Empty, Now);
 
         (
             known.Refusal(Token(role), new(799))?.Contains("rasctl token create", StringComparison.Ordinal) == true
@@ -78,7 +78,7 @@ public sealed class SavedRevocationsTests : IDisposable
     public void Requests_PutWhatIsMissingIntoTheLog_WithoutRevokingLaterTokens()
     {
         var saved = RevocationSet.Empty.With(Revoking, Now);
-        var restored = Replay(IncidentBook.Empty, Ordered(OrderKind.RevokeHolder, "bob van dijk", 100));
+        var restored = Replay(ClusterState.Empty, Ordered(OrderKind.RevokeHolder, "bob van dijk", 100));
 
         var requests = RevocationPublisher.Requests(
             saved.MissingFrom(restored.Revocations, Now),
@@ -124,8 +124,8 @@ public sealed class SavedRevocationsTests : IDisposable
     {
         var saved = RevocationSet.Empty.With(Revoking, Now);
 
-        saved.With(IncidentBook.Empty, FarAhead).Sessions.Keys.ShouldBe(["5e"]);
-        saved.With(IncidentBook.Empty, FarAhead + 1).Sessions.ShouldBeEmpty();
+        saved.With(ClusterState.Empty, FarAhead).Sessions.Keys.ShouldBe(["5e"]);
+        saved.With(ClusterState.Empty, FarAhead + 1).Sessions.ShouldBeEmpty();
     }
 
     [Fact]
@@ -268,11 +268,11 @@ public sealed class SavedRevocationsTests : IDisposable
     private static EntryPayload.Ordered Ordered(OrderKind kind, string subject, long unixMs) =>
         new(new((ulong)unixMs, kind, [], new("anna", "", unixMs)) { Subject = subject }, OrderRefusal.None);
 
-    private static IncidentBook Replay(IncidentBook start, params EntryPayload[] payloads) =>
+    private static ClusterState Replay(ClusterState start, params EntryPayload[] payloads) =>
         payloads
             .Index()
-            .Aggregate(start, (book, one) =>
-                book.Apply(new(new(book.Audit.Acts.Count + one.Index + 2), new(1), one.Item), default)
+            .Aggregate(start, (state, one) =>
+                state.Apply(new(new(state.Audit.Entries.Count + one.Index + 2), new(1), one.Item), default)
             );
 
     /// <summary>A keeper saves when it is stopped.</summary>

@@ -7,22 +7,22 @@ namespace ClusterRas.Node.Tests;
 public sealed class TimingWatchTests
 {
     private static readonly NodeId Here = new(1);
-    private static readonly Topology Began = Map(Tuning.Default, 0, 1);
+    private static readonly Topology Began = ClusterTopology(Tuning.Default, 0, 1);
 
-    private readonly CurrentMap map = new(new MapStatus(Began, 0, [], []));
+    private readonly CurrentTopology currentTopology = new(new TopologyStatus(Began, 0, [], []));
     private readonly List<double> pauses = [];
     private readonly Queue<Action> meanwhile = [];
     private int keptAfter;
 
     [Fact]
-    public async Task Map_OfOtherTiming_IsFollowedOnceTheLedgerHasIt()
+    public async Task Topology_OfOtherTiming_IsFollowedOnceTheLedgerHasIt()
     {
         keptAfter = 2;
         var watch = NewWatch();
         var changed = watch.ChangedAsync(CancellationToken.None);
         changed.IsCompleted.ShouldBeFalse();
 
-        Take(watch, Map(TimingProfile.Calm.Tuning, 0, 1));
+        Take(watch, ClusterTopology(TimingProfile.Calm.Tuning, 0, 1));
         await changed;
 
         // However early the map comes, a node runs for two seconds; and it looks again where its disk takes no writes.
@@ -39,17 +39,17 @@ public sealed class TimingWatchTests
         var watch = NewWatch();
         var changed = watch.ChangedAsync(CancellationToken.None);
 
-        Take(watch, Map(TimingProfile.Calm.Tuning, 0, 1));
+        Take(watch, ClusterTopology(TimingProfile.Calm.Tuning, 0, 1));
         await changed;
 
         watch.IsLate.ShouldBe(isLate);
     }
 
     [Fact]
-    public async Task Node_ThatSeesTheMapAsItBegins_IsNotLate()
+    public async Task Node_ThatSeesTheTopologyAsItBegins_IsNotLate()
     {
         var watch = NewWatch();
-        Take(watch, Map(TimingProfile.Calm.Tuning, 0, 1));
+        Take(watch, ClusterTopology(TimingProfile.Calm.Tuning, 0, 1));
 
         await watch.ChangedAsync(CancellationToken.None);
 
@@ -57,10 +57,10 @@ public sealed class TimingWatchTests
     }
 
     [Fact]
-    public async Task Node_ThatFollowsAMapLongAfterOneWasTakenBack_IsNotLate()
+    public async Task Node_ThatFollowsATopologyLongAfterOneWasTakenBack_IsNotLate()
     {
         var watch = NewWatch();
-        var calm = Map(TimingProfile.Calm.Tuning, 0, 1);
+        var calm = ClusterTopology(TimingProfile.Calm.Tuning, 0, 1);
         meanwhile.Enqueue(() => Take(watch, calm));
         for (var turn = 0; turn < 10; turn++)
         {
@@ -75,10 +75,10 @@ public sealed class TimingWatchTests
     }
 
     [Fact]
-    public async Task Map_ThatIsTakenBackAtOnce_IsNotFollowed()
+    public async Task Topology_ThatIsTakenBackAtOnce_IsNotFollowed()
     {
         var watch = NewWatch();
-        var calm = Map(TimingProfile.Calm.Tuning, 0, 1);
+        var calm = ClusterTopology(TimingProfile.Calm.Tuning, 0, 1);
         meanwhile.Enqueue(() => Take(watch, calm));
         meanwhile.Enqueue(() => Take(watch, Began));
         meanwhile.Enqueue(() => Take(watch, calm));
@@ -89,13 +89,13 @@ public sealed class TimingWatchTests
     }
 
     [Fact]
-    public void Map_OfTheSameTiming_OrWithoutThisNode_ChangesNothing()
+    public void Topology_OfTheSameTiming_OrWithoutThisNode_ChangesNothing()
     {
         var watch = NewWatch();
         var changed = watch.ChangedAsync(CancellationToken.None);
 
-        Take(watch, Map(Tuning.Default, 0, 1, 2));
-        Take(watch, Map(TimingProfile.Calm.Tuning, 0, 2));
+        Take(watch, ClusterTopology(Tuning.Default, 0, 1, 2));
+        Take(watch, ClusterTopology(TimingProfile.Calm.Tuning, 0, 2));
 
         changed.IsCompleted.ShouldBeFalse();
         pauses.ShouldBe([2]);
@@ -105,7 +105,7 @@ public sealed class TimingWatchTests
         new(
             Here,
             Began,
-            map,
+            currentTopology,
             _ => Task.FromResult(keptAfter-- <= 0),
             () => default(Instant) + TimeSpan.FromSeconds(pauses.Sum()),
             (span, _) =>
@@ -122,11 +122,11 @@ public sealed class TimingWatchTests
 
     private void Take(TimingWatch watch, Topology next)
     {
-        map.Take(new Effect.MapTaken(next, 1, [], []));
+        currentTopology.Take(new Effect.TopologyTaken(next, 1, [], []));
         watch.Look();
     }
 
-    private static Topology Map(Tuning tuning, params int[] nodes) =>
+    private static Topology ClusterTopology(Tuning tuning, params int[] nodes) =>
         Topology.Create("three", [.. nodes.Select(NodeOf)], [new NodeId(0)], null, tuning);
 
     private static TopologyNode NodeOf(int id)

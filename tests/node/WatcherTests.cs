@@ -20,26 +20,26 @@ public class WatcherTests
     }
 
     [Fact]
-    public void Incident_IsToldOnceUntilItChanges()
+    public void Incident_IsReportedOnceUntilItChanges()
     {
         var incident = known.Open(Victim, EventKind.Panic, null);
-        Told(known.Status()).ShouldBe([(ulong)incident]);
-        Told(known.Status()).ShouldBeEmpty();
+        Reported(known.Status()).ShouldBe([(ulong)incident]);
+        Reported(known.Status()).ShouldBeEmpty();
         known.Log(new EntryPayload.Closed(new IncidentId(new LogIndex(incident)), CloseReason.Operator, "anna"));
-        Told(known.Status()).ShouldBe([(ulong)incident]);
+        Reported(known.Status()).ShouldBe([(ulong)incident]);
     }
 
     // A watcher may stay for months.
     [Fact]
-    public void Incident_ThatTheBookHasForgotten_IsForgotten()
+    public void Incident_ThatTheStateHasForgotten_IsForgotten()
     {
         var incident = known.Open(Victim, EventKind.Panic, null);
         var status = known.Status();
-        Told(status).ShouldBe([(ulong)incident]);
-        Told(status with { Book = IncidentBook.Empty }).ShouldBeEmpty();
-        Told(status).ShouldBe([(ulong)incident]);
+        Reported(status).ShouldBe([(ulong)incident]);
+        Reported(status with { State = ClusterState.Empty }).ShouldBeEmpty();
+        Reported(status).ShouldBe([(ulong)incident]);
     }
 
-    private ulong[] Told(NodeStatus status) =>
+    private ulong[] Reported(NodeStatus status) =>
         [.. watcher.Changes(status).Where(update => update.Incident is not null).Select(update => update.Incident.Id)];
 }

@@ -130,7 +130,7 @@ public sealed class WorkerRestartTests : IEvidenceSink, IAsyncLifetime
         view = ClusterView.Of(site.Status());
         var boots = new UncleanBoots(
             scratch.Path("boots"),
-            _ => Task.FromResult(view.Life),
+            _ => Task.FromResult(view.Boot),
             lostPrevious: true,
             new MemberEvidenceSink(this),
             (_, _) => throw new NotSupportedException(),
@@ -172,7 +172,7 @@ public sealed class WorkerRestartTests : IEvidenceSink, IAsyncLifetime
         string action,
         NodeId node,
         string detail,
-        Warrant warrant,
+        AuditDetails audit,
         CancellationToken stop
     ) => throw new NotSupportedException();
 

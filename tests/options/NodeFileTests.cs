@@ -6,10 +6,10 @@ namespace ClusterRas.Options.Tests;
 /// <summary>The file of a node: every mistake at once, each at its place, and nothing throws.</summary>
 public class NodeFileTests
 {
-    private static readonly Topology Map = Make();
+    private static readonly Topology Topology = Make();
 
     [Fact]
-    public void File_WithManyMistakes_IsToldWithAllOfThemAndTheirPlaces()
+    public void File_WithManyMistakes_IsReportedWithAllOfThemAndTheirPlaces()
     {
         const string text = """
             {
@@ -51,7 +51,7 @@ public class NodeFileTests
     }
 
     [Fact]
-    public void File_AgainstTheMap_IsToldWhatDoesNotFit()
+    public void File_AgainstTheTopology_IsToldWhatDoesNotFit()
     {
         const string text = """
             { "version": 1, "node": "n10", "listen": [{ "die": 1, "address": "10.0.0.1:7400" }],
@@ -62,7 +62,7 @@ public class NodeFileTests
 
         file.IsFileIntact.ShouldBeTrue();
         NodeFileRule
-            .Check(file, file.Get(CoreOptions.Handlers), Map, "map.json")
+            .Check(file, file.Get(CoreOptions.Handlers), Topology, "map.json")
             .Select(problem => problem.ToString())
             .ShouldBe([
                 "rasd.json:1:25: error: node \"n10\" is not in map.json; expected one of n01, n02; did you mean \"n01\"? [option]",
@@ -98,7 +98,7 @@ public class NodeFileTests
             var hint = $"CLUSTERRAS_SEED={seed} round {round}";
             file.Problems.ShouldAllBe(problem => problem.Line >= 1 && !problem.ToString().Any(char.IsControl), hint);
             NodeFileRule
-                .Check(file, file.Get(CoreOptions.Handlers), Map, "map.json")
+                .Check(file, file.Get(CoreOptions.Handlers), Topology, "map.json")
                 .ShouldAllBe(problem => problem.Line >= 1, hint);
         }
     }

@@ -136,7 +136,7 @@ public sealed class NotificationFileTests
 
     /// <summary>All at once, each with its place.</summary>
     [Fact]
-    public void Mistakes_AreToldAllAtOnce()
+    public void Mistakes_AreReportedAllAtOnce()
     {
         var (file, problems) = Read(
             """

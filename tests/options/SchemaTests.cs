@@ -8,7 +8,7 @@ namespace ClusterRas.Options.Tests;
 /// <summary>The published schemas are made from the code, and say what the readers say.</summary>
 public class SchemaTests
 {
-    private static readonly JsonElement MapSchema = JsonElement.Parse(Schemas.Topology());
+    private static readonly JsonElement TopologySchema = JsonElement.Parse(Schemas.Topology());
     private static readonly JsonElement NodeSchema = JsonElement.Parse(Schemas.OfNode());
 
     // What the form of one value shows; the rest needs the whole map.
@@ -55,19 +55,19 @@ public class SchemaTests
     [Fact]
     public void Examples_AreTakenByTheirReadersAndTheirSchemas()
     {
-        var map = Read("examples", "topology.json");
+        var topology = Read("examples", "topology.json");
         var node = Read("examples", "rasd.json");
 
-        SchemaValidator.FirstFault(MapSchema, Parsed(map)).ShouldBeNull();
+        SchemaValidator.FirstFault(TopologySchema, Parsed(topology)).ShouldBeNull();
         SchemaValidator.FirstFault(NodeSchema, Parsed(node)).ShouldBeNull();
-        var taken = TopologyFile.Read(map, "topology.json").ShouldBeOfType<TopologyReading.Accepted>();
+        var taken = TopologyFile.Read(topology, "topology.json").ShouldBeOfType<TopologyReading.Accepted>();
         taken.Warnings.ShouldBeEmpty();
         var file = NodeFileTests.ValuesOf(Encoding.UTF8.GetBytes(node));
         file.Problems.ShouldBeEmpty();
         NodeFileRule.Check(file, file.Get(CoreOptions.Handlers), taken.Topology, "topology.json").ShouldBeEmpty();
 
         var ordinary = Read("examples", "topology-ip.json");
-        SchemaValidator.FirstFault(MapSchema, Parsed(ordinary)).ShouldBeNull();
+        SchemaValidator.FirstFault(TopologySchema, Parsed(ordinary)).ShouldBeNull();
         TopologyFile.Read(ordinary, "topology-ip.json").All.ShouldBeEmpty();
 
         var channels = Read("examples", "notifications.json");
@@ -75,14 +75,14 @@ public class SchemaTests
         NotificationFileReader.Read(Encoding.UTF8.GetBytes(channels), "notifications.json").Problems.ShouldBeEmpty();
 
         // Editors find the schema beside the examples.
-        foreach (var (name, text) in new[] { ("topology", map), ("rasd", node), ("notifications", channels) })
+        foreach (var (name, text) in new[] { ("topology", topology), ("rasd", node), ("notifications", channels) })
         {
             Parsed(text).GetProperty("$schema").GetString().ShouldBe($"../schemas/{name}.schema.json");
         }
     }
 
     [Fact]
-    public void Maps_ThatAreRight_AreRightToTheSchema_AndMistakesOfFormAreNot()
+    public void Topologies_ThatAreRight_AreRightToTheSchema_AndMistakesOfFormAreNot()
     {
         var seed = Dice.FreshSeed();
         var planted = new Dictionary<TopologyProblemCode, int>();
@@ -90,16 +90,20 @@ public class SchemaTests
         {
             var dice = new Dice(seed + (ulong)round);
             var text = TopologyFile.Write(RandomTopology.Make(dice));
-            SchemaValidator.FirstFault(MapSchema, Parsed(text)).ShouldBeNull($"CLUSTERRAS_SEED={seed} round {round}");
+            SchemaValidator
+                .FirstFault(TopologySchema, Parsed(text))
+                .ShouldBeNull($"CLUSTERRAS_SEED={seed} round {round}");
             foreach (var mutator in Mutator.All.Where(mutator => OfForm.Contains(mutator.Code)))
             {
-                var map = JsonNode.Parse(text)!.AsObject();
-                if (mutator.Plant(map, dice))
+                var topology = JsonNode.Parse(text)!.AsObject();
+                if (mutator.Plant(topology, dice))
                 {
                     planted[mutator.Code] = planted.GetValueOrDefault(mutator.Code) + 1;
                     SchemaValidator
-                        .FirstFault(MapSchema, Parsed(map.ToJsonString()))
-                        .ShouldNotBeNull($"CLUSTERRAS_SEED={seed} round {round} {mutator.Code}: {map.ToJsonString()}");
+                        .FirstFault(TopologySchema, Parsed(topology.ToJsonString()))
+                        .ShouldNotBeNull(
+                            $"CLUSTERRAS_SEED={seed} round {round} {mutator.Code}: {topology.ToJsonString()}"
+                        );
                 }
             }
         }
@@ -110,7 +114,7 @@ public class SchemaTests
     [Fact]
     public void Ranges_OfTheSchema_AreThoseOfTheReader()
     {
-        var numbers = NumbersOf(MapSchema, []).ToList();
+        var numbers = NumbersOf(TopologySchema, []).ToList();
         numbers.Count.ShouldBe(ClusterOption.All.Length + 9);
         foreach (var (path, min, max) in numbers)
         {
@@ -134,9 +138,9 @@ public class SchemaTests
     [InlineData("gaps")]
     public void Members_OfTheSchema_AreThoseOfTheReader(string path)
     {
-        var map = Sample();
-        JsonNode owner = map;
-        var schema = MapSchema;
+        var topology = Sample();
+        JsonNode owner = topology;
+        var schema = TopologySchema;
         foreach (var step in path.Split('/', StringSplitOptions.RemoveEmptyEntries))
         {
             owner = owner[step]!;
@@ -149,10 +153,11 @@ public class SchemaTests
         }
 
         owner["nobody_has_this"] = 1;
-        var told = TopologyFile
-            .Check(Encoding.UTF8.GetBytes(map.ToJsonString()), "t", 32)
+        var reported = TopologyFile
+            .Check(Encoding.UTF8.GetBytes(topology.ToJsonString()), "t", 32)
             .Single(problem => problem.Code == TopologyProblemCode.UnknownMember);
-        told.Expected["only ".Length..]
+        reported
+            .Expected["only ".Length..]
             .Split(", ")
             .ShouldBe(
                 schema
@@ -192,8 +197,8 @@ public class SchemaTests
 
     private static List<TopologyProblemCode> Codes(string[] path, long value)
     {
-        var map = Sample();
-        JsonNode owner = map;
+        var topology = Sample();
+        JsonNode owner = topology;
         foreach (var step in path[..^1])
         {
             owner = owner[step] ?? (owner[step] = new JsonObject());
@@ -203,7 +208,9 @@ public class SchemaTests
         owner[path[^1]] = value;
         return
         [
-            .. TopologyFile.Check(Encoding.UTF8.GetBytes(map.ToJsonString()), "t", 32).Select(problem => problem.Code),
+            .. TopologyFile
+                .Check(Encoding.UTF8.GetBytes(topology.ToJsonString()), "t", 32)
+                .Select(problem => problem.Code),
         ];
     }
 
@@ -214,11 +221,11 @@ public class SchemaTests
             CommentHandling = JsonCommentHandling.Skip,
             AllowTrailingCommas = true,
         };
-        var map = JsonNode.Parse(Read("examples", "topology.json"), null, options)!.AsObject();
-        map["timing"] = new JsonObject();
-        map["limits"] = new JsonObject();
-        map["gaps"] = new JsonArray(new JsonObject { ["die"] = 0, ["between"] = new JsonArray("n01", "n02") });
-        return map;
+        var topology = JsonNode.Parse(Read("examples", "topology.json"), null, options)!.AsObject();
+        topology["timing"] = new JsonObject();
+        topology["limits"] = new JsonObject();
+        topology["gaps"] = new JsonArray(new JsonObject { ["die"] = 0, ["between"] = new JsonArray("n01", "n02") });
+        return topology;
     }
 
     private static JsonElement Parsed(string text)

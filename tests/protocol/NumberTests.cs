@@ -14,10 +14,10 @@ public class NumberTests
     [InlineData(typeof(CloseReason), 0, "None Rebooted Cancelled Contradicted Operator Noted HeardAgain")]
     [InlineData(typeof(HandlerOutcome), 0, "None Done Failed Absent TimedOut Unknown")]
     [InlineData(typeof(GroupCause), 0, "None Seated Died DiskLost Stopped Undone NonVoter=60")]
-    [InlineData(typeof(ReportDoor), 0, "None Device Said Drill KernelModule Logind KernelLog CrashKernel")]
+    [InlineData(typeof(ReportOrigin), 0, "None Device Said Drill KernelModule Logind KernelLog CrashKernel")]
     [InlineData(typeof(Waiter), 0, "Nobody StockRemote StockLocal Ours")]
-    [InlineData(typeof(NoticeMoment), 1, "Opened Closed Escalated Overdue Diagnosed Annotated=19")]
-    [InlineData(typeof(NoticeStage), 1, "Started Sent Failed Unknown Muted Inhibited")]
+    [InlineData(typeof(NotificationMoment), 1, "Opened Closed Escalated Overdue Diagnosed Annotated=19")]
+    [InlineData(typeof(NotificationStage), 1, "Started Sent Failed Unknown Muted Inhibited")]
     public void Numbers_ThatStandInLedgers_AreThoseOfEveryVersion(Type kind, int first, string names)
     {
         Enum.GetNames(kind)
@@ -26,9 +26,9 @@ public class NumberTests
     }
 
     [Fact]
-    public void Nonce_OfAWord_IsInItsIdInTwoHalves()
+    public void Nonce_OfAReport_IsInItsIdInTwoHalves()
     {
-        var id = ReportId.ForNonce(default, default, ReportDoor.Said, EventKind.Panic, new UInt128(5, 7));
+        var id = ReportId.ForNonce(default, default, ReportOrigin.Said, EventKind.Panic, new UInt128(5, 7));
         (id.High, id.Low).ShouldBe((5ul, 7ul));
     }
 
@@ -37,7 +37,7 @@ public class NumberTests
     [InlineData(false, true)]
     [InlineData(true, false)]
     [InlineData(true, true)]
-    public void Cluster_ThatWasFoundedByOrder_IsKnownByItsId(bool isOrdered, bool areAllBitsSet)
+    public void Cluster_ThatWasBootstrappedByOrder_IsKnownByItsId(bool isOrdered, bool areAllBitsSet)
     {
         var id = ClusterId.New(areAllBitsSet ? UInt128.MaxValue : UInt128.MinValue, isOrdered);
         (id.IsNone, id.IsOrdered).ShouldBe((false, isOrdered));
@@ -45,7 +45,7 @@ public class NumberTests
 
     // Two that were founded by order at once have let in the same nodes, and must tell each other apart.
     [Fact]
-    public void Lineage_NamesTheRecoveries_AndAClusterThatWasFoundedByOrder()
+    public void Lineage_NamesTheRecoveries_AndAClusterThatWasBootstrappedByOrder()
     {
         var mark = new RecoveryMark(1, new Term(3), new LogIndex(9), default, []);
         Lineage[] all =

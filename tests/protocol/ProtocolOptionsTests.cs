@@ -7,16 +7,16 @@ public class ProtocolOptionsTests
 {
     // Whoever reads a map without any has these.
     [Fact]
-    public void Defaults_AreThoseOfTheMapsTable() =>
+    public void Defaults_AreThoseOfTheTopologiesTable() =>
         TunedProtocol.Of(TimingProfile.Default.Tuning).ShouldBe(new ProtocolOptions());
 
     [Fact]
-    public void Kernels_SendOverUvb_WhereTheMapHasTheirAddresses()
+    public void Kernels_SendOverUvb_WhereTheTopologyHasTheirAddresses()
     {
-        var map = new MiniCluster(3).Topology;
-        var plain = Topology.Create(map.Cluster, [.. map.Nodes.Select(node => node with { Cna = null })]);
+        var topology = new MiniCluster(3).Topology;
+        var plain = Topology.Create(topology.Cluster, [.. topology.Nodes.Select(node => node with { Cna = null })]);
 
-        TunedProtocol.Of(map).UvbEnabled.ShouldBeTrue();
+        TunedProtocol.Of(topology).UvbEnabled.ShouldBeTrue();
         TunedProtocol.Of(plain).UvbEnabled.ShouldBeFalse();
     }
 }

@@ -22,7 +22,7 @@ internal static class StepReader
         var start = new RunStart(
             new NodeIdentity(
                 check.Node(wire.HasNode, wire.Node, "node"),
-                LogReader.Life(wire.Life, ref check),
+                LogReader.Boot(wire.Life, ref check),
                 wire.Seed
             )
             {
@@ -102,11 +102,11 @@ internal static class StepReader
                     Term = check.Term(wire.HandlerAnswered.Term),
                 };
             case V1.RecordedStep.InputOneofCase.Asked:
-                return EntryCodec.TryDecodePayload(wire.Asked.Wish.Span, out var wish, out var refusal)
-                    ? new Input.Asked(wire.Asked.Nonce, wish) { OnlyIn = check.Term(wire.Asked.Term) }
+                return EntryCodec.TryDecodePayload(wire.Asked.Wish.Span, out var proposal, out var refusal)
+                    ? new Input.Asked(wire.Asked.Nonce, proposal) { OnlyIn = check.Term(wire.Asked.Term) }
                     : throw Bad(refusal);
             case V1.RecordedStep.InputOneofCase.FoundingOrdered:
-                return FoundingRecord.Read(wire.FoundingOrdered, ref check);
+                return BootstrapRecord.Read(wire.FoundingOrdered, ref check);
             case V1.RecordedStep.InputOneofCase.RecoveryOrdered:
                 return RecoveryRecord.Read(wire.RecoveryOrdered, ref check);
             case V1.RecordedStep.InputOneofCase.WallClockOffsetMs:

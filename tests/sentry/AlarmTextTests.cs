@@ -5,7 +5,7 @@ namespace ClusterRas.Sentry.Tests;
 public class AlarmTextTests
 {
     [Fact]
-    public void Event_OfEachKind_IsToldInItsWords() =>
+    public void Event_OfEachKind_IsReportedInItsWords() =>
         DeviceRecordSamples
             .All.Select(r => AlarmText.OfEvent(r, memId: 5))
             .ShouldBe([
@@ -29,7 +29,7 @@ public class AlarmTextTests
             ]);
 
     [Fact]
-    public void Ack_OfEachKind_IsToldInItsWords()
+    public void Ack_OfEachKind_IsReportedInItsWords()
     {
         var eid = new Eid(0, 0x0a01);
         var cna = new Cna(1193046);

@@ -9,11 +9,11 @@ public class ArmedTimeoutTests
     [InlineData(1999ul, 1, 999)]
     [InlineData(3_599_999ul, 3599, 999)]
     [InlineData(3_600_000ul, 3600, 0)]
-    public void Timeout_OfARecord_TellsSecondsAndTag(ulong timeoutMs, int seconds, int tag)
+    public void Timeout_OfARecord_TellsSecondsAndBootCounter(ulong timeoutMs, int seconds, int bootCounter)
     {
         ArmedTimeout.TryRead(timeoutMs, out var armed).ShouldBeTrue();
-        (armed.Seconds, armed.Tag).ShouldBe((seconds, tag));
-        new ArmedTimeout(seconds, tag).Ms.ShouldBe((int)timeoutMs);
+        (armed.Seconds, armed.BootCounter).ShouldBe((seconds, bootCounter));
+        new ArmedTimeout(seconds, bootCounter).Ms.ShouldBe((int)timeoutMs);
     }
 
     [Theory]
@@ -32,6 +32,6 @@ public class ArmedTimeoutTests
     [InlineData(35, -1)]
     [InlineData(35, 1000)]
     [InlineData(int.MaxValue, 0)]
-    public void Timeout_ThatNoKernelTakes_CannotBeMade(int seconds, int tag) =>
-        Should.Throw<ArgumentOutOfRangeException>(() => new ArmedTimeout(seconds, tag));
+    public void Timeout_ThatNoKernelTakes_CannotBeMade(int seconds, int bootCounter) =>
+        Should.Throw<ArgumentOutOfRangeException>(() => new ArmedTimeout(seconds, bootCounter));
 }

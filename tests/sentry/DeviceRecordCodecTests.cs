@@ -250,7 +250,7 @@ public class DeviceRecordCodecTests
     [InlineData(3_600_000ul, DeviceRecordLayout.A)]
     [InlineData(ulong.MaxValue, DeviceRecordLayout.A)]
     [InlineData(8ul, DeviceRecordLayout.B)]
-    public void Layout_IsToldByTheWordAtTwentyFour(ulong word, DeviceRecordLayout layout)
+    public void Layout_IsReportedByTheWordAtTwentyFour(ulong word, DeviceRecordLayout layout)
     {
         // In layout B the word is the type; its msgid, at 0, is 9 here: a type for those who look there.
         var bytes = Lay(DeviceRecordLayout.A, ("type", 9), ("timeout_time", word));

@@ -9,8 +9,8 @@ namespace ClusterRas.Simulator.Tests;
 /// <summary>Each oracle of words, answers and acks is shown what it must report.</summary>
 public sealed class AnswerOracleTests
 {
-    internal static readonly Words OfB = WordsOf(B, C);
-    internal static readonly Words OfA = WordsOf(A, C);
+    internal static readonly EventReport OfB = ReportOf(B, C);
+    internal static readonly EventReport OfA = ReportOf(A, C);
 
     [Theory]
     [InlineData("from a different cluster or recovery", 1UL, false)]
@@ -22,11 +22,11 @@ public sealed class AnswerOracleTests
         bool isReported
     )
     {
-        var trace = Founded().Take(B, new Input.Woke()).Raise(OfB);
+        var trace = Bootstrapped().Take(B, new Input.Woke()).Raise(OfB);
         var answer = new Message.Answering(OfB.Id, null, Verdict.Recorded, 0, new Term(1), trace.Now);
         var reason = trace
             .Hear(B, C, new Message.Relayed(A, B, 1, 0, answer))
-            .Decide(B, new Effect.Note(new Fact.FrameDropped(default, droppedAs)))
+            .Decide(B, new Effect.Note(new DiagnosticEvent.FrameDropped(default, droppedAs)))
             .Hear(B, C, new Message.Relayed(A, B, sequence, 0, answer))
             .Take(B, new Input.Woke())
             .Judge(new HeldBack(new RelayedCopies()));
@@ -35,14 +35,14 @@ public sealed class AnswerOracleTests
     }
 
     [Fact]
-    public void ExactRelease_WordNeverCaughtThere_IsReported() =>
-        Founded().Release(OfB, 2).Judge(new ExactRelease()).ShouldNotBeNull().ShouldContain("never caught there");
+    public void ExactRelease_ReportNeverCaughtThere_IsReported() =>
+        Bootstrapped().Release(OfB, 2).Judge(new ExactRelease()).ShouldNotBeNull().ShouldContain("never caught there");
 
     [Fact]
-    public void ExactRelease_WordOfAnotherBoot_IsReported() =>
-        Founded()
+    public void ExactRelease_ReportOfAnotherBoot_IsReported() =>
+        Bootstrapped()
             .Raise(OfB)
-            .Start(B, tag: 8)
+            .Start(B, bootCounter: 8)
             .Release(OfB, 2)
             .Judge(new ExactRelease())
             .ShouldNotBeNull()
@@ -51,7 +51,7 @@ public sealed class AnswerOracleTests
     [Fact]
     public void ExactRelease_AnotherDescriptor_IsReported()
     {
-        var trace = Founded().Raise(OfB);
+        var trace = Bootstrapped().Raise(OfB);
         var release = new Effect.Release(
             OfB.Id,
             new DeviceRef(1, 2),
@@ -66,7 +66,7 @@ public sealed class AnswerOracleTests
     [Fact]
     public void ExactRelease_AckUnderANumberThatIsTaken_IsReported()
     {
-        var trace = Founded().Raise(OfB);
+        var trace = Bootstrapped().Raise(OfB);
         var other = RecordOf(OfB) with { Kind = EventKind.KernelReboot };
         trace
             .Add(new Sighting.AckWritten(trace.At, B, trace.Now, OfB.Id, other, ReleaseOutcome.Acked))
@@ -76,31 +76,31 @@ public sealed class AnswerOracleTests
     }
 
     [Fact]
-    public void ExactRelease_KernelFreedByWordNotCommitted_IsReported()
+    public void ExactRelease_KernelFreedByReportNotCommitted_IsReported()
     {
-        var trace = Founded().Raise(OfB);
+        var trace = Bootstrapped().Raise(OfB);
         trace
-            .Add(new Sighting.Freed(trace.At, C, LifeOf(C), EventKind.Panic, B, LifeOf(C)))
+            .Add(new Sighting.Freed(trace.At, C, BootOf(C), EventKind.Panic, B, BootOf(C)))
             .Judge(new ExactRelease())
             .ShouldBe("#2 goes on from Panic by #1, but no such word of #1 is committed");
     }
 
     [Fact]
-    public void ExactRelease_KernelFreedByCommittedWord_IsFine()
+    public void ExactRelease_KernelFreedByCommittedReport_IsFine()
     {
-        var trace = Founded().Raise(OfB).Agree(Entry(2, Opened(OfB, C)));
+        var trace = Bootstrapped().Raise(OfB).Agree(Entry(2, Opened(OfB, C)));
         trace
-            .Add(new Sighting.Freed(trace.At, C, LifeOf(C), EventKind.Panic, B, LifeOf(C)))
+            .Add(new Sighting.Freed(trace.At, C, BootOf(C), EventKind.Panic, B, BootOf(C)))
             .Judge(new ExactRelease())
             .ShouldBeNull();
     }
 
     [Fact]
-    public void ExactRelease_KernelFreedByRepeatedAckOfItsLastLife_IsTheKernelsOwn()
+    public void ExactRelease_KernelFreedByRepeatedAckOfItsLastBoot_IsTheKernelsOwn()
     {
-        var trace = Founded();
+        var trace = Bootstrapped();
         trace
-            .Add(new Sighting.Freed(trace.At, C, LifeOf(C, 8), EventKind.Panic, B, LifeOf(C, 7)))
+            .Add(new Sighting.Freed(trace.At, C, BootOf(C, 8), EventKind.Panic, B, BootOf(C, 7)))
             .Judge(new ExactRelease())
             .ShouldBeNull();
     }
@@ -108,20 +108,20 @@ public sealed class AnswerOracleTests
     [Fact]
     public void ExactRelease_PanicFreedByAnswerToTheRebootBefore_IsTheKernelsOwn()
     {
-        var reboot = WordsOf(B, C, EventKind.KernelReboot);
-        var trace = Founded().Raise(reboot).Agree(Entry(2, Opened(reboot, C)));
+        var reboot = ReportOf(B, C, EventKind.KernelReboot);
+        var trace = Bootstrapped().Raise(reboot).Agree(Entry(2, Opened(reboot, C)));
         trace
-            .Add(new Sighting.Freed(trace.At, C, LifeOf(C), EventKind.Panic, B, LifeOf(C)))
+            .Add(new Sighting.Freed(trace.At, C, BootOf(C), EventKind.Panic, B, BootOf(C)))
             .Judge(new ExactRelease())
             .ShouldBeNull();
     }
 
     [Fact]
-    public void OneAnswer_WordBeyondFullIncident_IsFine() =>
+    public void OneAnswer_ReportBeyondFullIncident_IsFine() =>
         Full(Incident.EvidenceMax).Release(OfA, 2).Judge(new OneAnswer()).ShouldBeNull();
 
     [Fact]
-    public void OneAnswer_WordThatWouldStillBeStored_IsReported() =>
+    public void OneAnswer_ReportThatWouldStillBeStored_IsReported() =>
         Full(Incident.EvidenceMax - 1)
             .Release(OfA, 2)
             .Judge(new OneAnswer())
@@ -203,8 +203,8 @@ public sealed class AnswerOracleTests
     }
 
     [Fact]
-    public void PromptCommit_WordNotCommittedInQuietTimes_IsReported() =>
-        Founded()
+    public void PromptCommit_ReportNotCommittedInQuietTimes_IsReported() =>
+        Bootstrapped()
             .Raise(OfB)
             .After(3.6)
             .Take(A, new Input.Woke())
@@ -214,13 +214,13 @@ public sealed class AnswerOracleTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void PromptCommit_LocalWordThatIsNeverCommitted_IsFineOnlyIfAFullOutboxHasShedIt(bool isShed)
+    public void PromptCommit_LocalReportThatIsNeverCommitted_IsFineOnlyIfAFullOutboxHasShedIt(bool isShed)
     {
-        var word = WordsOf(B, B, EventKind.OutOfMemory);
-        var trace = Founded().Raise(word);
+        var report = ReportOf(B, B, EventKind.OutOfMemory);
+        var trace = Bootstrapped().Raise(report);
         if (isShed)
         {
-            trace.Decide(B, new Effect.Note(new Fact.OutboxShed(word.Id)));
+            trace.Decide(B, new Effect.Note(new DiagnosticEvent.OutboxShed(report.Id)));
         }
 
         (trace.After(3.6).Take(A, new Input.Woke()).Judge(new PromptCommit()) is null).ShouldBe(isShed);
@@ -230,22 +230,32 @@ public sealed class AnswerOracleTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void PromptCommit_WordAnsweredAsNobodys_IsFineOnlyIfItsVictimLeftTheMap(bool hasLeft)
+    public void PromptCommit_ReportAnsweredAsNobodys_IsFineOnlyIfItsVictimLeftTheTopology(bool hasLeft)
     {
         var left = new FormerNode(C, "gone");
-        var map = Simulator.World.MapEdit.Of(Three.Topology, C, hasLeft ? MapAct.Remove : MapAct.Move, new Prng(1))!;
-        var change = new EntryPayload.MapChanged(
+        var topology = Simulator.World.TopologyEdit.Of(
+            Three.Topology,
+            C,
+            hasLeft ? TopologyEditKind.Remove : TopologyEditKind.Move,
+            new Prng(1)
+        )!;
+        var change = new EntryPayload.TopologyChanged(
             1,
             default,
-            TopologyFile.Write(map),
+            TopologyFile.Write(topology),
             hasLeft ? [left] : [],
-            new Warrant("anna", "", 0)
+            new AuditDetails("anna", "", 0)
         );
-        var told = new Fact.ReleaseDone(OfB.Id, Verdict.UnknownVictim, ReleaseOutcome.Overtaken, LeftMs: 5000);
-        var late = Founded()
+        var reported = new DiagnosticEvent.ReleaseDone(
+            OfB.Id,
+            Verdict.UnknownVictim,
+            ReleaseOutcome.Overtaken,
+            LeftMs: 5000
+        );
+        var late = Bootstrapped()
             .Commit(A, Entry(2, change))
             .Raise(OfB)
-            .Decide(B, new Effect.Note(told))
+            .Decide(B, new Effect.Note(reported))
             .After(3.6)
             .Take(A, new Input.Woke())
             .Judge(new PromptCommit());
@@ -253,7 +263,7 @@ public sealed class AnswerOracleTests
     }
 
     [Fact]
-    public void PromptCommit_WordNotAnsweredByAckBy_IsReported() =>
+    public void PromptCommit_ReportNotAnsweredByAckBy_IsReported() =>
         Opening()
             .After(9)
             .Take(A, new Input.Woke())
@@ -261,9 +271,9 @@ public sealed class AnswerOracleTests
             .ShouldBe($"{OfB.Id} was raised at 20 s and not answered by AckBy");
 
     [Fact]
-    public void PromptCommit_WordLateInRoughTimes_IsFine()
+    public void PromptCommit_ReportLateInRoughTimes_IsFine()
     {
-        var trace = Founded();
+        var trace = Bootstrapped();
         var cut = new Fault.Cut(trace.At, TimeSpan.FromSeconds(1), NodeSet.One(B), NodeSet.All(3), 3, false, false);
         trace
             .Add(new Sighting.FaultBegan(trace.At, default, cut))
@@ -275,24 +285,24 @@ public sealed class AnswerOracleTests
     }
 
     [Fact]
-    public void EveryWordEnds_WordLost_IsReported() =>
-        Founded()
+    public void EveryReportEnds_ReportLost_IsReported() =>
+        Bootstrapped()
             .Raise(OfB)
             .Do(B, new Effect.WindowOver(OfB.Id))
             .Settle(A, B, C)
-            .Judge(new EveryWordEnds())
+            .Judge(new EveryReportEnds())
             .ShouldBe($"{OfB.Id}, caught at 20 s, is not in the committed log");
 
     [Fact]
-    public void EveryWordEnds_NobodyToldTheWaiter_IsReported() =>
+    public void EveryReportEnds_NobodyToldTheWaiter_IsReported() =>
         Opening()
             .Settle(A, B, C)
-            .Judge(new EveryWordEnds())
+            .Judge(new EveryReportEnds())
             .ShouldNotBeNull()
             .ShouldContain("neither let go nor told that its window is over");
 
     [Fact]
-    public void EveryWordEnds_OvertakenAndCommittedAsSuch_IsFine() =>
+    public void EveryReportEnds_OvertakenAndCommittedAsSuch_IsFine() =>
         Opening()
             .Agree(
                 Entry(
@@ -307,7 +317,7 @@ public sealed class AnswerOracleTests
                 )
             )
             .Settle(A, B, C)
-            .Judge(new EveryWordEnds())
+            .Judge(new EveryReportEnds())
             .ShouldBeNull();
 
     // The log says nothing about a word whose incident is kept no more.
@@ -316,7 +326,7 @@ public sealed class AnswerOracleTests
     [InlineData(1, false, true)]
     [InlineData(2, true, false)]
     [InlineData(3, true, true)]
-    public void EveryWordEnds_OvertakenWhileItsIncidentIsForgotten_IsFineUnlessItIsShownAgain(
+    public void EveryReportEnds_OvertakenWhileItsIncidentIsForgotten_IsFineUnlessItIsShownAgain(
         int copies,
         bool isOlderThanItsProcess,
         bool isReported
@@ -333,7 +343,7 @@ public sealed class AnswerOracleTests
         trace.Decide(A, new Effect.Persist(default, new DiskWrite(null, null, [], kept, [], [])));
         trace.Decide(
             B,
-            new Effect.Note(new Fact.ReleaseDone(OfB.Id, Verdict.Recorded, ReleaseOutcome.Overtaken, 1_000))
+            new Effect.Note(new DiagnosticEvent.ReleaseDone(OfB.Id, Verdict.Recorded, ReleaseOutcome.Overtaken, 1_000))
         );
         for (; copies > 0; copies--)
         {
@@ -341,53 +351,56 @@ public sealed class AnswerOracleTests
         }
 
         (
-            trace.Settle(A, B, C).Judge(new EveryWordEnds())?.Contains("neither let go", StringComparison.Ordinal)
+            trace.Settle(A, B, C).Judge(new EveryReportEnds())?.Contains("neither let go", StringComparison.Ordinal)
             ?? false
         ).ShouldBe(isReported);
     }
 
     [Fact]
-    public void EveryWordEnds_OutboxNotEmpty_IsReported() =>
-        Founded()
+    public void EveryReportEnds_OutboxNotEmpty_IsReported() =>
+        Bootstrapped()
             .Store(B, DiskWrite.Nothing with { OutboxPut = [new StoredReport(new Report(OfB, default, null), null)] })
             .Settle(A, B, C)
-            .Judge(new EveryWordEnds())
+            .Judge(new EveryReportEnds())
             .ShouldBe($"{OfB.Id} is still in the outbox of #1");
 
     [Fact]
-    public void EveryWordEnds_IncidentOpenAfterTheNextBoot_IsReported() =>
+    public void EveryReportEnds_IncidentOpenAfterTheNextBoot_IsReported() =>
         Opening()
             .Release(OfB, 2)
-            .Start(C, tag: 8)
+            .Start(C, bootCounter: 8)
             .Settle(A, B, C)
-            .Judge(new EveryWordEnds())
+            .Judge(new EveryReportEnds())
             .ShouldBe("incident 2 is open, but #2 is back with tag 8 after 7");
 
     [Fact]
-    public void EveryWordEnds_NextBootIsRegistered_IsFine() =>
+    public void EveryReportEnds_NextBootIsRegistered_IsFine() =>
         Opening()
             .Release(OfB, 2)
-            .Start(C, tag: 8)
-            .Agree(Entry(3, new EntryPayload.Joined(C, LifeOf(C, 8), DiskOf(C))))
+            .Start(C, bootCounter: 8)
+            .Agree(Entry(3, new EntryPayload.Joined(C, BootOf(C, 8), DiskOf(C))))
             .Settle(A, B, C)
-            .Judge(new EveryWordEnds())
+            .Judge(new EveryReportEnds())
             .ShouldBeNull();
 
     /// <summary>B has said that C panics, and the cluster has opened incident 2.</summary>
     internal static Trace Opening(params HandlerDeclaration[] handlers) =>
-        Founded().Raise(OfB).Agree(Entry(2, Opened(OfB, C, handlers)));
+        Bootstrapped().Raise(OfB).Agree(Entry(2, Opened(OfB, C, handlers)));
 
     private static EntryPayload.Answered Answered(Verdict verdict) =>
         new(new IncidentId(new LogIndex(2)), verdict, 0, []);
 
     /// <summary>An incident with so many words, none of them A's.</summary>
-    private static Trace Full(int wordCount)
+    private static Trace Full(int reportCount)
     {
         var trace = Opening();
-        for (var word = 2; word <= wordCount; word++)
+        for (var report = 2; report <= reportCount; report++)
         {
-            var words = WordsOf(B, C, msgid: (ulong)word);
-            var entry = Entry(word + 1, new EntryPayload.Reported(new IncidentId(new LogIndex(2)), words, 0, null));
+            var eventReport = ReportOf(B, C, msgid: (ulong)report);
+            var entry = Entry(
+                report + 1,
+                new EntryPayload.Reported(new IncidentId(new LogIndex(2)), eventReport, 0, null)
+            );
             trace.Decide(A, new Effect.Persist(default, DiskWrite.Nothing with { Append = [entry] }));
         }
 

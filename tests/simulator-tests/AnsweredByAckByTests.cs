@@ -8,12 +8,12 @@ namespace ClusterRas.Simulator.Tests;
 /// <summary>What a master owes to those who wait, and by when (S7).</summary>
 public sealed class AnsweredByAckByTests
 {
-    private static readonly Words OfB = WordsOf(B, C);
+    private static readonly EventReport OfB = ReportOf(B, C);
 
     [Fact]
-    public void CommittedWordHeldBack_IsReported() =>
+    public void CommittedReportHeldBack_IsReported() =>
         Mastered()
-            .Take(A, Said(windowEnds: 30))
+            .Take(A, Reported(windowEnds: 30))
             .Agree(Entry(3, Opened(OfB, C)))
             .After(9)
             .Runs(A)
@@ -28,14 +28,14 @@ public sealed class AnsweredByAckByTests
     [InlineData(61, false, false)]
     public void CopyHeldOnItsWay_RaisesOnlyAWindowThatMayBeForgotten(double afterSeconds, bool isAnswered, bool isFine)
     {
-        var trace = Mastered().Take(A, Said(windowEnds: 82)).Agree(Entry(3, Opened(OfB, C))).After(afterSeconds);
+        var trace = Mastered().Take(A, Reported(windowEnds: 82)).Agree(Entry(3, Opened(OfB, C))).After(afterSeconds);
         if (isAnswered)
         {
-            trace.Decide(A, new Effect.Note(new Fact.AnswerSent(OfB.Id, null, Verdict.Recorded)));
+            trace.Decide(A, new Effect.Note(new DiagnosticEvent.AnswerSent(OfB.Id, null, Verdict.Recorded)));
         }
 
         trace
-            .Take(A, Said(windowEnds: 120))
+            .Take(A, Reported(windowEnds: 120))
             .After(5)
             .Runs(A)
             .Judge(new AnsweredByAckBy(new RelayedCopies()))
@@ -50,7 +50,7 @@ public sealed class AnsweredByAckByTests
     [InlineData(false)]
     public void MasterHeardOfItAMinuteBefore_OwesOnlyWhatTheLogHadNot(bool hadIt)
     {
-        var trace = Founded().Take(A, Said(windowEnds: 30));
+        var trace = Bootstrapped().Take(A, Reported(windowEnds: 30));
         if (hadIt)
         {
             trace.Agree(Entry(2, Opened(OfB, C)));
@@ -68,18 +68,18 @@ public sealed class AnsweredByAckByTests
 
     /// <summary>B's word as it comes in elsewhere.</summary>
     /// <param name="windowEnds">In seconds since the world began.</param>
-    private static Input.Arrived Said(long windowEnds) =>
+    private static Input.Arrived Reported(long windowEnds) =>
         new(
             new LinkId(B, new Die(0), TransportKind.Grpc),
             new Frame(1, 0, 0, new Message.Reporting(new Report(OfB, default, new Instant(windowEnds * 1_000_000_000))))
         );
 
-    private static Trace Mastered() => Lead(Founded(), 2);
+    private static Trace Mastered() => Lead(Bootstrapped(), 2);
 
     /// <summary>A becomes master, and is ready with its no-op.</summary>
     private static Trace Lead(Trace trace, long noOp) =>
         trace
-            .Decide(A, new Effect.Note(new Fact.RoleChanged(RaftRole.Leader, new Term(1))))
+            .Decide(A, new Effect.Note(new DiagnosticEvent.RoleChanged(RaftRole.Leader, new Term(1))))
             .Send(A, B, new Message.AppendEntries(new Term(1), DiskOf(A), default, default, default, 1, []))
             .Agree(Entry(noOp, new EntryPayload.NoOp()));
 }

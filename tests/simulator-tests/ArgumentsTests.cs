@@ -4,14 +4,14 @@ public sealed class ArgumentsTests
 {
     [Fact]
     public void Arguments_Nothing_Sweeps() =>
-        Parse("").ShouldBe(new Arguments(null, null, 3000, null, false) { KindLivesMin = 30 });
+        Parse("").ShouldBe(new Arguments(null, null, 3000, null, false) { KindRunsMin = 30 });
 
     [Theory]
     [InlineData("--count 3000")]
     [InlineData("--with pause")]
     [InlineData("--coverage")]
     [InlineData("--succession")]
-    public void Arguments_ThatSayWhichLives_GetNoOthers(string line) => Parse(line)!.KindLivesMin.ShouldBe(0);
+    public void Arguments_ThatSayWhichRuns_GetNoOthers(string line) => Parse(line)!.KindRunsMin.ShouldBe(0);
 
     [Fact]
     public void Arguments_Everything_IsTaken() =>
@@ -25,7 +25,7 @@ public sealed class ArgumentsTests
                 {
                     DieCount = 1,
                     CoreCount = 3,
-                    KindLivesMin = 30,
+                    KindRunsMin = 30,
                 }
             );
 
@@ -51,7 +51,7 @@ public sealed class ArgumentsTests
     {
         var least = Parse("--for 1s --at-least 2").ShouldNotBeNull().CountMin;
         var order = SweepOrder.Of(1, 9, 3) with { For = TimeSpan.Zero, CoreCount = 1, CountMin = least };
-        Sweep.Play(order, static _ => { }).LifeCount.ShouldBe(2);
+        Sweep.Play(order, static _ => { }).RunCount.ShouldBe(2);
     }
 
     [Theory]

@@ -40,22 +40,22 @@ public sealed class BoundedTests
     [InlineData(3 * Many, "#1 sends more than 2000 frames over #2/die0/grpc within a second")]
     public void Answers_ToABacklogOfBothRails_MayGoOverOne_OncePerFrameAndRail(int more, string? reason)
     {
-        var judges = new Judges(Trace.Three, new Bounded(new ProtocolOptions()));
+        var oracles = new OracleSet(Trace.Three, new Bounded(new ProtocolOptions()));
         var frame = new Frame(0, 0, 0, new Message.TimeoutNow(new Term(1), default));
         for (var at = 0; at < 2 * Many; at++)
         {
             var arrived = new Input.Arrived(There with { Die = new Die(at % 2) }, frame);
-            judges.See(new Sighting.Took(TimeSpan.FromSeconds(1), Here, new Instant(1), arrived, Instant.Never));
+            oracles.See(new Sighting.Took(TimeSpan.FromSeconds(1), Here, new Instant(1), arrived, Instant.Never));
         }
 
         for (var at = 0; at < (2 * Many) + more; at++)
         {
             var send = new Effect.Send(There, frame);
-            judges.See(new Sighting.Decided(TimeSpan.FromSeconds(1), Here, new Instant(1), send));
+            oracles.See(new Sighting.Decided(TimeSpan.FromSeconds(1), Here, new Instant(1), send));
         }
 
-        judges.Violation?.Reason.ShouldBe(reason);
-        (judges.Violation is null).ShouldBe(reason is null);
+        oracles.Violation?.Reason.ShouldBe(reason);
+        (oracles.Violation is null).ShouldBe(reason is null);
     }
 
     // Life 852000000000476: 725 open words, two rails to the master that came up, and then another master.
@@ -64,17 +64,17 @@ public sealed class BoundedTests
     [InlineData(2, 0, 5_001, 5_000)]
     [InlineData(0, 0, 5_000, 4_000)]
     [InlineData(2, 1, 5_000, 3_000)]
-    public void Words_MayBeSaidOutOfTurn_OnceForANewMasterAndForEachNewLinkToIt(
+    public void Reports_MayBeSaidOutOfTurn_OnceForANewMasterAndForEachNewLinkToIt(
         int linked,
         int afterSeconds,
         int count,
         int? passed
     )
     {
-        var report = new Report(Trace.WordsOf(Here, Trace.A), default, null);
+        var report = new Report(Trace.ReportOf(Here, Trace.A), default, null);
         var trace = new Trace()
-            .Decide(Here, new Effect.Note(new Fact.MasterChanged(There.Peer, new Term(2))))
-            .Decide(Here, new Effect.Note(new Fact.LinkUp(There with { Peer = new NodeId(linked) })))
+            .Decide(Here, new Effect.Note(new DiagnosticEvent.MasterChanged(There.Peer, new Term(2))))
+            .Decide(Here, new Effect.Note(new DiagnosticEvent.LinkUp(There with { Peer = new NodeId(linked) })))
             .After(afterSeconds);
         for (var at = 0; at < count; at++)
         {
@@ -90,14 +90,14 @@ public sealed class BoundedTests
     [InlineData(0, 3_000)]
     [InlineData(1_500, 3_001)]
     [InlineData(3_002, 3_001)]
-    public void Word_ThatIsRaised_MayGoOnceMoreOnlyToAMessenger(int relayedCount, int most)
+    public void Report_ThatIsRaised_MayGoOnceMoreOnlyToAMessenger(int relayedCount, int most)
     {
-        var words = Trace.WordsOf(Here, Trace.A);
-        Message said = new Message.Reporting(new Report(words, default, null));
-        var trace = new Trace().Decide(Here, new Effect.Note(new Fact.WordRaised(words, null)));
+        var report = Trace.ReportOf(Here, Trace.A);
+        Message message = new Message.Reporting(new Report(report, default, null));
+        var trace = new Trace().Decide(Here, new Effect.Note(new DiagnosticEvent.ReportRaised(report, null)));
         for (var at = 0; at <= most; at++)
         {
-            var frame = new Frame(0, 0, 0, at < relayedCount ? Relayed(Here) with { Inner = said } : said);
+            var frame = new Frame(0, 0, 0, at < relayedCount ? Relayed(Here) with { Inner = message } : message);
             trace.Decide(Here, new Effect.Send(There, frame));
         }
 
@@ -114,7 +114,7 @@ public sealed class BoundedTests
     {
         var write = DiskWrite.Nothing with { Append = [.. Noops(2, 101)] };
         var trace = Trace
-            .Founded()
+            .Bootstrapped()
             .After(1)
             .Decide(Here, new Effect.Persist(new Ticket(99), write))
             .After(afterSeconds);
@@ -133,7 +133,7 @@ public sealed class BoundedTests
     [InlineData(12, "#1 takes in 7 entries that wait for its disk")]
     public void Entries_ThatWaitForTheDisk_HaveALimit(long upTo, string? reason)
     {
-        var trace = Trace.Founded().Store(Here, Noops(2, 5));
+        var trace = Trace.Bootstrapped().Store(Here, Noops(2, 5));
         trace.Decide(Here, new Effect.Persist(new Ticket(99), DiskWrite.Nothing with { Append = [.. Noops(6, upTo)] }));
         trace.Judge(new Bounded(new ProtocolOptions { UnpersistedMax = 4 })).ShouldBe(reason);
     }
@@ -154,19 +154,19 @@ public sealed class BoundedTests
 
     private static string? Judge(Message message, int count, bool comesEachTime = true)
     {
-        var judges = new Judges(Trace.Three, new Bounded(new ProtocolOptions()));
+        var oracles = new OracleSet(Trace.Three, new Bounded(new ProtocolOptions()));
         for (var at = 0; at < count; at++)
         {
             if (message is Message.Relayed relayed && relayed.Origin != Here && comesEachTime)
             {
                 var arrived = new Input.Arrived(There with { Peer = relayed.Origin }, new Frame(0, 0, 0, relayed));
-                judges.See(new Sighting.Took(TimeSpan.FromSeconds(1), Here, new Instant(1), arrived, Instant.Never));
+                oracles.See(new Sighting.Took(TimeSpan.FromSeconds(1), Here, new Instant(1), arrived, Instant.Never));
             }
 
             var send = new Effect.Send(There, new Frame(0, 0, 0, message));
-            judges.See(new Sighting.Decided(TimeSpan.FromSeconds(1), Here, new Instant(1), send));
+            oracles.See(new Sighting.Decided(TimeSpan.FromSeconds(1), Here, new Instant(1), send));
         }
 
-        return judges.Violation?.Reason;
+        return oracles.Violation?.Reason;
     }
 }

@@ -16,7 +16,7 @@ public sealed class CalmTests
     public void Calm_NoFault_Holds() => Holds(Five).ShouldBeTrue();
 
     [Fact]
-    public void Calm_BeforeTheClusterIsFounded_DoesNotHold() =>
+    public void Calm_BeforeTheClusterIsBootstrapped_DoesNotHold() =>
         Calm.Holds([], Five, Witness, TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(5.5)).ShouldBeFalse();
 
     [Fact]
@@ -123,7 +123,7 @@ public sealed class CalmTests
             var struck = fault switch
             {
                 // Of all changes of a map this one alone takes a node away.
-                Fault.Apply apply => apply with { Node = Witness, Act = MapAct.Remove },
+                Fault.Apply apply => apply with { Node = Witness, Act = TopologyEditKind.Remove },
                 Fault.OfNode ofNode => ofNode with { Node = Witness },
                 _ => fault,
             };
@@ -146,7 +146,7 @@ public sealed class CalmTests
             .ShouldBeFalse();
 
     [Fact]
-    public void Calm_LostDisk_CostsTheSeatForGood() => Holds(Five, Flip(0), Flip(1), Flip(2)).ShouldBeFalse();
+    public void Calm_LostDisk_CostsTheVoteForGood() => Holds(Five, Flip(0), Flip(1), Flip(2)).ShouldBeFalse();
 
     [Fact]
     public void Calm_LostDisksOfAMinority_Holds() => Holds(Five, Flip(0), Flip(1)).ShouldBeTrue();

@@ -29,7 +29,7 @@ public sealed class ConsensusOracleTests
     [Fact]
     public void OneMasterPerTerm_TwoLeadersOfOneTerm_IsReported()
     {
-        var trace = Founded().Store(A, State(2, A)).Store(B, State(2, A));
+        var trace = Bootstrapped().Store(A, State(2, A)).Store(B, State(2, A));
         trace.Send(A, B, Beat(A, 2)).Judge(new OneMasterPerTerm()).ShouldBeNull();
         trace.Send(B, A, Beat(B, 2)).Judge(new OneMasterPerTerm()).ShouldBe("#0 and #1 both act as master in term 2");
     }
@@ -37,7 +37,7 @@ public sealed class ConsensusOracleTests
     [Fact]
     public void OneMasterPerTerm_AlarmOfAnotherMaster_IsReported()
     {
-        var trace = Founded().Store(A, State(2, A)).Send(A, B, Beat(A, 2));
+        var trace = Bootstrapped().Store(A, State(2, A)).Send(A, B, Beat(A, 2));
         var alarm = new Effect.Alarm(
             new IncidentId(new LogIndex(2)),
             C,
@@ -49,7 +49,7 @@ public sealed class ConsensusOracleTests
 
     [Fact]
     public void OneMasterPerTerm_TermNotOnDisk_IsReported() =>
-        Founded()
+        Bootstrapped()
             .Store(A, State(1, null))
             .Send(A, B, Beat(A, 2))
             .Judge(new OneMasterPerTerm())
@@ -57,7 +57,7 @@ public sealed class ConsensusOracleTests
 
     [Fact]
     public void OneMasterPerTerm_VoteNotOnDisk_IsReported() =>
-        Founded()
+        Bootstrapped()
             .Store(B, State(2, null))
             .Send(B, A, new Message.RequestVoteReply(new Term(2), DiskOf(B), true))
             .Judge(new OneMasterPerTerm())
@@ -65,7 +65,7 @@ public sealed class ConsensusOracleTests
 
     [Fact]
     public void OneMasterPerTerm_AnswerInATermNotOnDisk_IsReported() =>
-        Founded()
+        Bootstrapped()
             .Store(B, State(1, null))
             .Send(B, A, new Message.AppendEntriesReply(new Term(2), DiskOf(B), true, new LogIndex(1), 1))
             .Judge(new OneMasterPerTerm())
@@ -75,7 +75,7 @@ public sealed class ConsensusOracleTests
     public void OneMasterPerTerm_VoteOfAnEmptyDisk_IsReported()
     {
         var empty = DiskWrite.Nothing with { HardState = new HardState(default, new Term(2), new Voter(A, DiskOf(A))) };
-        Founded()
+        Bootstrapped()
             .Store(B, empty)
             .Send(B, A, new Message.RequestVoteReply(new Term(2), DiskOf(B), true))
             .Judge(new OneMasterPerTerm())
@@ -84,7 +84,7 @@ public sealed class ConsensusOracleTests
 
     [Fact]
     public void OneMasterPerTerm_TwoVotesInOneTerm_IsReported() =>
-        Founded()
+        Bootstrapped()
             .Store(B, State(2, A))
             .Send(B, A, new Message.RequestVoteReply(new Term(2), DiskOf(B), true))
             .Send(B, C, new Message.RequestVoteReply(new Term(2), DiskOf(B), true))
@@ -93,7 +93,7 @@ public sealed class ConsensusOracleTests
 
     [Fact]
     public void OneMasterPerTerm_RelayedVote_CountsForItsOrigin() =>
-        Founded()
+        Bootstrapped()
             .Store(B, State(2, A))
             .Send(B, A, new Message.RequestVoteReply(new Term(2), DiskOf(B), true))
             .Send(B, A, new Message.Relayed(B, C, 1, 1, new Message.RequestVoteReply(new Term(2), DiskOf(B), true)))
@@ -102,7 +102,7 @@ public sealed class ConsensusOracleTests
 
     [Fact]
     public void OneMasterPerTerm_TermGoesBackOverRestart_IsReported() =>
-        Founded()
+        Bootstrapped()
             .Store(A, State(3, null))
             .Add(new Simulator.Sighting.Stopped(TimeSpan.FromSeconds(21), A, "crash"))
             .Start(A)
@@ -112,7 +112,7 @@ public sealed class ConsensusOracleTests
 
     [Fact]
     public void OneMasterPerTerm_VoteChanges_IsReported() =>
-        Founded()
+        Bootstrapped()
             .Store(A, State(3, B))
             .Store(A, State(3, C))
             .Judge(new OneMasterPerTerm())
@@ -122,7 +122,7 @@ public sealed class ConsensusOracleTests
     public void DurableAnswers_CommitOnOneDisk_IsReported()
     {
         var entry = Entry(2, new EntryPayload.NoOp());
-        var trace = Founded().Store(A, entry).Commit(A, entry);
+        var trace = Bootstrapped().Store(A, entry).Commit(A, entry);
         trace.Judge(new DurableAnswers()).ShouldNotBeNull().ShouldContain("only the disks of [#0] hold it");
     }
 
@@ -131,7 +131,7 @@ public sealed class ConsensusOracleTests
     [InlineData(2, false)]
     public void DurableAnswers_AnotherEntryOnDisk_IsReported(long term, bool isReported)
     {
-        var trace = Founded().Store(B, Entry(2, new EntryPayload.NoOp(), term));
+        var trace = Bootstrapped().Store(B, Entry(2, new EntryPayload.NoOp(), term));
         var entry = Entry(2, new EntryPayload.NoOp(), 2);
         trace.Store(A, entry).Store(C, entry).Commit(A, entry).Send(A, B, Beat(A, 2));
         var reason = trace
@@ -144,7 +144,7 @@ public sealed class ConsensusOracleTests
     public void DurableAnswers_CommitOnMajority_IsFine()
     {
         var entry = Entry(2, new EntryPayload.NoOp());
-        Founded().Store(A, entry).Store(C, entry).Commit(A, entry).Judge(new DurableAnswers()).ShouldBeNull();
+        Bootstrapped().Store(A, entry).Store(C, entry).Commit(A, entry).Judge(new DurableAnswers()).ShouldBeNull();
     }
 
     // The master stood still while a disk that had answered was lost: its seat never votes again, and the others have the entry.
@@ -152,7 +152,7 @@ public sealed class ConsensusOracleTests
     public void DurableAnswers_CommitLearntAfterADiskOfTheMajorityWasLost_IsFine()
     {
         var entry = Entry(2, new EntryPayload.NoOp());
-        Founded()
+        Bootstrapped()
             .Store(A, entry)
             .Store(C, entry)
             .StartOnAnotherDisk(C)
@@ -165,7 +165,7 @@ public sealed class ConsensusOracleTests
     public void DurableAnswers_CommitCountedOnANewDisk_IsReported()
     {
         var entry = Entry(2, new EntryPayload.NoOp());
-        Founded()
+        Bootstrapped()
             .Store(A, entry)
             .StartOnAnotherDisk(C)
             .Store(C, entry)
@@ -179,7 +179,7 @@ public sealed class ConsensusOracleTests
     public void DurableAnswers_SameIndexOfAnotherTerm_DoesNotCount()
     {
         var entry = Entry(2, new EntryPayload.NoOp(), term: 2);
-        Founded()
+        Bootstrapped()
             .Store(A, entry)
             .Store(B, Entry(2, new EntryPayload.NoOp(), term: 1))
             .Commit(A, entry)
@@ -190,7 +190,7 @@ public sealed class ConsensusOracleTests
 
     [Fact]
     public void DurableAnswers_CommittedEntryTruncated_IsReported() =>
-        Founded()
+        Bootstrapped()
             .Agree(Entry(2, new EntryPayload.NoOp()))
             .Store(B, DiskWrite.Nothing with { TruncateFrom = new LogIndex(2) })
             .Judge(new DurableAnswers())
@@ -199,7 +199,7 @@ public sealed class ConsensusOracleTests
 
     [Fact]
     public void DurableAnswers_FollowerAcksWhatItHasNotWritten_IsReported() =>
-        Founded()
+        Bootstrapped()
             .Send(B, A, new Message.AppendEntriesReply(new Term(1), DiskOf(B), true, new LogIndex(2), 1))
             .Judge(new DurableAnswers())
             .ShouldBe("#1 says that it has 2, but its disk ends at 1");
@@ -207,18 +207,18 @@ public sealed class ConsensusOracleTests
     [Fact]
     public void DurableAnswers_AnswerBeforeCommit_IsReported()
     {
-        var words = WordsOf(B, C);
+        var report = ReportOf(B, C);
         var answer = new Message.Answering(
-            words.Id,
+            report.Id,
             new IncidentId(new LogIndex(2)),
             Verdict.Recorded,
             0,
             new Term(1),
             default
         );
-        Founded()
-            .Raise(words)
-            .Store(A, Entry(2, Opened(words, C)))
+        Bootstrapped()
+            .Raise(report)
+            .Store(A, Entry(2, Opened(report, C)))
             .Send(A, B, answer)
             .Judge(new DurableAnswers())
             .ShouldNotBeNull()
@@ -227,30 +227,30 @@ public sealed class ConsensusOracleTests
 
     [Fact]
     public void LogMatching_TwoEntriesAtOnePlace_IsReported() =>
-        Founded()
+        Bootstrapped()
             .Agree(Entry(2, new EntryPayload.NoOp()))
-            .Commit(B, Founding, Entry(2, new EntryPayload.HandlerDropped("page")))
+            .Commit(B, BootstrapEntry, Entry(2, new EntryPayload.HandlerDropped("page")))
             .Judge(new LogMatching())
             .ShouldNotBeNull()
             .ShouldContain("was committed before");
 
     [Fact]
     public void LogMatching_Gap_IsReported() =>
-        Founded()
+        Bootstrapped()
             .Commit(A, Entry(3, new EntryPayload.NoOp()))
             .Judge(new LogMatching())
             .ShouldBe("#0 commits 3 after 1");
 
     [Fact]
     public void LogMatching_CommitIndexBeyondEntries_IsReported() =>
-        Founded()
+        Bootstrapped()
             .Decide(A, new Effect.Committed([Entry(2, new EntryPayload.NoOp())], new LogIndex(3)))
             .Judge(new LogMatching())
             .ShouldBe("#0 commits up to 2 and says 3");
 
     [Fact]
     public void OneViewAtTheEnd_TwoMasters_IsReported() =>
-        Founded()
+        Bootstrapped()
             .Send(A, B, Beat(A, 2))
             .Send(B, A, Beat(B, 3))
             .Settle(A, B, C)
@@ -259,7 +259,7 @@ public sealed class ConsensusOracleTests
 
     [Fact]
     public void OneViewAtTheEnd_HandedOverJustBefore_IsFine() =>
-        Founded()
+        Bootstrapped()
             .Send(A, B, Beat(A, 2))
             .After(0.1)
             .Send(B, A, Beat(B, 3))
@@ -269,9 +269,9 @@ public sealed class ConsensusOracleTests
 
     [Fact]
     public void OneViewAtTheEnd_NodeLeftBehind_IsReported() =>
-        Founded()
-            .Commit(B, Founding)
-            .Commit(C, Founding)
+        Bootstrapped()
+            .Commit(B, BootstrapEntry)
+            .Commit(C, BootstrapEntry)
             .Agree(Entry(2, new EntryPayload.NoOp()))
             .Commit(B, Entry(2, new EntryPayload.NoOp()))
             .After(5)

@@ -7,21 +7,21 @@ namespace ClusterRas.Simulator.Tests;
 /// <summary>The counter counts, and a quiet generator is found out.</summary>
 public sealed class CoverageTests
 {
-    private const int Lives = 10_000;
+    private const int Runs = 10_000;
 
     [Fact]
     public void Coverage_EveryPairOftenEnough_MissesNothing() =>
-        new CoverageTable(Everywhere(CoverageTable.HitsMin), Lives, null).Missed.ShouldBeEmpty();
+        new CoverageTable(Everywhere(CoverageTable.HitsMin), Runs, null).Missed.ShouldBeEmpty();
 
     [Fact]
     public void Coverage_EveryPairOnceTooSeldom_MissesEachPossibleOne() =>
-        new CoverageTable(Everywhere(CoverageTable.HitsMin - 1), Lives, null).Missed.Count.ShouldBe(
+        new CoverageTable(Everywhere(CoverageTable.HitsMin - 1), Runs, null).Missed.Count.ShouldBe(
             FaultKinds.All.Sum(kind => CoverageTable.Phases.Count(phase => ImpossiblePairs.Reason(kind, phase) is null))
         );
 
     [Fact]
-    public void Coverage_FewerLives_AsksForFewerHits() =>
-        new CoverageTable(Everywhere(CoverageTable.HitsMin / 10), Lives / 10, null).Missed.ShouldBeEmpty();
+    public void Coverage_FewerRuns_AsksForFewerHits() =>
+        new CoverageTable(Everywhere(CoverageTable.HitsMin / 10), Runs / 10, null).Missed.ShouldBeEmpty();
 
     [Fact]
     public void Coverage_QuietGenerator_IsNamed()
@@ -29,7 +29,7 @@ public sealed class CoverageTests
         // A generator that has forgotten one kind, and never strikes during an election.
         var order = new SweepOrder(1, 40, seed => Without("crash", MomentName.Electing, FaultPlanner.Draw(seed, 3)));
         var sweep = Sweep.Play(order, static _ => { });
-        var missed = new CoverageTable(sweep.Tally, sweep.LifeCount, 3).Missed;
+        var missed = new CoverageTable(sweep.Tally, sweep.RunCount, 3).Missed;
         missed.ShouldContain("crash x Steady: 0 of 1");
         sweep.Tally.Kinds.ContainsKey("crash").ShouldBeFalse();
         sweep.Tally.Moments.ContainsKey(MomentName.Electing).ShouldBeFalse();
@@ -37,14 +37,14 @@ public sealed class CoverageTests
     }
 
     [Fact]
-    public void Coverage_OneLife_CountsEachFaultThatBegan()
+    public void Coverage_OneRun_CountsEachFaultThatBegan()
     {
         var plan = FaultPlanner.Draw(7, 3);
         var power = new Fault.PowerCut(TimeSpan.FromSeconds(8), new Fabric.NodeId(1), TimeSpan.FromSeconds(5));
         var again = power with { At = TimeSpan.FromSeconds(9) };
-        var life = ClusterLife.Play(plan with { Faults = [power, again] }, null);
-        life.Tally.Kinds.ShouldBe(new Dictionary<string, int> { ["power cut"] = 1 }, "the second found nobody");
-        life.Tally.Of("power cut", Phase.Steady).ShouldBe(1);
+        var run = SimulationRun.Play(plan with { Faults = [power, again] }, null);
+        run.Tally.Kinds.ShouldBe(new Dictionary<string, int> { ["power cut"] = 1 }, "the second found nobody");
+        run.Tally.Of("power cut", Phase.Steady).ShouldBe(1);
     }
 
     [Fact]

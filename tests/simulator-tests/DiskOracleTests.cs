@@ -16,7 +16,7 @@ public sealed class DiskOracleTests
     [InlineData(false)]
     public void Disk_ThatVotesAndKnowsThatItIsLost_IsReported(bool isKnown)
     {
-        var trace = Founded().Agree(Entry(2, OfB));
+        var trace = Bootstrapped().Agree(Entry(2, OfB));
         if (isKnown)
         {
             trace.Commit(B, Entry(2, OfB));
@@ -38,7 +38,7 @@ public sealed class DiskOracleTests
     public void Disk_ThatIsLost_MayVoteOnlyForTheOtherOfTwoWhoDoesNotKnow(bool hasAsked, long upTo, bool isReported)
     {
         Entry[] log = [Entry(2, Changed(GroupCause.Stopped, A, B)), Entry(3, OfB)];
-        var trace = Founded().Agree(log).Commit(B, log);
+        var trace = Bootstrapped().Agree(log).Commit(B, log);
         var (term, last) = (new Term(2), new LogIndex(upTo));
         if (hasAsked)
         {
@@ -57,7 +57,7 @@ public sealed class DiskOracleTests
     {
         Entry[] log = [Entry(2, Changed(GroupCause.Stopped, A, B)), Entry(3, OfB)];
         var (term, last) = (new Term(2), new LogIndex(3));
-        Founded()
+        Bootstrapped()
             .Agree(log)
             .Commit(B, log)
             .Hear(B, C, new Message.PreVote(term, DiskOf(C), last, new Term(1), null))
@@ -69,9 +69,9 @@ public sealed class DiskOracleTests
     }
 
     [Fact]
-    public void Disk_ThatIsLostAndGetsASeatAgain_IsReported()
+    public void Disk_ThatIsLostAndGetsAVoteAgain_IsReported()
     {
-        Founded()
+        Bootstrapped()
             .Agree(Entry(2, OfB))
             .Agree(Entry(3, Changed(GroupCause.DiskLost, A, C)))
             .Store(A, Entry(4, Changed(GroupCause.Seated, A, C, B)))
@@ -105,7 +105,7 @@ public sealed class DiskOracleTests
     [Theory]
     [InlineData(4, false)]
     [InlineData(6, true)]
-    public void Disk_ThatWentBack_MayWaitForAHandoverOfSlowRhythms(int seconds, bool isReported)
+    public void Disk_ThatWentBack_MayWaitForAHandoverOfSlowTimings(int seconds, bool isReported)
     {
         var trace = WentBack();
         for (var answer = 0; answer < seconds; answer++)
@@ -140,11 +140,11 @@ public sealed class DiskOracleTests
     public void Cluster_ThatLetsAnotherIn_IsReported(int theirs)
     {
         var link = new LinkId(B, new Die(0), TransportKind.Grpc);
-        var hello = new Message.Hello(B, LifeOf(B), DiskOf(B), new ClusterId((UInt128)theirs), "", 1, 1, false);
-        var reason = Founded()
+        var hello = new Message.Hello(B, BootOf(B), DiskOf(B), new ClusterId((UInt128)theirs), "", 1, 1, false);
+        var reason = Bootstrapped()
             .Store(A, DiskWrite.Nothing with { HardState = new HardState(new ClusterId(1), new Term(1), null) })
             .Take(A, new Input.Arrived(link, new Frame(1, 0, 0, hello)))
-            .Decide(A, new Effect.Note(new Fact.LinkUp(link)))
+            .Decide(A, new Effect.Note(new DiagnosticEvent.LinkUp(link)))
             .Judge(new Admissions());
         IsReported(reason, "which is of cluster").ShouldBe(theirs == 2);
     }
@@ -153,10 +153,10 @@ public sealed class DiskOracleTests
     [InlineData(5, false)]
     [InlineData(4, true)]
     public void Peer_ThatIsLetInByAHelloToAnotherProcess_IsReported(ulong answers, bool isReported) =>
-        Founded()
-            .Send(A, B, new Message.Hello(A, LifeOf(A), DiskOf(A), new ClusterId(1), "", 5, 0, true))
-            .Hear(A, B, new Message.Hello(B, LifeOf(B), DiskOf(B), new ClusterId(1), "", 9, answers, false))
-            .Decide(A, new Effect.Note(new Fact.LinkUp(new LinkId(B, new Die(0), TransportKind.Grpc))))
+        Bootstrapped()
+            .Send(A, B, new Message.Hello(A, BootOf(A), DiskOf(A), new ClusterId(1), "", 5, 0, true))
+            .Hear(A, B, new Message.Hello(B, BootOf(B), DiskOf(B), new ClusterId(1), "", 9, answers, false))
+            .Decide(A, new Effect.Note(new DiagnosticEvent.LinkUp(new LinkId(B, new Die(0), TransportKind.Grpc))))
             .Reports(new Admissions(), "does not answer its own")
             .ShouldBe(isReported);
 
@@ -165,20 +165,20 @@ public sealed class DiskOracleTests
     [InlineData(false)]
     public void Disk_ThatWasDeclaredLostAndIsLetIn_IsReported(bool isLost)
     {
-        var recovery = new RecoveryMark(1, new Term(1), new LogIndex(1), Seat(A), [Seat(isLost ? B : C)]);
+        var recovery = new RecoveryMark(1, new Term(1), new LogIndex(1), Voter(A), [Voter(isLost ? B : C)]);
         var entry = new EntryPayload.Recovered(
             1,
             new Term(1),
             recovery.Survivor,
             recovery.Lost,
-            new Warrant("", "", 0)
+            new AuditDetails("", "", 0)
         );
         var link = new LinkId(B, new Die(0), TransportKind.Grpc);
-        var hello = new Message.Hello(B, LifeOf(B), DiskOf(B), new ClusterId(1), "", 1, 1, false);
-        var reason = Founded()
+        var hello = new Message.Hello(B, BootOf(B), DiskOf(B), new ClusterId(1), "", 1, 1, false);
+        var reason = Bootstrapped()
             .Agree(Entry(2, entry))
             .Take(A, new Input.Arrived(link, new Frame(1, 0, 0, hello)))
-            .Decide(A, new Effect.Note(new Fact.LinkUp(link)))
+            .Decide(A, new Effect.Note(new DiagnosticEvent.LinkUp(link)))
             .Judge(new Admissions());
         IsReported(reason, "which was declared lost").ShouldBe(isLost);
     }
@@ -188,19 +188,19 @@ public sealed class DiskOracleTests
     [InlineData(false)]
     public void Disk_ThatKnowsItWasDeclaredLostAndStands_IsReported(bool isLost)
     {
-        var recovery = new RecoveryMark(1, new Term(1), new LogIndex(1), Seat(A), [Seat(isLost ? B : C)]);
+        var recovery = new RecoveryMark(1, new Term(1), new LogIndex(1), Voter(A), [Voter(isLost ? B : C)]);
         var link = new LinkId(A, new Die(0), TransportKind.Grpc);
         var state = DiskWrite.Nothing with { HardState = new HardState(new ClusterId(1), new Term(1), null) };
         Message.Hello Hello(NodeId node, ulong nonce, ulong answers) =>
-            new(node, LifeOf(node), DiskOf(node), new ClusterId(1), "", nonce, answers, false)
+            new(node, BootOf(node), DiskOf(node), new ClusterId(1), "", nonce, answers, false)
             {
                 Recoveries = node == A ? [recovery] : [],
             };
-        var reason = Founded()
+        var reason = Bootstrapped()
             .Store(B, state)
             .Send(B, A, Hello(B, 7, 0))
             .Take(B, new Input.Arrived(link, new Frame(1, 0, 0, Hello(A, 8, 7))))
-            .Decide(B, new Effect.Note(new Fact.RoleChanged(RaftRole.PreCandidate, new Term(1))))
+            .Decide(B, new Effect.Note(new DiagnosticEvent.RoleChanged(RaftRole.PreCandidate, new Term(1))))
             .Judge(new Admissions());
         IsReported(reason, "has been told that it was declared lost").ShouldBe(isLost);
     }
@@ -210,7 +210,7 @@ public sealed class DiskOracleTests
     [InlineData(2.0, true)]
     public void Master_WhoseDiskIsStuckAndWhoLeadsOn_IsReported(double seconds, bool isReported) =>
         IsReported(
-                Founded()
+                Bootstrapped()
                     .Decide(A, new Effect.Persist(new Ticket(9), DiskWrite.Nothing with { Append = [Second] }))
                     .Store(B, Second)
                     .Store(C, Second)
@@ -221,7 +221,7 @@ public sealed class DiskOracleTests
             )
             .ShouldBe(isReported);
 
-    private static Voter Seat(NodeId node) => new(node, DiskOf(node));
+    private static Voter Voter(NodeId node) => new(node, DiskOf(node));
 
     private static Entry Second { get; } = Entry(2, new EntryPayload.NoOp());
 
@@ -231,7 +231,7 @@ public sealed class DiskOracleTests
     /// <summary>B had three entries by its own word, and is back with one.</summary>
     private static Trace WentBack()
     {
-        var trace = Founded().Agree(Second, Third).Send(A, B, Beat(3));
+        var trace = Bootstrapped().Agree(Second, Third).Send(A, B, Beat(3));
         return trace.Take(A, Reply(accepted: true, 3)).StartAgain(B).Take(A, Reply(accepted: false, 1));
     }
 

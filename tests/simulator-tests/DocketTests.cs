@@ -11,7 +11,7 @@ public sealed class DocketTests
     [InlineData(100, null)]
     public void Violation_IsTheFirst_HoweverLongItWaited(int waitingMax, int? knownAfter)
     {
-        var docket = new Docket(new Judges(Trace.Three, new DriverRules()), waitingMax);
+        var docket = new Docket(new OracleSet(Trace.Three, new DriverRules()), waitingMax);
         for (var second = 1; second <= 5; second++)
         {
             var at = TimeSpan.FromSeconds(second);

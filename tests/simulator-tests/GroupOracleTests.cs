@@ -8,34 +8,37 @@ namespace ClusterRas.Simulator.Tests;
 /// <summary>What the oracles of the control group must report.</summary>
 public sealed class GroupOracleTests
 {
-    private static readonly Words OfC = WordsOf(A, C);
+    private static readonly EventReport OfC = ReportOf(A, C);
 
-    private static Voter Seat(NodeId node) => new(node, DiskOf(node));
+    private static Voter Voter(NodeId node) => new(node, DiskOf(node));
 
     private static EntryPayload.GroupChanged Without(NodeId node, params NodeId[] left) =>
-        new([.. left.Select(Seat)], Seat(node), GroupCause.Died, new IncidentId(new LogIndex(2)));
+        new([.. left.Select(Voter)], Voter(node), GroupCause.Died, new IncidentId(new LogIndex(2)));
 
     private static EntryPayload.GroupChanged Stopped(NodeId node, params NodeId[] left) =>
-        new([.. left.Select(Seat)], Seat(node), GroupCause.Stopped, null);
+        new([.. left.Select(Voter)], Voter(node), GroupCause.Stopped, null);
 
     /// <summary>Node C was told to die, and that is committed at 2.</summary>
-    private static Trace Told() => Founded().Raise(OfC).Agree(Entry(2, Opened(OfC, C)));
+    private static Trace Reported() => Bootstrapped().Raise(OfC).Agree(Entry(2, Opened(OfC, C)));
 
     [Theory]
     [InlineData(3, 2, "nothing")]
     [InlineData(3, 1, "founds a cluster without #2")]
     [InlineData(6, 2, "hears 3 of 6 nodes")]
-    public void FirstStart_WithoutEnoughOfTheMap_IsReported(int nodes, int heard, string says)
+    public void FirstStart_WithoutEnoughOfTheTopology_IsReported(int nodes, int heard, string says)
     {
         var trace = new Trace().Start(A);
         foreach (var other in new[] { B, C }.Take(heard))
         {
-            trace.Decide(A, new Effect.Note(new Fact.LinkUp(new LinkId(other, new Die(0), TransportKind.Grpc))));
+            trace.Decide(
+                A,
+                new Effect.Note(new DiagnosticEvent.LinkUp(new LinkId(other, new Die(0), TransportKind.Grpc)))
+            );
         }
 
         (
             trace
-                .Store(A, Founding)
+                .Store(A, BootstrapEntry)
                 .Judge(
                     new FirstStart(new ProtocolOptions(), new Hearing(new ProtocolOptions())),
                     new Shape(nodes, 3, 1, false)
@@ -56,14 +59,17 @@ public sealed class GroupOracleTests
                 .Hear(
                     A,
                     other,
-                    new Message.Hello(other, LifeOf(other), DiskOf(other), new ClusterId(cluster), "", 1, 1, false)
+                    new Message.Hello(other, BootOf(other), DiskOf(other), new ClusterId(cluster), "", 1, 1, false)
                 )
-                .Decide(A, new Effect.Note(new Fact.LinkUp(new LinkId(other, new Die(0), TransportKind.Grpc))));
+                .Decide(
+                    A,
+                    new Effect.Note(new DiagnosticEvent.LinkUp(new LinkId(other, new Die(0), TransportKind.Grpc)))
+                );
         }
 
         var options = new ProtocolOptions();
         trace
-            .Store(A, Founding)
+            .Store(A, BootstrapEntry)
             .Reports(new FirstStart(options, new Hearing(options)), "beside a peer that has one")
             .ShouldBe(isReported);
     }
@@ -71,13 +77,13 @@ public sealed class GroupOracleTests
     [Theory]
     [InlineData(0.3, false)]
     [InlineData(3, true)]
-    public void Seat_OfADiskThatIsGone_IsReported_OnceItsMasterMustHaveMissedIt(double afterSeconds, bool isReported)
+    public void Voter_OfADiskThatIsGone_IsReported_OnceItsMasterMustHaveMissedIt(double afterSeconds, bool isReported)
     {
-        var trace = Founded().Agree(Entry(2, Stopped(C, A, B))).After(1);
+        var trace = Bootstrapped().Agree(Entry(2, Stopped(C, A, B))).After(1);
         trace.Add(new Sighting.Stopped(trace.At, C, "crash")).StartOnAnotherDisk(C).After(afterSeconds);
         trace.Store(
             A,
-            Entry(3, new EntryPayload.GroupChanged([Seat(A), Seat(B), Seat(C)], Seat(C), GroupCause.Seated, null))
+            Entry(3, new EntryPayload.GroupChanged([Voter(A), Voter(B), Voter(C)], Voter(C), GroupCause.Seated, null))
         );
         (trace.Judge(new GroupRules(new ProtocolOptions())) ?? "")
             .Contains("no cause", StringComparison.Ordinal)
@@ -85,12 +91,12 @@ public sealed class GroupOracleTests
     }
 
     [Fact]
-    public void Group_ToldVoterRemoved_IsFine() =>
-        Told().Store(A, Entry(3, Without(C, A, B))).Judge(new GroupRules(new ProtocolOptions())).ShouldBeNull();
+    public void Group_ReportedVoterRemoved_IsFine() =>
+        Reported().Store(A, Entry(3, Without(C, A, B))).Judge(new GroupRules(new ProtocolOptions())).ShouldBeNull();
 
     [Fact]
-    public void Group_TwoSeatsAtOnce_IsReported() =>
-        Told()
+    public void Group_TwoVotersAtOnce_IsReported() =>
+        Reported()
             .Store(A, Entry(3, Without(C, A)))
             .Judge(new GroupRules(new ProtocolOptions()))
             .ShouldNotBeNull()
@@ -98,7 +104,7 @@ public sealed class GroupOracleTests
 
     [Fact]
     public void Group_ChangedBeforeTheFirstCommitOfItsTerm_IsReported() =>
-        Told()
+        Reported()
             .Store(A, Entry(3, Without(C, A, B), term: 4))
             .Judge(new GroupRules(new ProtocolOptions()))
             .ShouldNotBeNull()
@@ -106,15 +112,15 @@ public sealed class GroupOracleTests
 
     [Fact]
     public void Group_ChangedWhileAnotherChangeIsOpen_IsReported() =>
-        Told()
+        Reported()
             .Store(A, Entry(3, Without(C, A, B)), Entry(4, Without(B, A)))
             .Judge(new GroupRules(new ProtocolOptions()))
             .ShouldNotBeNull()
             .ShouldContain("while the one at 3 is not committed");
 
     [Fact]
-    public void Group_RemovalWithoutAWord_IsReported() =>
-        Founded()
+    public void Group_RemovalWithoutAReport_IsReported() =>
+        Bootstrapped()
             .Store(A, Entry(2, Without(C, A, B)))
             .Judge(new GroupRules(new ProtocolOptions()))
             .ShouldNotBeNull()
@@ -122,7 +128,7 @@ public sealed class GroupOracleTests
 
     [Fact]
     public void Group_LeftWithoutALiveMajority_IsReported() =>
-        Told()
+        Reported()
             .Add(new Simulator.Sighting.Stopped(TimeSpan.FromSeconds(20), B, "off"))
             .After(2)
             .Store(A, Entry(3, Without(C, A, B)))
@@ -143,13 +149,13 @@ public sealed class GroupOracleTests
             9,
             [removal]
         );
-        Told()
+        Reported()
             .Store(A, removal)
             .Send(A, C, append)
             .Judge(new GroupRules(new ProtocolOptions()))
             .ShouldNotBeNull()
             .ShouldContain("its own removal");
-        Told()
+        Reported()
             .Store(A, removal)
             .Store(B, removal)
             .Commit(A, removal)
@@ -162,8 +168,8 @@ public sealed class GroupOracleTests
     public void Group_CommittedByTheNewerMajority_IsFineAndByFewerIsReported()
     {
         var removal = Entry(3, Without(C, A, B));
-        Told().Store(A, removal).Store(B, removal).Commit(A, removal).Judge(new DurableAnswers()).ShouldBeNull();
-        Told()
+        Reported().Store(A, removal).Store(B, removal).Commit(A, removal).Judge(new DurableAnswers()).ShouldBeNull();
+        Reported()
             .Store(A, removal)
             .Store(C, removal)
             .Commit(A, removal)
@@ -173,25 +179,25 @@ public sealed class GroupOracleTests
     }
 
     [Fact]
-    public void RefusedMap_NodeWithAnotherMapTakesTheLog_IsReported() =>
-        Founded()
-            .StartOnAnotherMap(C, Founding)
+    public void RefusedTopology_NodeWithAnotherTopologyTakesTheLog_IsReported() =>
+        Bootstrapped()
+            .StartOnAnotherTopology(C, BootstrapEntry)
             .Store(C, Entry(2, new EntryPayload.NoOp()))
-            .Judge(new RefusedMap())
+            .Judge(new RefusedTopology())
             .ShouldNotBeNull()
             .ShouldContain("on a map that is not the others'");
 
     [Fact]
-    public void RefusedMap_LastVoterWithAnotherMapLeads_IsFine() =>
-        Founded()
-            .StartOnAnotherMap(C, Founding, Entry(2, Without(A, B, C)), Entry(3, Without(B, C)))
+    public void RefusedTopology_LastVoterWithAnotherTopologyLeads_IsFine() =>
+        Bootstrapped()
+            .StartOnAnotherTopology(C, BootstrapEntry, Entry(2, Without(A, B, C)), Entry(3, Without(B, C)))
             .Store(C, Entry(4, new EntryPayload.NoOp()))
-            .Judge(new RefusedMap())
+            .Judge(new RefusedTopology())
             .ShouldBeNull();
 
     [Fact]
-    public void Stop_SeatTakenWhileAFollowerCouldHaveOne_IsReported() =>
-        Founded()
+    public void Stop_VoterTakenWhileAFollowerCouldHaveOne_IsReported() =>
+        Bootstrapped()
             .After(6)
             .Store(A, Entry(2, Without(C, A, B)))
             .Store(A, Entry(3, Stopped(B, A)))
@@ -200,12 +206,12 @@ public sealed class GroupOracleTests
             .ShouldContain("leaves 1 where #0 #2 could sit");
 
     [Fact]
-    public void Stop_SeatTakenWhereNobodyElseIs_IsFine() =>
-        Founded().After(6).Store(A, Entry(2, Stopped(C, A, B))).Judge(new StoppedVoters()).ShouldBeNull();
+    public void Stop_VoterTakenWhereNobodyElseIs_IsFine() =>
+        Bootstrapped().After(6).Store(A, Entry(2, Stopped(C, A, B))).Judge(new StoppedVoters()).ShouldBeNull();
 
     [Fact]
     public void Disk_CalledLostThatIsTheSameAsEver_IsReported() =>
-        Founded()
+        Bootstrapped()
             .Store(A, Entry(2, new EntryPayload.DiskLost(B, DiskOf(B), DiskOf(B))))
             .Judge(new GroupRules(new ProtocolOptions()))
             .ShouldNotBeNull()

@@ -9,7 +9,7 @@ namespace ClusterRas.Simulator.Tests;
 public sealed class HandlerOracleTests
 {
     private static readonly IncidentId Second = new(new LogIndex(2));
-    private static readonly Words OfC = WordsOf(B, C);
+    private static readonly EventReport OfC = ReportOf(B, C);
 
     [Theory]
     [InlineData(1_000, false)]
@@ -28,7 +28,7 @@ public sealed class HandlerOracleTests
     [InlineData(false, true)]
     public void Call_WithoutAnyTime_IsAQuestionWhereTheVictimIsBack(bool isBack, bool isReported)
     {
-        var trace = Founded().Agree(Entry(2, Opened(OfC, C, Handler("drain"))));
+        var trace = Bootstrapped().Agree(Entry(2, Opened(OfC, C, Handler("drain"))));
         trace = isBack ? trace.Start(C, 8) : trace;
         var reason = trace
             .Send(A, B, new Message.HandlerStart(Call(0, EventKind.Panic), 1, default))
@@ -48,7 +48,7 @@ public sealed class HandlerOracleTests
     public void Call_AboutAnotherVictim_IsReported(int victim, bool isReported)
     {
         var call = Call(1_000, EventKind.Panic) with { Victim = new NodeId(victim) };
-        var reason = Founded()
+        var reason = Bootstrapped()
             .Agree(Entry(2, Opened(OfC, C, Handler("drain"))))
             .Send(A, B, new Message.HandlerStart(call, 1, default))
             .Judge(new HandlerCalls());
@@ -60,7 +60,7 @@ public sealed class HandlerOracleTests
     [InlineData(2_499, true)]
     public void Call_LongerThanItsWitnessWaits_IsReported(int windowMs, bool isReported)
     {
-        var trace = Founded().Agree(Entry(2, Opened(OfC, C, Handler("drain"))));
+        var trace = Bootstrapped().Agree(Entry(2, Opened(OfC, C, Handler("drain"))));
         var report = new Report(OfC, trace.Now, trace.Now + TimeSpan.FromMilliseconds(windowMs));
         var link = new LinkId(B, new Die(0), TransportKind.Grpc);
         var reason = trace
@@ -75,12 +75,12 @@ public sealed class HandlerOracleTests
     [InlineData(true, false)]
     public void Call_LongerThanACopySays_IsReportedUnlessTheCopyWasDropped(bool isDropped, bool isReported)
     {
-        var trace = Founded().Agree(Entry(2, Opened(OfC, C, Handler("drain"))));
+        var trace = Bootstrapped().Agree(Entry(2, Opened(OfC, C, Handler("drain"))));
         var link = new LinkId(B, new Die(0), TransportKind.Grpc);
         Hear(2_400);
         if (isDropped)
         {
-            trace.Decide(A, new Effect.Note(new Fact.FrameDropped(link, "before its hello")));
+            trace.Decide(A, new Effect.Note(new DiagnosticEvent.FrameDropped(link, "before its hello")));
         }
 
         Hear(2_500);
@@ -101,10 +101,10 @@ public sealed class HandlerOracleTests
     [InlineData(false, true)]
     public void Call_BeforeItsVictimIsSilent_IsReported(bool hasFallenSilent, bool isReported)
     {
-        var trace = Founded().Agree(Entry(2, Opened(OfC, C, Handler("drain") with { NeedsSilence = true })));
+        var trace = Bootstrapped().Agree(Entry(2, Opened(OfC, C, Handler("drain") with { NeedsSilence = true })));
         if (hasFallenSilent)
         {
-            trace.Agree(Entry(3, new EntryPayload.FellSilent(Second, LifeOf(C))));
+            trace.Agree(Entry(3, new EntryPayload.FellSilent(Second, BootOf(C))));
         }
 
         var reason = trace
@@ -145,12 +145,12 @@ public sealed class HandlerOracleTests
         bool isReported
     )
     {
-        var word = WordsOf(A, A, EventKind.OutOfMemory) with { WindowMs = 5_000, Waiter = Waiter.StockLocal };
+        var report = ReportOf(A, A, EventKind.OutOfMemory) with { WindowMs = 5_000, Waiter = Waiter.StockLocal };
         var call = new IncidentId(new LogIndex(-1));
-        var trace = Founded().Raise(word);
+        var trace = Bootstrapped().Raise(report);
         foreach (var name in new[] { "drain", "page" })
         {
-            var start = new HandlerCall(call, name, A, word.Kind, word, TimeSpan.FromSeconds(3), default);
+            var start = new HandlerCall(call, name, A, report.Kind, report, TimeSpan.FromSeconds(3), default);
             trace.Do(A, new Effect.StartHandler(start, new Decision(default, trace.Now)));
         }
 
@@ -160,7 +160,14 @@ public sealed class HandlerOracleTests
         }
 
         trace.After(seconds);
-        var release = new Effect.Release(word.Id, null, null, Verdict.Handled, pages, new Decision(default, trace.Now));
+        var release = new Effect.Release(
+            report.Id,
+            null,
+            null,
+            Verdict.Handled,
+            pages,
+            new Decision(default, trace.Now)
+        );
         IsReported(trace.Do(A, release).Judge(new ReclaimsHeardOut()), "#0 lets go").ShouldBe(isReported);
     }
 
@@ -169,10 +176,10 @@ public sealed class HandlerOracleTests
     [InlineData(4.1, true)]
     public void Reclaim_NotLetGoInTime_IsReported(double seconds, bool isReported)
     {
-        var word = WordsOf(A, A, EventKind.OutOfMemory) with { WindowMs = 5_000, Waiter = Waiter.StockLocal };
+        var report = ReportOf(A, A, EventKind.OutOfMemory) with { WindowMs = 5_000, Waiter = Waiter.StockLocal };
         var call = new IncidentId(new LogIndex(-1));
-        var start = new HandlerCall(call, "drain", A, word.Kind, word, TimeSpan.FromSeconds(4), default);
-        var trace = Founded().Raise(word);
+        var start = new HandlerCall(call, "drain", A, report.Kind, report, TimeSpan.FromSeconds(4), default);
+        var trace = Bootstrapped().Raise(report);
         trace.Do(A, new Effect.StartHandler(start, new Decision(default, trace.Now)));
         trace.After(seconds).Take(A, new Input.Woke()).Take(A, new Input.Woke());
         IsReported(trace.Judge(new ReclaimsHeardOut()), "in time before its window ends").ShouldBe(isReported);
@@ -184,8 +191,8 @@ public sealed class HandlerOracleTests
     public void Call_ToANodeThatIsGone_IsReported(double seconds, bool isReported)
     {
         var link = new LinkId(B, new Die(0), TransportKind.Grpc);
-        var presence = new Message.Presence(LifeOf(B), DiskOf(B), 1, ["drain"]);
-        var trace = Founded()
+        var presence = new Message.Presence(BootOf(B), DiskOf(B), 1, ["drain"]);
+        var trace = Bootstrapped()
             .Agree(Entry(2, Opened(OfC, C, Handler("drain"))))
             .Take(A, new Input.Arrived(link, new Frame(1, 0, 0, presence)))
             .After(seconds);
@@ -201,14 +208,14 @@ public sealed class HandlerOracleTests
     public void Handler_ThatWaitedForSilence_IsDueUnlessItsVictimIsHeard(string heard, bool isDue)
     {
         var fence = Handler("fence") with { Required = false, NeedsSilence = true };
-        var trace = Founded()
+        var trace = Bootstrapped()
             .Take(A, new Input.HandlersPresent(["fence"]))
-            .Decide(A, new Effect.Note(new Fact.RoleChanged(RaftRole.Leader, new Term(1))))
+            .Decide(A, new Effect.Note(new DiagnosticEvent.RoleChanged(RaftRole.Leader, new Term(1))))
             .Agree(Entry(2, Opened(OfC, C, Handler("drain"), fence)))
-            .Agree(Entry(3, new EntryPayload.FellSilent(Second, LifeOf(C))));
+            .Agree(Entry(3, new EntryPayload.FellSilent(Second, BootOf(C))));
         if (heard == "the victim through a peer")
         {
-            trace.Hear(A, B, new Message.Relayed(C, A, 1, 0, new Message.LifeReply(1, LifeOf(C))));
+            trace.Hear(A, B, new Message.Relayed(C, A, 1, 0, new Message.LivenessReply(1, BootOf(C))));
         }
         else if (heard != "nobody")
         {
@@ -236,14 +243,14 @@ public sealed class HandlerOracleTests
     public void Handler_IsNotDue_AgainstWhoIsBackWithoutItsAgent(bool isBack, NodeHealth health, bool isDue)
     {
         var fence = Handler("fence") with { Required = false, NeedsSilence = true };
-        var trace = Founded()
+        var trace = Bootstrapped()
             .Take(A, new Input.HandlersPresent(["fence"]))
-            .Decide(A, new Effect.Note(new Fact.RoleChanged(RaftRole.Leader, new Term(1))))
+            .Decide(A, new Effect.Note(new DiagnosticEvent.RoleChanged(RaftRole.Leader, new Term(1))))
             .Agree(Entry(2, Opened(OfC, C, Handler("drain"), fence)));
         var options = new ProtocolOptions();
-        var reason = (isBack ? trace.Start(C, tag: 8) : trace)
-            .Decide(A, new Effect.Note(new Fact.HealthChanged(C, health)))
-            .Agree(Entry(3, new EntryPayload.FellSilent(Second, LifeOf(C))))
+        var reason = (isBack ? trace.Start(C, bootCounter: 8) : trace)
+            .Decide(A, new Effect.Note(new DiagnosticEvent.HealthChanged(C, health)))
+            .Agree(Entry(3, new EntryPayload.FellSilent(Second, BootOf(C))))
             .After(3)
             .Take(A, new Input.Persisted(default))
             .Judge(new StartsWhenDue(options, new Hearing(options)));
@@ -257,7 +264,7 @@ public sealed class HandlerOracleTests
         new(Second, "drain", C, kind, OfC, TimeSpan.FromMilliseconds(deadlineMs), new Term(1));
 
     private static string? Called(int deadlineMs, EventKind kind = EventKind.Panic) =>
-        Founded()
+        Bootstrapped()
             .Agree(Entry(2, Opened(OfC, C, Handler("drain"))))
             .Send(A, B, new Message.HandlerStart(Call(deadlineMs, kind), 1, default))
             .Judge(new HandlerCalls());
@@ -266,14 +273,14 @@ public sealed class HandlerOracleTests
         EventKind kind,
         Verdict verdict,
         ulong result,
-        params (HandlerOutcome Outcome, ulong Result)[] said
+        params (HandlerOutcome Outcome, ulong Result)[] reported
     )
     {
-        var names = said.Select((_, at) => $"handler{at}").ToArray();
+        var names = reported.Select((_, at) => $"handler{at}").ToArray();
         var handlers = names.Select(name => Handler(name) with { Kinds = [kind] });
-        var results = said.Select((one, at) => new HandlerResult(names[at], one.Outcome, one.Result, ""));
-        return Founded()
-            .Agree(Entry(2, Opened(WordsOf(B, C, kind), C, [.. handlers])))
+        var results = reported.Select((one, at) => new HandlerResult(names[at], one.Outcome, one.Result, ""));
+        return Bootstrapped()
+            .Agree(Entry(2, Opened(ReportOf(B, C, kind), C, [.. handlers])))
             .Agree(Entry(3, new EntryPayload.Answered(Second, verdict, result, [.. results])))
             .Judge(new HandlerRules());
     }
@@ -283,7 +290,7 @@ public sealed class HandlerOracleTests
     [InlineData(2.001, true)]
     public void Start_ThatItsMasterHasGivenUp_IsReported(double after, bool isReported)
     {
-        var trace = Founded();
+        var trace = Bootstrapped();
         var start = new Message.HandlerStart(Call(1_000, EventKind.Panic), 1, trace.Now);
         trace.Send(A, B, start).After(after).Decide(B, new Effect.StartHandler(start.Call, default));
         IsReported(trace.Judge(new StartsInTime()), "after its master has given it up").ShouldBe(isReported);
@@ -304,7 +311,7 @@ public sealed class HandlerOracleTests
     )
     {
         var drain = Handler("drain") with { NeedsSilence = true };
-        var trace = Founded()
+        var trace = Bootstrapped()
             .Send(A, B, new Message.AppendEntries(new Term(1), DiskOf(A), default, default, default, 1, []))
             .Take(isHere ? A : B, new Input.HandlersPresent(["drain"]))
             .Agree(Entry(2, Opened(OfC, C, drain) with { Kind = kind }));
@@ -329,7 +336,7 @@ public sealed class HandlerOracleTests
     public void Failure_ForAnEarlierMasterOnly_IsReported(int term, bool isReported)
     {
         var result = new HandlerResult("drain", HandlerOutcome.Failed, 0, "");
-        var trace = Founded()
+        var trace = Bootstrapped()
             .Agree(Entry(2, Opened(OfC, C, Handler("drain"))))
             .Take(B, new Input.HandlerAnswered(Second, result) { Term = new Term(term) })
             .Agree(

@@ -10,10 +10,10 @@ public sealed class HandlerPlaceOracleTests
 {
     private static readonly ProtocolOptions Options = new();
     private static readonly IncidentId Second = new(new LogIndex(2));
-    private static readonly Entry DeathOfC = Entry(2, Opened(WordsOf(B, C), C, Handler("fence", idempotent: true)));
+    private static readonly Entry DeathOfC = Entry(2, Opened(ReportOf(B, C), C, Handler("fence", idempotent: true)));
 
     private static Trace Elect(Trace trace, NodeId node, long term) =>
-        trace.Decide(node, new Effect.Note(new Fact.RoleChanged(RaftRole.Leader, new Term(term))));
+        trace.Decide(node, new Effect.Note(new DiagnosticEvent.RoleChanged(RaftRole.Leader, new Term(term))));
 
     [Theory]
     [InlineData(0.6, 7, 1, true)]
@@ -27,11 +27,11 @@ public sealed class HandlerPlaceOracleTests
         bool isReported
     )
     {
-        var trace = Elect(Founded(), A, 1)
+        var trace = Elect(Bootstrapped(), A, 1)
             .Agree(DeathOfC)
             .Send(A, B, new Message.AppendEntries(new Term(1), DiskOf(A), default, default, default, 7, []))
             .After(pause)
-            .Decide(A, new Effect.Note(new Fact.Paused(TimeSpan.FromSeconds(pause))))
+            .Decide(A, new Effect.Note(new DiagnosticEvent.Paused(TimeSpan.FromSeconds(pause))))
             .Hear(A, B, new Message.AppendEntriesReply(new Term(1), DiskOf(B), true, default, answered));
         var call = StartIn(1).Call with { Deadline = TimeSpan.FromSeconds(deadlineSeconds) };
         trace

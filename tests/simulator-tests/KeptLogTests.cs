@@ -17,7 +17,7 @@ public sealed class KeptLogTests
     [InlineData(2, true, false)]
     public void Log_ThatIsLongerThanItMayBe_IsReported(int entriesMax, bool isReplaced, bool isReported)
     {
-        var trace = Founded().Agree(Second, Third);
+        var trace = Bootstrapped().Agree(Second, Third);
         (isReplaced ? trace.Store(A, DiskWrite.Nothing with { Snapshot = UpTo(Third) }) : trace)
             .Take(A, new Input.Persisted(default))
             .Reports(new ShortLog(new ProtocolOptions { LogEntriesMax = entriesMax }), "keeps 3 committed entries")
@@ -28,7 +28,7 @@ public sealed class KeptLogTests
     [InlineData(2, true)]
     [InlineData(3, false)]
     public void Snapshot_ThatEndsBeforeWhatIsCommitted_IsReported(int last, bool isReported) =>
-        Founded()
+        Bootstrapped()
             .Agree(Second, Third)
             .Decide(A, new Effect.Restored(UpTo(last == 2 ? Second : Third)))
             .Reports(new LogMatching(), "goes back to a snapshot up to 2")
@@ -43,7 +43,7 @@ public sealed class KeptLogTests
             .Start(C)
             .Store(A, DiskWrite.Nothing with { HardState = new HardState(new ClusterId(1), new Term(1), null) })
             .Send(A, C, Beat)
-            .Decide(C, new Effect.Note(new Fact.MasterChanged(new NodeId(followed), new Term(1))))
+            .Decide(C, new Effect.Note(new DiagnosticEvent.MasterChanged(new NodeId(followed), new Term(1))))
             .Reports(new OneMasterPerTerm(), "which has not led it")
             .ShouldBe(isReported);
 
@@ -55,13 +55,13 @@ public sealed class KeptLogTests
         var ask = new Message.RequestVote(
             new Term(isAsked ? 3 : 2),
             DiskOf(B),
-            Founding.Index,
-            Founding.Term,
+            BootstrapEntry.Index,
+            BootstrapEntry.Term,
             null,
             false
         );
         var vote = new HardState(new ClusterId(1), new Term(3), new Voter(B, DiskOf(B)));
-        Founded()
+        Bootstrapped()
             .Send(B, C, ask)
             .Store(C, DiskWrite.Nothing with { HardState = vote })
             .Reports(new ElectionRules(), "which has not asked for it")
@@ -79,14 +79,14 @@ public sealed class KeptLogTests
                 DiskWrite.Nothing with
                 {
                     HardState = new HardState(new ClusterId(cluster), new Term(1), null),
-                    Append = [Founding],
+                    Append = [BootstrapEntry],
                 }
             )
             .Reports(new EmptyDisks(), "belongs to no cluster")
             .ShouldBe(isReported);
 
     private static Message.AppendEntries Beat =>
-        new(new Term(1), DiskOf(A), Founding.Index, Founding.Term, Founding.Index, 1, []);
+        new(new Term(1), DiskOf(A), BootstrapEntry.Index, BootstrapEntry.Term, BootstrapEntry.Index, 1, []);
 
-    private static Snapshot UpTo(Entry last) => new(last.Index, last.Term, [Founding]);
+    private static Snapshot UpTo(Entry last) => new(last.Index, last.Term, [BootstrapEntry]);
 }

@@ -22,7 +22,7 @@ public sealed class LateCopyOracleTests
     [InlineData(RaftRole.Follower, false)]
     [InlineData(RaftRole.Leader, true)]
     public void Start_OfAnEarlierMaster_IsReportedWhereALaterOneObeysIt(RaftRole role, bool isReported) =>
-        Obeys(Greeted().Decide(A, new Effect.Note(new Fact.RoleChanged(role, new Term(3)))), term: 2)
+        Obeys(Greeted().Decide(A, new Effect.Note(new DiagnosticEvent.RoleChanged(role, new Term(3)))), term: 2)
             .Reports(new MeantStarts(), "leads itself in term 3")
             .ShouldBe(isReported);
 
@@ -57,7 +57,9 @@ public sealed class LateCopyOracleTests
     [InlineData(false, true)]
     public void Peer_StaysLetIn_BesideADroppedHelloOfAnotherProcess(bool isDropped, bool isReported)
     {
-        var trace = Founded().Hear(A, B, HelloOf(B, nonce: 2)).Decide(A, new Effect.Note(new Fact.LinkUp(ToB)));
+        var trace = Bootstrapped()
+            .Hear(A, B, HelloOf(B, nonce: 2))
+            .Decide(A, new Effect.Note(new DiagnosticEvent.LinkUp(ToB)));
         var former = new Input.Arrived(ToB, new Frame(0, 0, 0, HelloOf(B, nonce: 1)));
         trace
             .Add(new Sighting.Took(trace.At, A, trace.Now, former, trace.Now) { IsVoid = isDropped })
@@ -76,11 +78,11 @@ public sealed class LateCopyOracleTests
         ulong second,
         bool isReported
     ) =>
-        Founded()
+        Bootstrapped()
             .Hear(A, B, new Message.Relayed(C, A, 7, 0, OfTermThree))
-            .Decide(A, new Effect.Note(new Fact.FrameDropped(ToB, droppedAs)))
+            .Decide(A, new Effect.Note(new DiagnosticEvent.FrameDropped(ToB, droppedAs)))
             .Hear(A, B, new Message.Relayed(C, A, second, 0, OfTermThree))
-            .Raise(WordsOf(A, C))
+            .Raise(ReportOf(A, C))
             .Reports(new LaterTerms(new RelayedCopies()), "has read of term 3")
             .ShouldBe(isReported);
 
@@ -95,7 +97,7 @@ public sealed class LateCopyOracleTests
         var frame = isRelayed
             ? new Frame(1, 0, 0, new Message.Relayed(C, A, 7, 0, beat) { Lineage = new Lineage(lineage) })
             : new Frame(1, 0, 0, beat) { Lineage = new Lineage(lineage) };
-        Founded()
+        Bootstrapped()
             .Take(A, new Input.Arrived(ToB, frame))
             .Send(A, isRelayed ? C : B, new Message.AppendEntriesReply(new Term(1), DiskOf(A), true, default, 1))
             .Reports(new OwnLineage(new RelayedCopies()), "answers AppendEntries of another lineage")
@@ -107,7 +109,7 @@ public sealed class LateCopyOracleTests
     [InlineData(0, false, false)]
     [InlineData(1, false, true)]
     [InlineData(1, true, false)]
-    public void Window_ToldLongerThanItIs_IsReportedUnlessASnapshotHasCome(
+    public void Window_ReportedLongerThanItIs_IsReportedUnlessASnapshotHasCome(
         double foldedAfter,
         bool isRestored,
         bool isReported
@@ -115,27 +117,30 @@ public sealed class LateCopyOracleTests
     {
         Entry[] entries =
         [
-            Entry(2, Opened(WordsOf(A, C), C)),
-            Entry(3, new EntryPayload.Reported(new IncidentId(new LogIndex(2)), WordsOf(B, C), 0, 4_000)),
+            Entry(2, Opened(ReportOf(A, C), C)),
+            Entry(3, new EntryPayload.Reported(new IncidentId(new LogIndex(2)), ReportOf(B, C), 0, 4_000)),
         ];
-        var trace = Founded().Agree(entries);
-        Array.ForEach(entries, entry => trace.Decide(A, new Effect.Note(new Fact.EntryCommitted(entry))));
+        var trace = Bootstrapped().Agree(entries);
+        Array.ForEach(entries, entry => trace.Decide(A, new Effect.Note(new DiagnosticEvent.EntryCommitted(entry))));
         if (isRestored)
         {
-            trace.Decide(A, new Effect.Restored(new Snapshot(new LogIndex(3), new Term(1), [Founding, .. entries])));
+            trace.Decide(
+                A,
+                new Effect.Restored(new Snapshot(new LogIndex(3), new Term(1), [BootstrapEntry, .. entries]))
+            );
         }
 
         trace
             .After(foldedAfter)
             .Tell(A, new LogIndex(3), entries)
-            .Reports(new ToldDeadlines(), "the first of its words' ends at 24")
+            .Reports(new ReportedDeadlines(), "the first of its words' ends at 24")
             .ShouldBe(isReported);
     }
 
     private static Message.Hello HelloOf(NodeId node, ulong nonce) =>
-        new(node, LifeOf(node), DiskOf(node), new ClusterId(1), "", nonce, 0, false);
+        new(node, BootOf(node), DiskOf(node), new ClusterId(1), "", nonce, 0, false);
 
-    private static Trace Greeted() => Founded().Send(A, B, HelloOf(A, OwnNonce));
+    private static Trace Greeted() => Bootstrapped().Send(A, B, HelloOf(A, OwnNonce));
 
     private static Effect.StartHandler StartOf(long term) =>
         new(

@@ -21,7 +21,7 @@ public sealed class LinkAckOracleTests
     public void Ack_OfWhatAnotherProcessHasSent_IsNotLookedAt()
     {
         var trace = Come(1, 2, 4);
-        var hello = new Message.Hello(B, LifeOf(B), DiskOf(B), new ClusterId(1), "", 2, 0, true);
+        var hello = new Message.Hello(B, BootOf(B), DiskOf(B), new ClusterId(1), "", 2, 0, true);
         Arrive(trace, 0, hello);
         Arrive(trace, 4, new Message.LinkAck());
         Acked(trace, 4, 0, null);
@@ -30,7 +30,7 @@ public sealed class LinkAckOracleTests
     [Fact]
     public void Ack_OfAFrameThatWasDropped_IsReported()
     {
-        var trace = Come(1, 2).Decide(A, new Effect.Note(new Fact.FrameDropped(ToB, "before its hello")));
+        var trace = Come(1, 2).Decide(A, new Effect.Note(new DiagnosticEvent.FrameDropped(ToB, "before its hello")));
         Arrive(trace, 3, new Message.LinkAck());
         Acked(trace, 3, 0b11, "acknowledges frame 2");
     }
@@ -40,7 +40,7 @@ public sealed class LinkAckOracleTests
 
     private static Trace Come(params ulong[] numbers)
     {
-        var trace = Founded();
+        var trace = Bootstrapped();
         foreach (var number in numbers)
         {
             Arrive(trace, number, new Message.LinkAck());

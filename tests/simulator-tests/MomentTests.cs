@@ -26,21 +26,21 @@ public sealed class MomentTests
     public void Moment_LastMillisecond_IsOneBeforeTheEnd()
     {
         var stalls = Enumerable.Range(0, 5).Select(id => new Fault.StalledDisk(Armed, new NodeId(id), Seconds(2)));
-        var word = new Fault.Said(Armed + Seconds(0.1), Witness, Witness, EventKind.KernelReboot, 1_000);
-        var seen = Play([Waiting(MomentName.LastMillisecond, null), .. stalls, word]);
-        Began(seen).At.ShouldBe(word.At + Seconds(0.999));
+        var report = new Fault.Said(Armed + Seconds(0.1), Witness, Witness, EventKind.KernelReboot, 1_000);
+        var seen = Play([Waiting(MomentName.LastMillisecond, null), .. stalls, report]);
+        Began(seen).At.ShouldBe(report.At + Seconds(0.999));
         seen.OfType<Sighting.Decided>().ShouldContain(decided => decided.Effect is Effect.WindowOver);
     }
 
     [Theory]
     [InlineData(nameof(MomentName.ReceivedNotCommitted))]
     [InlineData(nameof(MomentName.CommittedNotAcked))]
-    public void Moment_OnTheWayOfAWord_ComesWithIt(string moment)
+    public void Moment_OnTheWayOfAReport_ComesWithIt(string moment)
     {
         var name = Enum.Parse<MomentName>(moment);
-        var word = new Fault.Local(Armed + Seconds(0.1), Witness, EventKind.PowerOff, 5_000);
-        var began = Began(Play(Waiting(name, null), word));
-        (began.At - word.At).ShouldBeInRange(TimeSpan.Zero, Seconds(0.5));
+        var report = new Fault.Local(Armed + Seconds(0.1), Witness, EventKind.PowerOff, 5_000);
+        var began = Began(Play(Waiting(name, null), report));
+        (began.At - report.At).ShouldBeInRange(TimeSpan.Zero, Seconds(0.5));
     }
 
     [Fact]
@@ -88,10 +88,10 @@ public sealed class MomentTests
     public void WallClockJump_ChangesNothingButItsOwnLine()
     {
         var jump = new Fault.WallClockJump(Armed, Witness, TimeSpan.FromHours(-12));
-        var word = new Fault.Local(Armed + Seconds(0.5), Witness, EventKind.PowerOff, 5_000);
-        TranscriptOf(Plan([jump, word]))
+        var report = new Fault.Local(Armed + Seconds(0.5), Witness, EventKind.PowerOff, 5_000);
+        TranscriptOf(Plan([jump, report]))
             .Where(line => !line.Contains("wall clock jump", StringComparison.Ordinal))
-            .ShouldBe(TranscriptOf(Plan([word])));
+            .ShouldBe(TranscriptOf(Plan([report])));
     }
 
     [Fact]
@@ -155,7 +155,7 @@ public sealed class MomentTests
     private static string[] TranscriptOf(FaultPlan plan)
     {
         using var text = new StringWriter(System.Globalization.CultureInfo.InvariantCulture);
-        ClusterLife.Play(plan, new Transcript(text));
+        SimulationRun.Play(plan, new Transcript(text));
         return text.ToString().Split('\n');
     }
 
@@ -164,7 +164,7 @@ public sealed class MomentTests
             Seed: 1,
             new Shape(5, 5, 1, false),
             [.. Enumerable.Range(0, 5).Select(id => TimeSpan.FromMilliseconds(100 * id))],
-            Untagged: default,
+            WithoutCounter: default,
             TimeSpan.FromMicroseconds(100),
             TimeSpan.FromMilliseconds(2),
             TimeSpan.FromMilliseconds(3),

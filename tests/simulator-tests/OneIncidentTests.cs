@@ -11,27 +11,27 @@ namespace ClusterRas.Simulator.Tests;
 public sealed class OneIncidentTests
 {
     [Fact]
-    public void OneIncident_SecondForOneLife_IsReported() =>
+    public void OneIncident_SecondForOneBoot_IsReported() =>
         Opening()
             .Agree(Entry(3, Opened(OfA, C)))
             .Judge(new OneIncident())
-            .ShouldBe($"incidents 2 and 3 are both about the life {LifeOf(C)} of #2");
+            .ShouldBe($"incidents 2 and 3 are both about the life {BootOf(C)} of #2");
 
     [Theory]
     [InlineData(7, true, false)]
     [InlineData(7, false, true)]
     [InlineData(8, true, true)]
-    public void OneIncident_SecondWithTheSameTag_IsReportedUnlessALaterBootHadItWhenTheWordWasSaid(
-        int tagOfBoot,
+    public void OneIncident_SecondWithTheSameBootCounter_IsReportedUnlessALaterBootHadItWhenTheReportWasSaid(
+        int counterOfBoot,
         bool hasBootedBefore,
         bool isReported
     )
     {
-        var later = new Life(new BootId(999), tagOfBoot);
+        var later = new BootIdentity(new BootId(999), counterOfBoot);
         var trace = Opening().After(1);
         (hasBootedBefore ? trace : trace.Raise(OfA)).After(1).Add(new Sighting.Booted(trace.At, C, later)).After(1);
         (hasBootedBefore ? trace.Raise(OfA) : trace)
-            .Agree(Entry(3, Opened(OfA, C) with { Life = new Life(default, OfA.Tag) }))
+            .Agree(Entry(3, Opened(OfA, C) with { Boot = new BootIdentity(default, OfA.BootCounter) }))
             .Reports(new OneIncident(), "incidents 2 and 3 are both about the life")
             .ShouldBe(isReported);
     }
@@ -39,18 +39,18 @@ public sealed class OneIncidentTests
     [Theory]
     [InlineData(true, false)]
     [InlineData(false, true)]
-    public void OneIncident_SecondOnTheNamesakeOfAnUnregisteredLife_IsReportedIfTheWordIsOlderThanThat(
+    public void OneIncident_SecondOnTheNamesakeOfAnUnregisteredBoot_IsReportedIfTheReportIsOlderThanThat(
         bool hasBootedBefore,
         bool isReported
     )
     {
-        var (first, later) = (WordsOf(B, C), new Life(new BootId(999), OfA.Tag));
-        var trace = Founded()
+        var (first, later) = (ReportOf(B, C), new BootIdentity(new BootId(999), OfA.BootCounter));
+        var trace = Bootstrapped()
             .Raise(first)
-            .Agree(Entry(2, Opened(first, C) with { Life = new Life(default, first.Tag) }));
+            .Agree(Entry(2, Opened(first, C) with { Boot = new BootIdentity(default, first.BootCounter) }));
         (hasBootedBefore ? trace : trace.Raise(OfA)).After(1).Add(new Sighting.Booted(trace.At, C, later)).After(1);
         (hasBootedBefore ? trace.Raise(OfA) : trace)
-            .Agree(Entry(3, Opened(OfA, C) with { Life = later }))
+            .Agree(Entry(3, Opened(OfA, C) with { Boot = later }))
             .Reports(new OneIncident(), "incidents 2 and 3 are both about the life")
             .ShouldBe(isReported);
     }
@@ -60,7 +60,7 @@ public sealed class OneIncidentTests
         Opening()
             .Agree(
                 Entry(3, new EntryPayload.Closed(new IncidentId(new LogIndex(2)), CloseReason.Contradicted, "")),
-                Entry(4, Opened(OfA, C) with { Claim = 1 })
+                Entry(4, Opened(OfA, C) with { SurvivedIncidents = 1 })
             )
             .Judge(new OneIncident())
             .ShouldBeNull();
@@ -70,27 +70,27 @@ public sealed class OneIncidentTests
     [InlineData(true)]
     public void OneIncident_DeathPutToADrill_IsReported(bool isPutToIt)
     {
-        var drill = OfB with { Id = OfB.Id with { Door = ReportDoor.Drill } };
+        var drill = OfB with { Id = OfB.Id with { Origin = ReportOrigin.Drill } };
         EntryPayload death = isPutToIt
             ? new EntryPayload.Reported(new IncidentId(new LogIndex(2)), OfA, 0, null)
             : Opened(OfA, C) with
             {
-                Claim = 1,
+                SurvivedIncidents = 1,
             };
-        var reason = Founded().Agree(Entry(2, Opened(drill, C)), Entry(3, death)).Judge(new OneIncident());
+        var reason = Bootstrapped().Agree(Entry(2, Opened(drill, C)), Entry(3, death)).Judge(new OneIncident());
         (reason is not null).ShouldBe(isPutToIt);
     }
 
     [Fact]
-    public void OneIncident_SecondWithoutTagInsideOneWindow_IsReported()
+    public void OneIncident_SecondWithoutBootCounterInsideOneWindow_IsReported()
     {
-        var (first, second) = (OfA with { Tag = 0 }, OfB with { Tag = 0 });
-        var life = new Life(LifeOf(C).Boot, 0);
-        Founded()
+        var (first, second) = (OfA with { BootCounter = 0 }, OfB with { BootCounter = 0 });
+        var boot = new BootIdentity(BootOf(C).Id, 0);
+        Bootstrapped()
             .Raise(first)
             .After(5)
             .Raise(second)
-            .Agree(Entry(2, Opened(first, C) with { Life = life }), Entry(3, Opened(second, C) with { Life = life }))
+            .Agree(Entry(2, Opened(first, C) with { Boot = boot }), Entry(3, Opened(second, C) with { Boot = boot }))
             .Judge(new OneIncident())
             .ShouldNotBeNull()
             .ShouldContain("both about the life");
@@ -99,17 +99,17 @@ public sealed class OneIncidentTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void OneIncident_LateCopyWithoutTag_OpensNoneOverUvb(bool isUvb)
+    public void OneIncident_LateCopyWithoutBootCounter_OpensNoneOverUvb(bool isUvb)
     {
-        var (first, second) = (OfA with { Tag = 0 }, OfB with { Tag = 0 });
-        var life = new Life(LifeOf(C).Boot, 0);
-        var reason = Founded()
+        var (first, second) = (OfA with { BootCounter = 0 }, OfB with { BootCounter = 0 });
+        var boot = new BootIdentity(BootOf(C).Id, 0);
+        var reason = Bootstrapped()
             .Raise(first)
             .After(40)
             .Raise(second)
             .Agree(
-                Entry(2, Opened(first, C) with { Life = life }),
-                Entry(3, Opened(second, C) with { Life = life, Claim = 1 })
+                Entry(2, Opened(first, C) with { Boot = boot }),
+                Entry(3, Opened(second, C) with { Boot = boot, SurvivedIncidents = 1 })
             )
             .Judge(new OneIncident(), Three with { Uvb = isUvb });
         (reason is not null).ShouldBe(isUvb);
@@ -119,7 +119,7 @@ public sealed class OneIncidentTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void OneIncident_NewsPutToAnOutlivedClaim_IsReported(bool hasMasterStartedSince)
+    public void OneIncident_NewsPutToAnOutlivedIncident_IsReported(bool hasMasterStartedSince)
     {
         var second = new IncidentId(new LogIndex(2));
         var trace = Opening().Agree(Entry(3, new EntryPayload.Closed(second, CloseReason.Contradicted, ""))).After(60);
@@ -142,11 +142,11 @@ public sealed class OneIncidentTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void OneIncident_WordPutToASilenceThatWasRefuted_IsReported(bool isRefuted)
+    public void OneIncident_ReportPutToASilenceThatWasRefuted_IsReported(bool isRefuted)
     {
         var id = new IncidentId(new LogIndex(2));
-        var silence = new EntryPayload.Opened(C, LifeOf(C), 0, EventKind.Silent, null, 0, null, []);
-        var trace = Founded().Agree(Entry(2, silence));
+        var silence = new EntryPayload.Opened(C, BootOf(C), 0, EventKind.Silent, null, 0, null, []);
+        var trace = Bootstrapped().Agree(Entry(2, silence));
         if (isRefuted)
         {
             trace.Agree(Entry(3, new EntryPayload.Closed(id, CloseReason.HeardAgain, "")));
@@ -162,21 +162,21 @@ public sealed class OneIncidentTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void OneIncident_WordWithoutATagBesideASilence_IsReportedWhileThatLasts(bool isRefuted)
+    public void OneIncident_ReportWithoutABootCounterBesideASilence_IsReportedWhileThatLasts(bool isRefuted)
     {
-        var word = OfA with { Tag = 0 };
+        var report = OfA with { BootCounter = 0 };
         var refuted = new EntryPayload.Closed(new IncidentId(new LogIndex(2)), CloseReason.HeardAgain, "");
-        Founded()
-            .Agree(Entry(2, new EntryPayload.Opened(C, LifeOf(C), 0, EventKind.Silent, null, 0, null, [])))
+        Bootstrapped()
+            .Agree(Entry(2, new EntryPayload.Opened(C, BootOf(C), 0, EventKind.Silent, null, 0, null, [])))
             .Agree(Entry(3, isRefuted ? refuted : new EntryPayload.NoOp()))
-            .Raise(word)
-            .Agree(Entry(4, Opened(word, C) with { Claim = 1 }))
+            .Raise(report)
+            .Agree(Entry(4, Opened(report, C) with { SurvivedIncidents = 1 }))
             .Reports(new OneIncident(), "incidents 2 and 4 are both about the life")
             .ShouldBe(!isRefuted);
     }
 
     [Fact]
-    public void OneIncident_WordTwiceInTheLog_IsReported() =>
+    public void OneIncident_ReportTwiceInTheLog_IsReported() =>
         Opening()
             .Agree(Entry(3, new EntryPayload.Reported(new IncidentId(new LogIndex(2)), OfB, 0, null)))
             .Judge(new OneIncident())
@@ -184,9 +184,14 @@ public sealed class OneIncidentTests
             .ShouldContain("stands in the log twice");
 
     [Fact]
-    public void OneIncident_WordOfAnotherLife_IsReported() =>
+    public void OneIncident_ReportOfAnotherBoot_IsReported() =>
         Opening()
-            .Agree(Entry(3, new EntryPayload.Reported(new IncidentId(new LogIndex(2)), OfA with { Tag = 8 }, 0, null)))
+            .Agree(
+                Entry(
+                    3,
+                    new EntryPayload.Reported(new IncidentId(new LogIndex(2)), OfA with { BootCounter = 8 }, 0, null)
+                )
+            )
             .Judge(new OneIncident())
             .ShouldNotBeNull()
             .ShouldContain("and entry 3 puts it to the life");
@@ -236,15 +241,15 @@ public sealed class OneIncidentTests
     [InlineData(ReleaseOutcome.Late, false)]
     public void OneIncident_SilenceOfWhoWasLetGo_IsReported(ReleaseOutcome outcome, bool isReported)
     {
-        var word = WordsOf(C, C, EventKind.PowerOff);
-        var reason = Founded()
+        var report = ReportOf(C, C, EventKind.PowerOff);
+        var reason = Bootstrapped()
             .Agree(
-                Entry(2, Opened(word, C)),
+                Entry(2, Opened(report, C)),
                 Entry(
                     3,
-                    new EntryPayload.Released(new IncidentId(new LogIndex(2)), word.Id, Verdict.Recorded, outcome, 0)
+                    new EntryPayload.Released(new IncidentId(new LogIndex(2)), report.Id, Verdict.Recorded, outcome, 0)
                 ),
-                Entry(4, new EntryPayload.Opened(C, LifeOf(C), 0, EventKind.Silent, null, 0, null, []))
+                Entry(4, new EntryPayload.Opened(C, BootOf(C), 0, EventKind.Silent, null, 0, null, []))
             )
             .Judge(new OneIncident());
         (reason == "incident 4 says that #2 is silent, which was let go by incident 2").ShouldBe(isReported, reason);
@@ -255,26 +260,26 @@ public sealed class OneIncidentTests
     [InlineData(2.1, 2, true, true)]
     [InlineData(2.1, 1, false, true)]
     [InlineData(0.5, 2, false, true)]
-    public void OneIncident_SecondAfterAClaimWasClosedForANamesake_IsReported_UnlessANewDiskHadOutlivedIt(
+    public void OneIncident_SecondAfterAnIncidentWasClosedForANamesake_IsReported_UnlessANewDiskHadOutlivedIt(
         double after,
         uint disk,
         bool dies,
         bool isReported
     )
     {
-        var life = LifeOf(C);
-        var word = WordsOf(A, C) with { Tag = life.Tag, VictimBoot = default };
-        var trace = Founded().Raise(word);
+        var boot = BootOf(C);
+        var report = ReportOf(A, C) with { BootCounter = boot.Counter, VictimBoot = default };
+        var trace = Bootstrapped().Raise(report);
         (dies ? trace.Add(new Sighting.Stopped(trace.At, C, "panic")) : trace)
             .Agree(
-                Entry(2, new EntryPayload.Joined(C, new Life(new BootId(77), life.Tag - 1), new DiskId(1))),
-                Entry(3, Opened(word, C) with { Life = life with { Boot = default } })
+                Entry(2, new EntryPayload.Joined(C, new BootIdentity(new BootId(77), boot.Counter - 1), new DiskId(1))),
+                Entry(3, Opened(report, C) with { Boot = boot with { Id = default } })
             )
             .After(after)
             .Agree(
                 Entry(4, new EntryPayload.Closed(new IncidentId(new LogIndex(3)), CloseReason.Rebooted, "")),
-                Entry(5, new EntryPayload.Joined(C, life, new DiskId(disk))),
-                Entry(6, new EntryPayload.Opened(C, life, 1, EventKind.Silent, null, 0, null, []))
+                Entry(5, new EntryPayload.Joined(C, boot, new DiskId(disk))),
+                Entry(6, new EntryPayload.Opened(C, boot, 1, EventKind.Silent, null, 0, null, []))
             )
             .Reports(new OneIncident(), "are both about")
             .ShouldBe(isReported);

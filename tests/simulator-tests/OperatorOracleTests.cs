@@ -8,14 +8,14 @@ namespace ClusterRas.Simulator.Tests;
 /// <summary>What operators order must be refused where it would do harm: each oracle is shown an order that was not.</summary>
 public sealed class OperatorOracleTests
 {
-    private static readonly Warrant Signed = new("operator", "", 1);
+    private static readonly AuditDetails Signed = new("operator", "", 1);
 
     [Theory]
     [InlineData(2, false)]
     [InlineData(1, true)]
     public void Recovery_BesideALivingMajority_IsReported(int offCount, bool isReported)
     {
-        var trace = Founded();
+        var trace = Bootstrapped();
         foreach (var node in new[] { C, B }.Take(offCount))
         {
             trace.Add(new Sighting.Stopped(trace.At, node, "off"));
@@ -27,7 +27,7 @@ public sealed class OperatorOracleTests
     [Fact]
     public void Recovery_InATermThatTheLostOnesMayHaveSeen_IsReported()
     {
-        var trace = Founded();
+        var trace = Bootstrapped();
         trace.Add(new Sighting.Stopped(trace.At, B, "off")).Add(new Sighting.Stopped(trace.At, C, "off"));
         IsReported(Recover(trace, 3), "a survivor has seen term").ShouldBeTrue();
     }
@@ -35,22 +35,22 @@ public sealed class OperatorOracleTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Map_ThatLeavesNoLiveMajority_IsReported(bool isLive)
+    public void Topology_ThatLeavesNoLiveMajority_IsReported(bool isLive)
     {
-        var trace = Founded();
+        var trace = Bootstrapped();
         if (!isLive)
         {
             trace.Add(new Sighting.Stopped(trace.At, B, "off")).After(2);
         }
 
-        IsReported(trace.Store(A, Entry(2, MapWithout(C))).Judge(Maps()), "1 of the 2 voters that stay live")
+        IsReported(trace.Store(A, Entry(2, TopologyWithout(C))).Judge(Topologies()), "1 of the 2 voters that stay live")
             .ShouldBe(!isLive);
     }
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Map_WhileTheGroupChanges_IsReported(bool isOver)
+    public void Topology_WhileTheGroupChanges_IsReported(bool isOver)
     {
         var removal = Entry(
             2,
@@ -61,53 +61,56 @@ public sealed class OperatorOracleTests
                 null
             )
         );
-        var trace = isOver ? Founded().Agree(removal) : Founded().Store(A, removal);
-        IsReported(trace.Store(A, Entry(3, MapWithout(C))).Judge(Maps()), "change of the group at 2 is under way")
+        var trace = isOver ? Bootstrapped().Agree(removal) : Bootstrapped().Store(A, removal);
+        IsReported(
+                trace.Store(A, Entry(3, TopologyWithout(C))).Judge(Topologies()),
+                "change of the group at 2 is under way"
+            )
             .ShouldBe(!isOver);
     }
 
     [Theory]
     [InlineData(1.0, true)]
     [InlineData(2.1, false)]
-    public void Map_WhoLeavesItIsCutOffAtOnce_IsReported(double seconds, bool isReported)
+    public void Topology_WhoLeavesItIsCutOffAtOnce_IsReported(double seconds, bool isReported)
     {
-        var trace = Founded().Agree(Entry(2, MapWithout(C)));
+        var trace = Bootstrapped().Agree(Entry(2, TopologyWithout(C)));
         trace.Decide(A, Taken(B, C)).After(seconds).Decide(A, Taken(B));
-        IsReported(trace.Judge(Maps()), "lets go of #2 at once").ShouldBe(isReported);
+        IsReported(trace.Judge(Topologies()), "lets go of #2 at once").ShouldBe(isReported);
     }
 
     [Theory]
-    [InlineData(NoticeMoment.Opened, true)]
-    [InlineData(NoticeMoment.Closed, false)]
-    public void Notice_CalledOverThatNobodyHasBegun_IsReported(NoticeMoment begun, bool isReported)
+    [InlineData(NotificationMoment.Opened, true)]
+    [InlineData(NotificationMoment.Closed, false)]
+    public void Notification_CalledOverThatNobodyHasBegun_IsReported(NotificationMoment begun, bool isReported)
     {
-        var wish = new EntryPayload.Notified(
+        var proposal = new EntryPayload.Notified(
             new IncidentId(new LogIndex(2)),
             "people",
-            NoticeMoment.Closed,
-            NoticeStage.Started,
+            NotificationMoment.Closed,
+            NotificationStage.Started,
             1,
             A,
             1,
             ""
         );
-        var trace = Founded()
+        var trace = Bootstrapped()
             .Decide(
                 B,
                 new Effect.Persist(
                     default,
                     DiskWrite.Nothing with
                     {
-                        Append = [Entry(3, wish with { Moment = begun })],
+                        Append = [Entry(3, proposal with { Moment = begun })],
                     }
                 )
             )
-            .Take(A, new Input.Asked(1, wish))
+            .Take(A, new Input.Asked(1, proposal))
             .Decide(A, new Effect.Granted(1, "the notification to people has already ended: Sent"));
         IsReported(trace.Judge(new OneSender()), "people is not told that incident 2 is Closed").ShouldBe(isReported);
     }
 
-    private static SoundMaps Maps() => new(new ProtocolOptions());
+    private static SafeTopologyChanges Topologies() => new(new ProtocolOptions());
 
     private static string? Recover(Trace trace, long term) =>
         trace
@@ -125,12 +128,12 @@ public sealed class OperatorOracleTests
                     term
                 )
             )
-            .Judge(new SoundRecovery());
+            .Judge(new SafeRecovery());
 
-    private static EntryPayload.MapChanged MapWithout(NodeId node) =>
+    private static EntryPayload.TopologyChanged TopologyWithout(NodeId node) =>
         new(1, ["before"], "", [new FormerNode(node, "gone")], Signed);
 
-    private static Effect.MapTaken Taken(params NodeId[] linked) =>
+    private static Effect.TopologyTaken Taken(params NodeId[] linked) =>
         new(
             Three.Topology,
             1,

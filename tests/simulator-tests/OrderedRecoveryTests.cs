@@ -8,7 +8,7 @@ namespace ClusterRas.Simulator.Tests;
 /// <summary>A recovers a cluster whose other two voters are gone: each part of the order is not kept once.</summary>
 public sealed class OrderedRecoveryTests
 {
-    private static readonly Warrant Signed = new("operator", "", 1);
+    private static readonly AuditDetails Signed = new("operator", "", 1);
     private static readonly EquatableArray<Voter> Gone = [new Voter(B, DiskOf(B)), new Voter(C, DiskOf(C))];
 
     private static readonly RecoveryOrder Sound = new(
@@ -35,7 +35,7 @@ public sealed class OrderedRecoveryTests
         Reports(
             Sound with
             {
-                Said = [.. Sound.Said, StateOf(B, AnotherDiskOf(B), lastTerm: 2)],
+                Survivors = [.. Sound.Survivors, StateOf(B, AnotherDiskOf(B), lastTerm: 2)],
                 Lost = [C],
             },
             Gone,
@@ -44,10 +44,10 @@ public sealed class OrderedRecoveryTests
 
     [Fact]
     public void Recovery_WhileASurvivorHearsAMaster_IsReported() =>
-        Reports(Sound with { Said = [Sound.Said[0] with { Master = B }] }, Gone, "#0 hears #1 as master");
+        Reports(Sound with { Survivors = [Sound.Survivors[0] with { Master = B }] }, Gone, "#0 hears #1 as master");
 
     [Fact]
-    public void Recovery_ThatLeavesALostSeatItsVote_IsReported() =>
+    public void Recovery_ThatLeavesALostVoteItsVote_IsReported() =>
         Reports(Sound, [Gone[0]], "declares lost [#1], and gone are [#1 #2]");
 
     [Theory]
@@ -56,7 +56,7 @@ public sealed class OrderedRecoveryTests
     [InlineData(false, true, false)]
     public void Recovery_ThatNobodyWaitsFor_IsReportedUnlessItWasWritten(bool isWritten, bool crashes, bool isReported)
     {
-        var trace = Founded().Take(A, new Input.RecoveryOrdered(7, Sound));
+        var trace = Bootstrapped().Take(A, new Input.RecoveryOrdered(7, Sound));
         (isWritten ? trace.Store(A, EntryOf(Gone)) : trace).Take(A, new Input.Withdrawn(7));
         (crashes ? trace.StartAgain(A) : trace)
             .Commit(A, EntryOf(Gone))
@@ -68,7 +68,7 @@ public sealed class OrderedRecoveryTests
         Recovered(order, lost).Reports(new OrderedRecovery(), words).ShouldBeTrue();
 
     private static Trace Recovered(RecoveryOrder order, EquatableArray<Voter> lost) =>
-        Founded().Take(A, new Input.RecoveryOrdered(7, order)).Store(A, EntryOf(lost)).Commit(A, EntryOf(lost));
+        Bootstrapped().Take(A, new Input.RecoveryOrdered(7, order)).Store(A, EntryOf(lost)).Commit(A, EntryOf(lost));
 
     private static Entry EntryOf(EquatableArray<Voter> lost) =>
         Entry(2, new EntryPayload.Recovered(1, new Term(1), new Voter(A, DiskOf(A)), lost, Signed), 1_000_002);
@@ -84,7 +84,7 @@ public sealed class OrderedRecoveryTests
             new Term(lastTerm),
             LastIndex: new LogIndex(1),
             CommitIndex: new LogIndex(1),
-            GroupHistory.VotersOf(Founding)!.Value,
+            GroupHistory.VotersOf(BootstrapEntry)!.Value,
             Master: null,
             Hears: [],
             IsRetired: false

@@ -8,7 +8,7 @@ namespace ClusterRas.Simulator.Tests;
 /// <summary>The oracles that wait for what must come: each is shown a history in which it came, and one in which it did not.</summary>
 public sealed class OwedOracleTests
 {
-    private static readonly Words OfC = WordsOf(B, C);
+    private static readonly EventReport OfC = ReportOf(B, C);
     private static readonly IncidentId Second = new(new LogIndex(2));
     private static readonly IncidentId Third = new(new LogIndex(3));
 
@@ -30,7 +30,7 @@ public sealed class OwedOracleTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Alarm_ThatWasGivenBack_IsAwaitedAnew(bool isRaised)
+    public void Alarm_ThatWasGivenBack_IsAwaitedAgain(bool isRaised)
     {
         var trace = LedByA().Agree(Entry(2, Opened(OfC, C)));
         var late = Alarm(trace);
@@ -63,7 +63,7 @@ public sealed class OwedOracleTests
         var late = Alarm(trace);
         trace
             .Do(A, late)
-            .Decide(A, new Effect.Note(new Fact.RoleChanged(RaftRole.Follower, new Term(2))))
+            .Decide(A, new Effect.Note(new DiagnosticEvent.RoleChanged(RaftRole.Follower, new Term(2))))
             .Take(A, new Input.Returned(late))
             .Take(A, new Input.Persisted(default))
             .Judge(new EveryAlarm())
@@ -75,7 +75,7 @@ public sealed class OwedOracleTests
     [InlineData(false)]
     public void Verdict_OfHandlers_IsAwaitedAtTheEnd(bool isThere)
     {
-        var trace = Founded().Agree(Entry(2, Opened(OfC, C, Handler("drain"))));
+        var trace = Bootstrapped().Agree(Entry(2, Opened(OfC, C, Handler("drain"))));
         if (isThere)
         {
             trace.Agree(Answered(HandlerOutcome.Done));
@@ -89,7 +89,7 @@ public sealed class OwedOracleTests
     [InlineData(false)]
     public void Handler_GivenUpThoughItMayBeStartedTwice_IsReported(bool isIdempotent) =>
         IsReported(
-                Founded()
+                Bootstrapped()
                     .Agree(Entry(2, Opened(OfC, C, Handler("drain", isIdempotent))))
                     .Agree(Answered(HandlerOutcome.Unknown))
                     .Judge(new HandlersHeardOut()),
@@ -102,7 +102,7 @@ public sealed class OwedOracleTests
     [InlineData(false)]
     public void VictimThatRuns_IsNotDeadAtTheEnd(bool isClosed)
     {
-        var trace = Founded().Raise(OfC).Agree(Entry(2, Opened(OfC, C))).After(40);
+        var trace = Bootstrapped().Raise(OfC).Agree(Entry(2, Opened(OfC, C))).After(40);
         if (isClosed)
         {
             trace.Agree(Entry(3, new EntryPayload.Closed(Second, CloseReason.Contradicted, "")));
@@ -117,9 +117,9 @@ public sealed class OwedOracleTests
     [InlineData(ReleaseOutcome.Late, false)]
     public void PowerOff_ThatWasLetGoAndDidNotHappen_IsOverAtTheEnd(ReleaseOutcome outcome, bool isReported)
     {
-        var asked = WordsOf(C, C, EventKind.PowerOff);
+        var asked = ReportOf(C, C, EventKind.PowerOff);
         var answer = new EntryPayload.Released(Second, asked.Id, Verdict.Recorded, outcome, 0);
-        var trace = Founded().Raise(asked).Agree(Entry(2, Opened(asked, C)), Entry(3, answer)).After(120);
+        var trace = Bootstrapped().Raise(asked).Agree(Entry(2, Opened(asked, C)), Entry(3, answer)).After(120);
         IsReported(trace.Settle(A, B, C).Judge(new OutlivedAtTheEnd(new ProtocolOptions())), "it is still dead")
             .ShouldBe(isReported);
     }
@@ -129,11 +129,11 @@ public sealed class OwedOracleTests
     [InlineData(false)]
     public void MachineThatIsOff_IsCalledSilentSoon(bool isCalled)
     {
-        var trace = Founded().Agree(Entry(2, new EntryPayload.Joined(C, LifeOf(C), DiskOf(C)))).Send(A, B, Beat);
+        var trace = Bootstrapped().Agree(Entry(2, new EntryPayload.Joined(C, BootOf(C), DiskOf(C)))).Send(A, B, Beat);
         trace.After(0.5).Send(A, B, Beat).Add(new Sighting.Off(trace.At, C, "power cut"));
         if (isCalled)
         {
-            trace.Agree(Entry(3, new EntryPayload.Opened(C, LifeOf(C), 0, EventKind.Silent, null, 0, null, [])));
+            trace.Agree(Entry(3, new EntryPayload.Opened(C, BootOf(C), 0, EventKind.Silent, null, 0, null, [])));
         }
 
         for (var beats = 0; beats < 7; beats++)
@@ -147,9 +147,9 @@ public sealed class OwedOracleTests
     [Theory]
     [InlineData(3, false)]
     [InlineData(2, true)]
-    public void SeatOfADeadVoter_IsTakenSoon_ButNotOneOfThree(int voters, bool isReported)
+    public void VoteOfADeadVoter_IsTakenSoon_ButNotOneOfThree(int voters, bool isReported)
     {
-        var trace = Founded().Agree(Entry(2, new EntryPayload.Joined(C, LifeOf(C), DiskOf(C)))).Send(A, B, Beat);
+        var trace = Bootstrapped().Agree(Entry(2, new EntryPayload.Joined(C, BootOf(C), DiskOf(C)))).Send(A, B, Beat);
         trace.After(0.5).Send(A, B, Beat).Agree(Entry(3, Opened(OfC, C))).Add(new Sighting.Off(trace.At, C, "panic"));
         if (voters == 2)
         {
@@ -170,13 +170,13 @@ public sealed class OwedOracleTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Wish_ThatIsGranted_IsCommitted(bool isCommitted)
+    public void Proposal_ThatIsGranted_IsCommitted(bool isCommitted)
     {
-        var wish = new EntryPayload.HandlerDeclared(Handler("drain"));
-        var trace = Founded().Take(A, new Input.Asked(7, wish));
+        var proposal = new EntryPayload.HandlerDeclared(Handler("drain"));
+        var trace = Bootstrapped().Take(A, new Input.Asked(7, proposal));
         if (isCommitted)
         {
-            trace.Agree(Entry(2, wish));
+            trace.Agree(Entry(2, proposal));
         }
 
         IsReported(trace.Decide(A, new Effect.Granted(7, "")).Judge(new TrueGrants()), "which is not committed")
@@ -211,7 +211,7 @@ public sealed class OwedOracleTests
     public void Entry_ThatIsCommitted_IsWrittenBefore(bool isWritten)
     {
         var entry = Entry(1, Opened(OfC, C));
-        var trace = Founded();
+        var trace = Bootstrapped();
         if (isWritten)
         {
             trace.Do(A, new Effect.Persist(new Ticket(1), DiskWrite.Nothing with { Append = [entry] }));
@@ -229,8 +229,8 @@ public sealed class OwedOracleTests
     [InlineData(false)]
     public void Snapshot_ThatIsTakenOver_IsWrittenBefore(bool isWritten)
     {
-        var snapshot = new Snapshot(new LogIndex(9), new Term(1), [Founding]);
-        var trace = Founded();
+        var snapshot = new Snapshot(new LogIndex(9), new Term(1), [BootstrapEntry]);
+        var trace = Bootstrapped();
         if (isWritten)
         {
             trace.Do(B, new Effect.Persist(new Ticket(1), DiskWrite.Nothing with { Snapshot = snapshot }));
@@ -243,9 +243,9 @@ public sealed class OwedOracleTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Word_ThatIsTaken_IsWritten(bool isWritten)
+    public void Report_ThatIsTaken_IsWritten(bool isWritten)
     {
-        var trace = Founded().Raise(OfC);
+        var trace = Bootstrapped().Raise(OfC);
         if (isWritten)
         {
             trace.Store(
@@ -257,7 +257,7 @@ public sealed class OwedOracleTests
             );
         }
 
-        IsReported(trace.Take(B, new Input.Persisted(default)).Judge(new WordsAreWritten()), "does not write it down")
+        IsReported(trace.Take(B, new Input.Persisted(default)).Judge(new ReportsAreWritten()), "does not write it down")
             .ShouldBe(!isWritten);
     }
 
@@ -265,7 +265,7 @@ public sealed class OwedOracleTests
         reason?.Contains(words, StringComparison.Ordinal) ?? false;
 
     private static Trace LedByA() =>
-        Founded().Decide(A, new Effect.Note(new Fact.RoleChanged(RaftRole.Leader, new Term(1))));
+        Bootstrapped().Decide(A, new Effect.Note(new DiagnosticEvent.RoleChanged(RaftRole.Leader, new Term(1))));
 
     private static Effect.Alarm Alarm(Trace trace) =>
         new(Second, C, EventKind.Panic, new Decision(new Term(1), trace.Now));

@@ -11,7 +11,7 @@ public sealed class PackedFrameTests
     [InlineData(11)]
     [InlineData(12)]
     [InlineData(13)]
-    public void Frame_SentInSomeLife_IsReadAlikeAsBytesAndWithout(ulong seed)
+    public void Frame_SentInSomeBoot_IsReadAlikeAsBytesAndWithout(ulong seed)
     {
         var (compared, different) = (0, new List<Frame>());
         using var cluster = new Cluster(FaultPlanner.Draw(seed, nodeCount: 5), transcript: null, Compare);

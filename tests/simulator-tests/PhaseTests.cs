@@ -8,10 +8,10 @@ namespace ClusterRas.Simulator.Tests;
 /// <summary>The phases of a cluster, told from made-up sightings.</summary>
 public sealed class PhaseTests
 {
-    private static readonly Words OfC = WordsOf(B, C);
+    private static readonly EventReport OfC = ReportOf(B, C);
 
     [Fact]
-    public void Phase_NothingSeen_IsFounding() => new Trace().PhaseNow().ShouldBe(Phase.Founding);
+    public void Phase_NothingSeen_IsBootstrap() => new Trace().PhaseNow().ShouldBe(Phase.Founding);
 
     [Fact]
     public void Phase_MasterAndNothingElse_IsSteady() => Led().PhaseNow().ShouldBe(Phase.Steady);
@@ -25,22 +25,22 @@ public sealed class PhaseTests
         Led().Send(B, C, VoteOf(2)).Send(B, C, Beat(2)).PhaseNow().ShouldBe(Phase.Steady);
 
     [Fact]
-    public void Phase_WordCaughtAtAFollower_IsOnItsWay() => Led().Raise(OfC).PhaseNow().ShouldBe(Phase.WordOnItsWay);
+    public void Phase_ReportCaughtAtAFollower_IsOnItsWay() => Led().Raise(OfC).PhaseNow().ShouldBe(Phase.WordOnItsWay);
 
     [Fact]
-    public void Phase_WordArrivedAtTheMaster_IsReceivedNotCommitted() =>
+    public void Phase_ReportArrivedAtTheMaster_IsReceivedNotCommitted() =>
         Arrived().PhaseNow().ShouldBe(Phase.ReceivedNotCommitted);
 
     [Fact]
-    public void Phase_MasterThatHadTheWordIsGone_IsOnItsWayAgain() =>
+    public void Phase_MasterThatHadTheReportIsGone_IsOnItsWayAgain() =>
         Arrived().Send(C, B, Beat(2)).PhaseNow().ShouldBe(Phase.WordOnItsWay);
 
     [Fact]
-    public void Phase_WordCommitted_IsNotAcked() =>
+    public void Phase_ReportCommitted_IsNotAcked() =>
         Arrived().Agree(Entry(2, Opened(OfC, C))).PhaseNow().ShouldBe(Phase.CommittedNotAcked);
 
     [Fact]
-    public void Phase_WordReleased_IsSteady() =>
+    public void Phase_ReportReleased_IsSteady() =>
         Arrived().Agree(Entry(2, Opened(OfC, C))).Release(OfC, 2).PhaseNow().ShouldBe(Phase.Steady);
 
     [Fact]
@@ -66,12 +66,12 @@ public sealed class PhaseTests
 
     [Fact]
     public void Phase_NodeStarts_IsRejoiningUntilItFollows() =>
-        Led().Start(C, tag: 8).PhaseNow().ShouldBe(Phase.Rejoining);
+        Led().Start(C, bootCounter: 8).PhaseNow().ShouldBe(Phase.Rejoining);
 
     [Fact]
     public void Phase_NodeFollows_IsSteady() =>
         Led()
-            .Start(C, tag: 8)
+            .Start(C, bootCounter: 8)
             .Send(C, A, new Message.AppendEntriesReply(new Term(1), DiskOf(C), true, new LogIndex(1), 1))
             .PhaseNow()
             .ShouldBe(Phase.Steady);
@@ -89,7 +89,7 @@ public sealed class PhaseTests
             .ShouldBe(Phase.CatchUp);
     }
 
-    private static Trace Led() => Founded().Send(A, B, Beat(1)).Follow();
+    private static Trace Led() => Bootstrapped().Send(A, B, Beat(1)).Follow();
 
     private static Trace Arrived() =>
         Led()

@@ -8,19 +8,19 @@ namespace ClusterRas.Simulator.Tests;
 /// <summary>Lives whose disks are the product's own ledger: it holds what was written, and tells no more than that.</summary>
 public sealed class RealLedgerTests(ITestOutputHelper output)
 {
-    private const int LivesPerRun = 20;
+    private const int RunsPerTest = 20;
     private const ulong Every = 97;
 
     [Fact]
-    public void Seeds_OnRealLedgers_KeepAllPromisesAndFindTheirDisksAsTheyWereWritten()
+    public void Seeds_OnRealLedgers_KeepAllInvariantsAndFindTheirDisksAsTheyWereWritten()
     {
-        output.WriteLine($"{LivesPerRun} lives: the multiples of {Every}");
+        output.WriteLine($"{RunsPerTest} lives: the multiples of {Every}");
         var sweep = Sweep.Play(
-            new SweepOrder(1, LivesPerRun, turn => FaultPlanner.Draw(turn * Every, nodeCount: null)),
+            new SweepOrder(1, RunsPerTest, turn => FaultPlanner.Draw(turn * Every, nodeCount: null)),
             static _ => { }
         );
-        sweep.Broken.Select(life => life.Report(nodeCount: null)).ShouldBeEmpty();
-        sweep.LifeCount.ShouldBe(LivesPerRun);
+        sweep.Broken.Select(run => run.Report(nodeCount: null)).ShouldBeEmpty();
+        sweep.RunCount.ShouldBe(RunsPerTest);
     }
 
     [Fact]
@@ -65,7 +65,7 @@ public sealed class RealLedgerTests(ITestOutputHelper output)
     private static string TranscriptOf(ulong seed)
     {
         using var text = new StringWriter(CultureInfo.InvariantCulture);
-        var life = ClusterLife.Play(seed, nodeCount: 5, new Transcript(text));
-        return text + life.Report(nodeCount: 5);
+        var run = SimulationRun.Play(seed, nodeCount: 5, new Transcript(text));
+        return text + run.Report(nodeCount: 5);
     }
 }

@@ -12,20 +12,20 @@ public sealed class ReplaysTests : IDisposable
     [Fact]
     public void Recordings_ThatAgree_AreExit0()
     {
-        var (code, said) = Run(Record("a", isTrue: true), Record("b", isTrue: true));
+        var (code, text) = Run(Record("a", isTrue: true), Record("b", isTrue: true));
         code.ShouldBe(0);
-        said.ShouldContain("a: 3 steps agree; the recording ends: stopped");
-        said.ShouldContain("b: 3 steps agree");
+        text.ShouldContain("a: 3 steps agree; the recording ends: stopped");
+        text.ShouldContain("b: 3 steps agree");
     }
 
     [Fact]
     public void Recording_ThatDecidesOtherwise_IsExit1AndNamesTheStepTheInputAndBothDigests()
     {
-        var (code, said) = Run(Record("a", isTrue: true), Record("b", isTrue: false));
+        var (code, text) = Run(Record("a", isTrue: true), Record("b", isTrue: false));
         code.ShouldBe(1);
-        said.ShouldContain("b: step 3 decides otherwise, at ");
-        said.ShouldContain("input     Woke");
-        said.ShouldMatch("recorded  [0-9a-f]{16}\n  replayed  [0-9a-f]{16}");
+        text.ShouldContain("b: step 3 decides otherwise, at ");
+        text.ShouldContain("input     Woke");
+        text.ShouldMatch("recorded  [0-9a-f]{16}\n  replayed  [0-9a-f]{16}");
     }
 
     [Fact]
@@ -36,10 +36,10 @@ public sealed class ReplaysTests : IDisposable
         bytes[^3] ^= 1;
         File.WriteAllBytes(path, bytes);
 
-        var (code, said) = Run(path);
+        var (code, text) = Run(path);
 
         code.ShouldBe(2);
-        said.ShouldContain("a: cannot be used: after step 3: it is damaged");
+        text.ShouldContain("a: cannot be used: after step 3: it is damaged");
     }
 
     [Fact]
@@ -54,16 +54,16 @@ public sealed class ReplaysTests : IDisposable
 
     public void Dispose() => Directory.Delete(folder, recursive: true);
 
-    private static (int Code, string Said) Run(params string[] files)
+    private static (int Code, string Reported) Run(params string[] files)
     {
-        using var said = new StringWriter { NewLine = "\n" };
-        return (Replays.Run(files, said), said.ToString());
+        using var text = new StringWriter { NewLine = "\n" };
+        return (Replays.Run(files, text), text.ToString());
     }
 
     private string Record(string name, bool isTrue)
     {
         var start = new RunStart(
-            new NodeIdentity(new NodeId(0), new Life(new BootId(1), 1), Seed: 7),
+            new NodeIdentity(new NodeId(0), new BootIdentity(new BootId(1), 1), Seed: 7),
             new Shape(3, 3, 1, false).Topology,
             new ProtocolOptions(),
             StoredState.Empty(new DiskId(1)),

@@ -15,11 +15,11 @@ public sealed class ScenarioTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void Scenario_ByName_KeepsAllPromises(string name)
+    public void Scenario_ByName_KeepsAllInvariants(string name)
     {
         var plan = ScenarioText.Read(File.ReadAllText(Path.Combine(Folder, name + ".txt")), out var mistakes);
         mistakes.ShouldBeEmpty();
-        ClusterLife.Play(plan!, transcript: null).Violation.ShouldBeNull();
+        SimulationRun.Play(plan!, transcript: null).Violation.ShouldBeNull();
     }
 
     [Fact]
@@ -99,7 +99,7 @@ public sealed class ScenarioTests
     }
 
     [Fact]
-    public void Minimiser_TellsFindingsOfOnePromiseApartByTheirWords()
+    public void Minimiser_TellsFindingsOfOneInvariantApartByTheirReports()
     {
         var finding = Of("#2 does not acknowledge frame 199");
         Of("#0 does not acknowledge frame 7").ShouldBe(finding);
@@ -109,7 +109,7 @@ public sealed class ScenarioTests
     }
 
     [Fact]
-    public void Life_WhoseWorldThrows_IsBrokenLikeAnyOther()
+    public void Run_WhoseWorldThrows_IsBrokenLikeAnyOther()
     {
         var ofThree = FaultPlanner.Draw(1, nodeCount: 3);
         var ofNobody = Enumerable
@@ -117,10 +117,10 @@ public sealed class ScenarioTests
             .SelectMany(seed => FaultPlanner.Draw((ulong)seed, nodeCount: 16).Faults.OfType<Fault.Panic>())
             .First(panic => panic is { Node.Value: > 2, When: null } && panic.At < ofThree.FaultsEnd);
 
-        var life = ClusterLife.Play(ofThree with { Faults = [ofNobody] }, transcript: null);
+        var run = SimulationRun.Play(ofThree with { Faults = [ofNobody] }, transcript: null);
 
-        life.Report(3).ShouldStartWith("seed 1: World broken at ");
-        life.Report(3).ShouldEndWith("again: ./x sim 1 --nodes 3");
+        run.Report(3).ShouldStartWith("seed 1: World broken at ");
+        run.Report(3).ShouldEndWith("again: ./x sim 1 --nodes 3");
     }
 
     [Fact]

@@ -18,16 +18,16 @@ public sealed class SeedTests(ITestOutputHelper output)
     [Theory]
     [InlineData(300, null)]
     [InlineData(1700, 3)]
-    public void Seeds_OfTheFixedSweep_KeepAllPromises(int lifeCount, int? nodeCount)
+    public void Seeds_OfTheFixedSweep_KeepAllInvariants(int runCount, int? nodeCount)
     {
         // ./x test --long runs all of them.
-        lifeCount /= Environment.GetEnvironmentVariable("CLUSTERRAS_SLOW") == "1" ? 1 : 5;
+        runCount /= Environment.GetEnvironmentVariable("CLUSTERRAS_SLOW") == "1" ? 1 : 5;
         const ulong first = 1;
-        output.WriteLine($"{lifeCount} lives from seed {first}");
-        var sweep = Sweep.Play(SweepOrder.Of(first, lifeCount, nodeCount) with { BrokenMax = 5 }, static _ => { });
-        sweep.Broken.Select(life => life.Report(nodeCount)).ShouldBeEmpty();
-        sweep.Tally.Successions.WhyTooSlow.ShouldBeNull();
-        sweep.LifeCount.ShouldBe(lifeCount);
+        output.WriteLine($"{runCount} lives from seed {first}");
+        var sweep = Sweep.Play(SweepOrder.Of(first, runCount, nodeCount) with { BrokenMax = 5 }, static _ => { });
+        sweep.Broken.Select(run => run.Report(nodeCount)).ShouldBeEmpty();
+        sweep.Tally.Failovers.WhyTooSlow.ShouldBeNull();
+        sweep.RunCount.ShouldBe(runCount);
     }
 
     [Theory]
@@ -37,11 +37,11 @@ public sealed class SeedTests(ITestOutputHelper output)
     {
         var order = SweepOrder.Of(first: 1, count: 4, nodeCount: 3, dieCount) with { CoreCount = 1 };
         Enumerable.Range(1, 20).ShouldAllBe(seed => order.Plan((ulong)seed).Shape.DieCount == dieCount);
-        Sweep.Play(order, static _ => { }).LifeCount.ShouldBe(4);
+        Sweep.Play(order, static _ => { }).RunCount.ShouldBe(4);
     }
 
     [Fact]
-    public void Sweep_WithKindsOfFault_PlaysAndCountsOnlyLivesThatHaveThemAll()
+    public void Sweep_WithKindsOfFault_PlaysAndCountsOnlyRunsThatHaveThemAll()
     {
         var order = SweepOrder.Of(first: 1, count: 3, nodeCount: 3) with
         {
@@ -49,21 +49,21 @@ public sealed class SeedTests(ITestOutputHelper output)
         };
         order.WhyEmpty().ShouldBeNull();
         var sweep = Sweep.Play(order, static _ => { });
-        sweep.LifeCount.ShouldBe(3);
+        sweep.RunCount.ShouldBe(3);
         order.With.ShouldAllBe(kind => sweep.Tally.Kinds[kind] >= 3);
     }
 
     [Fact]
-    public void Sweep_ByDefault_GoesOnUntilEachEpisodeHasHadThirtyLives()
+    public void Sweep_ByDefault_GoesOnUntilEachEpisodeHasHadThirtyRuns()
     {
-        var told = Arguments.Parse([])!;
-        var order = new SweepOrder(1, told.Count, told.PlanOf) { KindLivesMin = told.KindLivesMin };
+        var reported = Arguments.Parse([])!;
+        var order = new SweepOrder(1, reported.Count, reported.PlanOf) { KindRunsMin = reported.KindRunsMin };
         var plans = order.Plans().ToArray();
-        var lives = plans.SelectMany(plan => plan.Faults).CountBy(fault => fault.Kind).ToDictionary();
+        var runs = plans.SelectMany(plan => plan.Faults).CountBy(fault => fault.Kind).ToDictionary();
 
         plans.Take(3000).Select(plan => (int)plan.Seed).ShouldBe(Enumerable.Range(1, 3000));
         Episode.Names.ShouldBeUnique();
-        Episode.Names.ShouldAllBe(name => lives["episode: " + name] == 30);
+        Episode.Names.ShouldAllBe(name => runs["episode: " + name] == 30);
     }
 
     [Fact]
@@ -85,11 +85,11 @@ public sealed class SeedTests(ITestOutputHelper output)
             .ShouldMatch("has \"meteor\".*late copies, ");
 
     [Fact]
-    public void Sweep_ThatIsStopped_TellsOfTheLivesThatItBegan()
+    public void Sweep_ThatIsStopped_TellsOfTheRunsThatItBegan()
     {
         using var stop = new CancellationTokenSource();
         var order = SweepOrder.Of(first: 1, count: 9, nodeCount: 3) with { CoreCount = 1, Stop = stop.Token };
-        var lives = order with
+        var runs = order with
         {
             Plan = seed =>
             {
@@ -101,7 +101,7 @@ public sealed class SeedTests(ITestOutputHelper output)
                 return order.Plan(seed);
             },
         };
-        Sweep.Play(lives, static _ => { }).LifeCount.ShouldBe(3);
+        Sweep.Play(runs, static _ => { }).RunCount.ShouldBe(3);
     }
 
     private static string Drawn(string[] names, int lot) => names[new EpisodeLots(names).Draw((ulong)lot)];
@@ -109,7 +109,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     private static string TranscriptOf(ulong seed)
     {
         using var text = new StringWriter(CultureInfo.InvariantCulture);
-        var life = ClusterLife.Play(seed, nodeCount: 3, new Transcript(text));
-        return text + life.Report(nodeCount: 3);
+        var run = SimulationRun.Play(seed, nodeCount: 3, new Transcript(text));
+        return text + run.Report(nodeCount: 3);
     }
 }

@@ -8,7 +8,7 @@ namespace ClusterRas.Simulator.Tests;
 /// <summary>Who may be called silent: a master does so when it may, and when it may not.</summary>
 public sealed class SilenceOracleTests
 {
-    private static readonly Message.Hello HelloOfB = new(B, LifeOf(B), DiskOf(B), new ClusterId(1), "", 2, 0, true);
+    private static readonly Message.Hello HelloOfB = new(B, BootOf(B), DiskOf(B), new ClusterId(1), "", 2, 0, true);
     private static readonly ProtocolOptions Options = new();
     private static readonly LinkId ToSelf = new(A, new Die(0), TransportKind.Grpc);
     private static readonly LinkId ToB = new(B, new Die(0), TransportKind.Grpc);
@@ -32,7 +32,7 @@ public sealed class SilenceOracleTests
     public void Silence_BeforeAllThatCameIsTaken_IsReported(bool isTaken)
     {
         var trace = Missed();
-        var beat = new Frame(1, 0, 0, new Message.Heartbeat(LifeOf(A), []));
+        var beat = new Frame(1, 0, 0, new Message.Heartbeat(BootOf(A), []));
         trace.Decide(A, new Effect.Send(ToSelf, beat));
         if (isTaken)
         {
@@ -50,9 +50,9 @@ public sealed class SilenceOracleTests
     [InlineData(1, 1_500, "nothing of what #0, its master, has heard")]
     public void Evidence_OtherThanWhatWasHeard_IsReported(int first, long agoMs, string? says)
     {
-        LastSight[] sights = [new(new NodeId(first), new Die(0), 1_400, false), new(B, new Die(0), agoMs, false)];
-        var seen = new EntryPayload.SilenceSeen(new IncidentId(new LogIndex(2)), [B], [.. sights]);
-        var reason = Missed().Store(A, Entry(2, SilentC), Entry(3, seen)).Judge(new TrueSights(new Hearing(Options)));
+        LastContact[] contacts = [new(new NodeId(first), new Die(0), 1_400, false), new(B, new Die(0), agoMs, false)];
+        var seen = new EntryPayload.SilenceSeen(new IncidentId(new LogIndex(2)), [B], [.. contacts]);
+        var reason = Missed().Store(A, Entry(2, SilentC), Entry(3, seen)).Judge(new TrueContacts(new Hearing(Options)));
         (says is null ? reason is null : reason?.Contains(says, StringComparison.Ordinal) ?? false).ShouldBeTrue(
             reason
         );
@@ -60,7 +60,7 @@ public sealed class SilenceOracleTests
 
     // Who has stood still reads the last beat of a process, and then that its connection has ended.
     [Fact]
-    public void Silence_ByTheLateWordOfAFormerProcess_IsFine() =>
+    public void Silence_ByTheLateReportOfAFormerProcess_IsFine() =>
         (
             Missed()
                 .Start(B)
@@ -78,14 +78,14 @@ public sealed class SilenceOracleTests
     [InlineData(1.2, true, false)]
     // Without a hello it is a beat of the process before, which the network has held.
     [InlineData(0.3, false, false)]
-    public void Silence_ByTheWordOfWhoHasOnlyJustStarted_IsReported(
+    public void Silence_ByTheReportOfWhoHasOnlyJustStarted_IsReported(
         double startedAgo,
-        bool hasSaidHello,
+        bool hasSentHello,
         bool isReported
     )
     {
         var trace = Missed().Start(B).After(startedAgo);
-        var reason = (hasSaidHello ? trace.Hear(A, B, HelloOfB) : trace)
+        var reason = (hasSentHello ? trace.Hear(A, B, HelloOfB) : trace)
             .Take(A, Beat(ToB, new Heard(C, new Die(0), -1, false)))
             .Store(A, Entry(2, SilentC))
             .Judge(new FalseSilence(Options, new Hearing(Options)));
@@ -100,15 +100,15 @@ public sealed class SilenceOracleTests
     [InlineData(NodeHealth.Degraded, false)]
     public void Health_OfANodeWithARailDown_IsReportedIfItIsUp(NodeHealth health, bool isReported)
     {
-        var trace = Founded().Decide(A, new Effect.Note(new Fact.HealthChanged(B, health)));
-        trace.Take(A, new Input.Woke()).Decide(A, new Effect.Note(new Fact.LinkDown(ToB, LinkLoss.Closed)));
+        var trace = Bootstrapped().Decide(A, new Effect.Note(new DiagnosticEvent.HealthChanged(B, health)));
+        trace.Take(A, new Input.Woke()).Decide(A, new Effect.Note(new DiagnosticEvent.LinkDown(ToB, LinkLoss.Closed)));
         for (var at = 0; at < 20; at++)
         {
             trace.After(0.3).Take(A, new Input.Woke());
         }
 
-        trace.Decide(A, new Effect.Note(new Fact.LinkUp(ToB)));
-        var reason = trace.Judge(new KnownHealth(Options, new OpenRoads(), new Hearing(Options)));
+        trace.Decide(A, new Effect.Note(new DiagnosticEvent.LinkUp(ToB)));
+        var reason = trace.Judge(new KnownHealth(Options, new OpenRoutes(), new Hearing(Options)));
         (reason?.Contains("was down for 6.0 s", StringComparison.Ordinal) ?? false).ShouldBe(isReported, reason);
     }
 
@@ -117,10 +117,13 @@ public sealed class SilenceOracleTests
     [InlineData(false)]
     public void Agent_ThatIsCalledDown_IsReportedWhileARailIsUp(bool isUp)
     {
-        var trace = Founded().Decide(A, new Effect.Note(new Fact.LinkUp(ToB))).Take(A, Beat(ToB)).Take(A, Beat(ToB));
-        (isUp ? trace : trace.Decide(A, new Effect.Note(new Fact.LinkDown(ToB, LinkLoss.Refused))))
-            .Decide(A, new Effect.Note(new Fact.HealthChanged(B, NodeHealth.AgentDown)))
-            .Reports(new KnownHealth(Options, new OpenRoads(), new Hearing(Options)), "hears it on a rail that is up")
+        var trace = Bootstrapped()
+            .Decide(A, new Effect.Note(new DiagnosticEvent.LinkUp(ToB)))
+            .Take(A, Beat(ToB))
+            .Take(A, Beat(ToB));
+        (isUp ? trace : trace.Decide(A, new Effect.Note(new DiagnosticEvent.LinkDown(ToB, LinkLoss.Refused))))
+            .Decide(A, new Effect.Note(new DiagnosticEvent.HealthChanged(B, NodeHealth.AgentDown)))
+            .Reports(new KnownHealth(Options, new OpenRoutes(), new Hearing(Options)), "hears it on a rail that is up")
             .ShouldBe(isUp);
     }
 
@@ -139,17 +142,17 @@ public sealed class SilenceOracleTests
         (hasEvidence ? trace.Agree(Entry(4, seen)) : trace)
             .After(11)
             .Settle(A, B)
-            .Reports(new TrueSights(new Hearing(Options)), "nothing says who had heard it last")
+            .Reports(new TrueContacts(new Hearing(Options)), "nothing says who had heard it last")
             .ShouldBe(!hasEvidence);
     }
 
-    private static EntryPayload.Opened SilentC => new(C, LifeOf(C), 0, EventKind.Silent, null, 0, null, []);
+    private static EntryPayload.Opened SilentC => new(C, BootOf(C), 0, EventKind.Silent, null, 0, null, []);
 
     /// <summary>A is master, and neither it nor B has heard C for longer than the silence time.</summary>
     private static Trace Missed()
     {
         var beat = new Message.AppendEntries(new Term(1), DiskOf(A), default, default, default, 1, []);
-        var trace = Founded().Send(A, B, beat).Take(A, Beat(ToC)).Take(A, Beat(ToC));
+        var trace = Bootstrapped().Send(A, B, beat).Take(A, Beat(ToC)).Take(A, Beat(ToC));
         for (var at = 0; at < 5; at++)
         {
             trace.After(0.3).Take(A, Beat(ToB, new Heard(C, new Die(0), 1_500, false)));
@@ -159,5 +162,5 @@ public sealed class SilenceOracleTests
     }
 
     private static Input.Arrived Beat(LinkId link, params Heard[] vector) =>
-        new(link, new Frame(0, 0, 0, new Message.Heartbeat(LifeOf(link.Peer), [.. vector])));
+        new(link, new Frame(0, 0, 0, new Message.Heartbeat(BootOf(link.Peer), [.. vector])));
 }

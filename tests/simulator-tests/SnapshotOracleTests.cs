@@ -10,30 +10,31 @@ public sealed class SnapshotOracleTests
 {
     private static readonly Entry[] Log =
     [
-        Entry(2, new EntryPayload.Joined(C, LifeOf(C, 7), DiskOf(C))),
-        Entry(3, Opened(WordsOf(A, C), C)),
-        Entry(4, new EntryPayload.Reported(new IncidentId(new LogIndex(3)), WordsOf(B, C), 0, 9_000)),
-        Entry(5, new EntryPayload.Joined(C, LifeOf(C, 8), DiskOf(C))),
+        Entry(2, new EntryPayload.Joined(C, BootOf(C, 7), DiskOf(C))),
+        Entry(3, Opened(ReportOf(A, C), C)),
+        Entry(4, new EntryPayload.Reported(new IncidentId(new LogIndex(3)), ReportOf(B, C), 0, 9_000)),
+        Entry(5, new EntryPayload.Joined(C, BootOf(C, 8), DiskOf(C))),
         Entry(6, new EntryPayload.NoOp()),
     ];
 
     [Fact]
-    public void SnapshotBook_WithoutWhatDoesNotMatter_IsFine() => Judge(2, 3, 4, 5).ShouldBeNull();
+    public void SnapshotState_WithoutWhatDoesNotMatter_IsFine() => Judge(2, 3, 4, 5).ShouldBeNull();
 
     [Fact]
-    public void SnapshotBook_WithoutAWord_IsReported() => Judge(2, 3, 5).ShouldNotBeNull().ShouldContain("incidents: ");
+    public void SnapshotState_WithoutAReport_IsReported() =>
+        Judge(2, 3, 5).ShouldNotBeNull().ShouldContain("incidents: ");
 
     [Fact]
-    public void SnapshotBook_WithoutTheRegistrationThatClosed_IsReported() =>
+    public void SnapshotState_WithoutTheRegistrationThatClosed_IsReported() =>
         Judge(2, 3, 4).ShouldNotBeNull().ShouldContain("lives: ");
 
     [Fact]
-    public void SnapshotBook_OfAnEarlierPlaceThanTheLast_IsHeldAgainstTheLogUpToThere() =>
-        Founded()
+    public void SnapshotState_OfAnEarlierPlaceThanTheLast_IsHeldAgainstTheLogUpToThere() =>
+        Bootstrapped()
             .Agree(Log)
             .Store(A, SnapshotOf(6, 2, 3, 4, 5))
             .Store(B, SnapshotOf(3, 2, 3))
-            .Judge(new SnapshotBook(new ProtocolOptions()))
+            .Judge(new SnapshotMatchesLog(new ProtocolOptions()))
             .ShouldBeNull();
 
     [Theory]
@@ -41,9 +42,9 @@ public sealed class SnapshotOracleTests
     [InlineData(2, false)]
     public void LogMatching_EntryOfAnEarlierTermBehindASnapshot_IsReported(long term, bool isReported)
     {
-        var snapshot = new Snapshot(new LogIndex(2), new Term(2), [Founding]);
+        var snapshot = new Snapshot(new LogIndex(2), new Term(2), [BootstrapEntry]);
         var write = DiskWrite.Nothing with { Snapshot = snapshot };
-        var reason = Founded()
+        var reason = Bootstrapped()
             .Store(B, Entry(2, new EntryPayload.NoOp()), Entry(3, new EntryPayload.NoOp(), term))
             .Store(B, write)
             .Judge(new LogMatching());
@@ -53,30 +54,32 @@ public sealed class SnapshotOracleTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void OldWords_OpenedAnewByWhoHasForgottenThem_AreReported_UnlessTheyWereSaidAgain(bool isSaidAgain)
+    public void OldReports_OpenedAgainByWhoHasForgottenThem_AreReported_UnlessTheyWereSaidAgain(bool isReportedAgain)
     {
-        var fault = WordsOf(C, C, EventKind.MemoryFault);
+        var fault = ReportOf(C, C, EventKind.MemoryFault);
         var heard = new Input.Arrived(
             new LinkId(C, new Die(0), TransportKind.Grpc),
             new Frame(1, 0, 0, new Message.Reporting(new Report(fault, default, null)))
         );
-        var trace = Founded().Take(B, heard).Agree(Entry(2, Opened(fault, C)), Entry(3, new EntryPayload.NoOp()));
+        var trace = Bootstrapped().Take(B, heard).Agree(Entry(2, Opened(fault, C)), Entry(3, new EntryPayload.NoOp()));
         trace
             .After(5)
             .Decide(B, new Effect.Restored(SnapshotOf(3).Snapshot!))
             .Store(B, SnapshotOf(3))
-            .Decide(B, new Effect.Note(new Fact.RoleChanged(RaftRole.Leader, new Term(2))));
-        if (isSaidAgain)
+            .Decide(B, new Effect.Note(new DiagnosticEvent.RoleChanged(RaftRole.Leader, new Term(2))));
+        if (isReportedAgain)
         {
             trace.Take(B, heard);
         }
 
-        var reason = trace.Store(B, Entry(4, Opened(fault, C), term: 2)).Judge(new OldWords());
-        (reason?.Contains("whose incident it has forgotten", StringComparison.Ordinal) ?? false).ShouldBe(!isSaidAgain);
+        var reason = trace.Store(B, Entry(4, Opened(fault, C), term: 2)).Judge(new OldReports());
+        (reason?.Contains("whose incident it has forgotten", StringComparison.Ordinal) ?? false).ShouldBe(
+            !isReportedAgain
+        );
     }
 
     private static string? Judge(params long[] kept) =>
-        Founded().Agree(Log).Store(A, SnapshotOf(6, kept)).Judge(new SnapshotBook(new ProtocolOptions()));
+        Bootstrapped().Agree(Log).Store(A, SnapshotOf(6, kept)).Judge(new SnapshotMatchesLog(new ProtocolOptions()));
 
     private static DiskWrite SnapshotOf(long last, params long[] kept) =>
         DiskWrite.Nothing with
@@ -84,7 +87,7 @@ public sealed class SnapshotOracleTests
             Snapshot = new Snapshot(
                 new LogIndex(last),
                 new Term(1),
-                [Founding, .. Log.Where(entry => kept.Contains(entry.Index.Value))]
+                [BootstrapEntry, .. Log.Where(entry => kept.Contains(entry.Index.Value))]
             ),
         };
 }

@@ -15,10 +15,10 @@ public sealed class StandingOracleTests
     [InlineData(1, "has read of term 3 (AppendEntriesReply), and stays in term 1")]
     public void LaterTerm_ThatIsReadAndNotTaken_IsReported(long term, string? says)
     {
-        var trace = Founded()
+        var trace = Bootstrapped()
             .Hear(A, B, new Message.AppendEntriesReply(new Term(3), DiskOf(B), false, new LogIndex(1), 0))
-            .Decide(A, new Effect.Note(new Fact.RoleChanged(RaftRole.Follower, new Term(term))))
-            .Raise(WordsOf(A, C));
+            .Decide(A, new Effect.Note(new DiagnosticEvent.RoleChanged(RaftRole.Follower, new Term(term))))
+            .Raise(ReportOf(A, C));
         Matches(trace.Judge(new LaterTerms(new RelayedCopies())), says);
     }
 
@@ -75,15 +75,15 @@ public sealed class StandingOracleTests
     [InlineData(false, 5, true)]
     [InlineData(true, 5.8, false)]
     [InlineData(true, 6, true)]
-    public void Master_WhoseQueueFills_IsReportedLaterOnARoadThatIsYoungerThanThat(
-        bool isRoadNew,
+    public void Master_WhoseQueueFills_IsReportedLaterOnARouteThatIsYoungerThanThat(
+        bool isRouteNew,
         double leadsFor,
         bool isReported
     )
     {
         var beat = new Message.AppendEntries(new Term(1), DiskOf(A), new LogIndex(1), new Term(1), default, 5, []);
-        var trace = Founded().Send(A, B, beat);
-        (isRoadNew ? trace : trace.LinkUp(B, A))
+        var trace = Bootstrapped().Send(A, B, beat);
+        (isRouteNew ? trace : trace.LinkUp(B, A))
             .FillQueue(A, seconds: 10)
             .After(1)
             .LinkUp(B, A)
@@ -95,7 +95,7 @@ public sealed class StandingOracleTests
 
     /// <summary>B has an entry of A alone, and C leads now.</summary>
     private static Trace LeftAlone() =>
-        Founded()
+        Bootstrapped()
             .Store(B, Entry(2, new EntryPayload.NoOp()))
             .Take(
                 B,

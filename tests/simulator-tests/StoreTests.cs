@@ -59,7 +59,9 @@ public sealed class StoreTests(ITestOutputHelper output)
 
         mistakes.ShouldBeEmpty();
         read!.ToString().ShouldBe(plan.ToString());
-        ClusterLife.Play(read, transcript: null).StepCount.ShouldBe(ClusterLife.Play(plan, transcript: null).StepCount);
+        SimulationRun
+            .Play(read, transcript: null)
+            .StepCount.ShouldBe(SimulationRun.Play(plan, transcript: null).StepCount);
     }
 
     private static string? NameOf(Sighting sighting) =>
@@ -73,8 +75,10 @@ public sealed class StoreTests(ITestOutputHelper output)
                 : "timeout",
             Sighting.Took { Input: Input.JobDone { Kind: JobKind.ReplaySnapshot } } => "snapshot replayed in a job",
             Sighting.Decided { Effect: Effect.Restored } => "catch-up from a snapshot",
-            Sighting.Decided { Effect: Effect.Note { Fact: Fact.RoleChanged { Role: RaftRole.Follower } } } =>
-                "deposed master",
+            Sighting.Decided
+            {
+                Effect: Effect.Note { Diagnostic: DiagnosticEvent.RoleChanged { Role: RaftRole.Follower } }
+            } => "deposed master",
             Sighting.Done { Effect: Effect.Release { Incident: not null } } => "ack",
             Sighting.Done { Effect: Effect.StartHandler } => "handler start",
             _ => null,

@@ -10,11 +10,11 @@ public sealed class SweepReportTests
     private static readonly Arguments OfThree = Arguments.Parse(["--nodes", "3"])!;
 
     [Fact]
-    public void Sweep_ThatIsLong_NamesBrokenLivesAndSaysHowFarItIs()
+    public void Sweep_ThatIsLong_NamesBrokenRunsAndSaysHowFarItIs()
     {
         using var text = new StringWriter(CultureInfo.InvariantCulture);
         var report = new SweepReport(text, OfThree);
-        var kept = ClusterLife.Play(seed: 1, nodeCount: 3, transcript: null);
+        var kept = SimulationRun.Play(seed: 1, nodeCount: 3, transcript: null);
         var broken = kept with { Violation = new Violation("S12", typeof(Bounded), TimeSpan.Zero, "planted") };
 
         for (var played = 1; played <= 25_000; played++)

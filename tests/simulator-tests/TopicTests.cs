@@ -78,7 +78,7 @@ public sealed class TopicTests
     private static IOracle[] AllOracles()
     {
         var options = new ProtocolOptions();
-        return [.. Judges.All(options), .. Judges.OfAnyRhythm(options), .. Judges.OfStore(options)];
+        return [.. OracleSet.All(options), .. OracleSet.OfAnyTiming(options), .. OracleSet.OfStore(options)];
     }
 
     private static IEnumerable<string> NeverShown(Type reader, Topic sees) =>
@@ -97,12 +97,12 @@ public sealed class TopicTests
             (nameof(Input), nameof(Input.Arrived)) => Topic.Step | Topic.Arrived,
             (nameof(Input), nameof(Input.Woke)) => Topic.Woke,
             (nameof(Input), _) => Topic.Step | Topic.InputTaken,
-            (nameof(Effect), nameof(Effect.Send)) => Topic.Said | Topic.LeadSent | Topic.ReplySent,
+            (nameof(Effect), nameof(Effect.Send)) => Topic.Sent | Topic.LeadSent | Topic.ReplySent,
             (nameof(Effect), nameof(Effect.Persist)) => Topic.Persist | Topic.Done,
             (nameof(Effect), nameof(Effect.Committed) or nameof(Effect.Restored)) => Topic.Commit | Topic.Done,
             (nameof(Effect), _) when type != typeof(Effect.Note) => Topic.Act | Topic.Done,
-            (nameof(Fact), nameof(Fact.EntryCommitted)) => Topic.CommitNoted,
-            (nameof(Fact), _) => Topic.Note,
+            (nameof(DiagnosticEvent), nameof(DiagnosticEvent.EntryCommitted)) => Topic.CommitNoted,
+            (nameof(DiagnosticEvent), _) => Topic.Note,
             _ => Topic.None,
         };
 

@@ -27,14 +27,14 @@ internal sealed class Trace
 
     public static DiskId AnotherDiskOf(NodeId node) => new(DiskOf(node).Value + 1000);
 
-    public static Life LifeOf(NodeId node, int tag = 7) =>
-        new(new BootId((UInt128)(uint)(node.Value + (100 * tag))), tag);
+    public static BootIdentity BootOf(NodeId node, int bootCounter = 7) =>
+        new(new BootId((UInt128)(uint)(node.Value + (100 * bootCounter))), bootCounter);
 
-    public static Entry Founding { get; } =
+    public static Entry BootstrapEntry { get; } =
         new(
             new LogIndex(1),
             new Term(1),
-            new EntryPayload.Founded(
+            new EntryPayload.Bootstrapped(
                 new ClusterId(1),
                 [new Voter(A, DiskOf(A)), new Voter(B, DiskOf(B)), new Voter(C, DiskOf(C))]
             )
@@ -44,30 +44,39 @@ internal sealed class Trace
         new(new LogIndex(index), new Term(term), payload);
 
     /// <summary>A device's word of one node on another.</summary>
-    public static Words WordsOf(NodeId witness, NodeId victim, EventKind kind = EventKind.Panic, ulong msgid = 1) =>
+    public static EventReport ReportOf(
+        NodeId witness,
+        NodeId victim,
+        EventKind kind = EventKind.Panic,
+        ulong msgid = 1
+    ) =>
         new(
-            ReportId.ForDevice(witness, LifeOf(witness).Boot, kind, msgid, 20_000_000_000),
+            ReportId.ForDevice(witness, BootOf(witness).Id, kind, msgid, 20_000_000_000),
             Three.Topology[victim].Dies[0].Eid,
             null,
             null,
             default,
-            LifeOf(victim).Tag,
+            BootOf(victim).Counter,
             Waiter.StockRemote,
             10_007,
             null
         );
 
-    public static EntryPayload.Opened Opened(Words words, NodeId victim, params HandlerDeclaration[] handlers) =>
-        new(victim, LifeOf(victim), 0, words.Kind, words, 0, words.WindowMs, [.. handlers]);
+    public static EntryPayload.Opened Opened(EventReport report, NodeId victim, params HandlerDeclaration[] handlers) =>
+        new(victim, BootOf(victim), 0, report.Kind, report, 0, report.WindowMs, [.. handlers]);
 
     public static HandlerDeclaration Handler(string name, bool idempotent = false) =>
         new(name, [EventKind.Panic], TimeSpan.FromSeconds(1), true, idempotent, false);
 
     /// <summary>All three run and have founded a cluster.</summary>
-    public static Trace Founded()
+    public static Trace Bootstrapped()
     {
         var trace = new Trace().Start(A).Start(B).Start(C);
-        return trace.Store(A, Founding).Store(B, Founding).Store(C, Founding).Commit(A, Founding);
+        return trace
+            .Store(A, BootstrapEntry)
+            .Store(B, BootstrapEntry)
+            .Store(C, BootstrapEntry)
+            .Commit(A, BootstrapEntry);
     }
 
     public Trace Add(Sighting sighting)
@@ -82,29 +91,29 @@ internal sealed class Trace
         return this;
     }
 
-    public Trace Start(NodeId node, int tag = 7) =>
-        Add(new Sighting.Booted(At, node, LifeOf(node, tag)))
+    public Trace Start(NodeId node, int bootCounter = 7) =>
+        Add(new Sighting.Booted(At, node, BootOf(node, bootCounter)))
             .Add(
                 new Sighting.Started(
                     At,
                     node,
-                    new NodeIdentity(node, LifeOf(node, tag), 1),
+                    new NodeIdentity(node, BootOf(node, bootCounter), 1),
                     StoredState.Empty(DiskOf(node))
                 )
             );
 
     /// <summary>Another process in the same life, on a disk that has the first entry.</summary>
-    public Trace StartAgain(NodeId node) => StartOn(node, DiskOf(node), [Founding]);
+    public Trace StartAgain(NodeId node) => StartOn(node, DiskOf(node), [BootstrapEntry]);
 
     public Trace StartOnAnotherDisk(NodeId node) => StartOn(node, AnotherDiskOf(node), []);
 
-    public Trace StartOnAnotherMap(NodeId node, params Entry[] log) =>
-        StartOn(node, DiskOf(node), [.. log], hasForeignMap: true);
+    public Trace StartOnAnotherTopology(NodeId node, params Entry[] log) =>
+        StartOn(node, DiskOf(node), [.. log], hasForeignTopology: true);
 
-    private Trace StartOn(NodeId node, DiskId disk, EquatableArray<Entry> log, bool hasForeignMap = false)
+    private Trace StartOn(NodeId node, DiskId disk, EquatableArray<Entry> log, bool hasForeignTopology = false)
     {
         var state = StoredState.Empty(disk) with { Entries = log };
-        return Add(new Sighting.Started(At, node, new NodeIdentity(node, LifeOf(node), 1), state, hasForeignMap));
+        return Add(new Sighting.Started(At, node, new NodeIdentity(node, BootOf(node), 1), state, hasForeignTopology));
     }
 
     public Trace Store(NodeId node, DiskWrite write) =>
@@ -135,7 +144,7 @@ internal sealed class Trace
         Take(node, new Input.Arrived(new LinkId(from, new Die(0), TransportKind.Grpc), new Frame(1, 0, 0, message)));
 
     public Trace LinkUp(NodeId node, NodeId peer) =>
-        Decide(node, new Effect.Note(new Fact.LinkUp(new LinkId(peer, new Die(0), TransportKind.Grpc))));
+        Decide(node, new Effect.Note(new DiagnosticEvent.LinkUp(new LinkId(peer, new Die(0), TransportKind.Grpc))));
 
     /// <summary>From now on its frames take a quarter of a second longer with every second.</summary>
     public Trace FillQueue(NodeId node, double seconds)
@@ -156,20 +165,20 @@ internal sealed class Trace
         return this;
     }
 
-    public Trace Raise(Words words) =>
+    public Trace Raise(EventReport report) =>
         Take(
-            words.Id.Witness,
+            report.Id.Witness,
             new Input.Raised(
-                new Report(words, Now, Now + TimeSpan.FromMilliseconds(words.WindowMs ?? 0)),
+                new Report(report, Now, Now + TimeSpan.FromMilliseconds(report.WindowMs ?? 0)),
                 new DeviceRef(1, 1)
             )
         );
 
-    public Trace Release(Words words, long incident, Verdict verdict = Verdict.Recorded) =>
+    public Trace Release(EventReport report, long incident, Verdict verdict = Verdict.Recorded) =>
         Do(
-            words.Id.Witness,
+            report.Id.Witness,
             new Effect.Release(
-                words.Id,
+                report.Id,
                 new DeviceRef(1, 1),
                 new IncidentId(new LogIndex(incident)),
                 verdict,
@@ -178,14 +187,18 @@ internal sealed class Trace
             )
         );
 
-    public static DeviceRecord RecordOf(Words words) =>
-        new(words.Kind, words.Id.High, words.Id.Low, words.WindowMs, words.VictimEid, null, null);
+    public static DeviceRecord RecordOf(EventReport report) =>
+        new(report.Kind, report.Id.High, report.Id.Low, report.WindowMs, report.VictimEid, null, null);
 
     /// <summary>What a node tells that has just started, with the first entry.</summary>
     public NodeStatus StatusOf(NodeId node)
     {
-        var stored = StoredState.Empty(DiskOf(node)) with { Entries = [Founding], CommitIndex = Founding.Index };
-        var machine = new NodeMachine(new NodeIdentity(node, LifeOf(node), 1), Three.Topology, new(), stored, Now);
+        var stored = StoredState.Empty(DiskOf(node)) with
+        {
+            Entries = [BootstrapEntry],
+            CommitIndex = BootstrapEntry.Index,
+        };
+        var machine = new NodeMachine(new NodeIdentity(node, BootOf(node), 1), Three.Topology, new(), stored, Now);
         return machine.Status(Now);
     }
 
@@ -195,9 +208,9 @@ internal sealed class Trace
         var status = StatusOf(node) with
         {
             CommitIndex = upTo,
-            Book = folded.Aggregate(IncidentBook.Empty, (book, entry) => book.Apply(entry, Now)),
+            State = folded.Aggregate(ClusterState.Empty, (state, entry) => state.Apply(entry, Now)),
         };
-        return Add(new Sighting.Told(At, node, status));
+        return Add(new Sighting.StatusRead(At, node, status));
     }
 
     public Trace Settle(params NodeId[] running) =>
@@ -239,12 +252,12 @@ internal sealed class Trace
     /// <summary>What the oracle says to all of it; null: nothing.</summary>
     public string? Judge(IOracle oracle, Shape? shape = null)
     {
-        var judges = new Judges(shape ?? Three, oracle);
+        var oracles = new OracleSet(shape ?? Three, oracle);
         foreach (var sighting in sightings)
         {
-            judges.See(sighting);
+            oracles.See(sighting);
         }
 
-        return judges.Violation?.Reason;
+        return oracles.Violation?.Reason;
     }
 }

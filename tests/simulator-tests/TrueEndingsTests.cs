@@ -8,22 +8,22 @@ namespace ClusterRas.Simulator.Tests;
 /// <summary>How words and lives ended, by the log and in truth: <see cref="TrueEndings"/> is shown both.</summary>
 public sealed class TrueEndingsTests
 {
-    private static readonly Words OfC = WordsOf(A, C);
+    private static readonly EventReport OfC = ReportOf(A, C);
     private static readonly IncidentId Second = new(new LogIndex(2));
 
-    private static Trace Told() => Founded().Raise(OfC).Agree(Entry(2, Opened(OfC, C)));
+    private static Trace Reported() => Bootstrapped().Raise(OfC).Agree(Entry(2, Opened(OfC, C)));
 
     private static EntryPayload.Released Acked =>
         new(Second, OfC.Id, Verdict.Recorded, ReleaseOutcome.Acked, LeftMs: 1);
 
     private static Effect.Note Telling(EntryPayload.Released end) =>
-        new(new Fact.ReleaseDone(end.Report, end.Verdict, end.Outcome, end.LeftMs));
+        new(new DiagnosticEvent.ReleaseDone(end.Report, end.Verdict, end.Outcome, end.LeftMs));
 
     [Theory]
     [InlineData(Verdict.Recorded, false)]
     [InlineData(Verdict.Handled, true)]
     public void WaiterThatWasLetGo_IsReported_WhereTheLogHasAnotherVerdict(Verdict verdict, bool isReported) =>
-        Told()
+        Reported()
             .Take(A, new Input.Released(OfC.Id, ReleaseOutcome.Acked))
             .Decide(A, Telling(Acked with { Verdict = verdict }))
             .Agree(Entry(3, Acked))
@@ -32,7 +32,7 @@ public sealed class TrueEndingsTests
 
     [Fact]
     public void WaiterThatWasNot_IsReported() =>
-        Told()
+        Reported()
             .Take(A, new Input.Released(OfC.Id, ReleaseOutcome.Late))
             .Agree(Entry(3, Acked))
             .Judge(new TrueEndings())
@@ -43,22 +43,22 @@ public sealed class TrueEndingsTests
     [InlineData(true, 4, false)]
     [InlineData(false, 4, true)]
     [InlineData(true, 2, true)]
-    public void WordThatItsIncidentDidNotStore_EndsAgainOnlyInAnother_WhenTheFirstIsForgotten(
+    public void ReportThatItsIncidentDidNotStore_EndsAgainOnlyInAnother_WhenTheFirstIsForgotten(
         bool isForgotten,
         long endsAgainIn,
         bool isReported
     )
     {
-        var unstored = WordsOf(B, C);
+        var unstored = ReportOf(B, C);
         var first = Acked with { Report = unstored.Id };
-        var trace = Told()
+        var trace = Reported()
             .Raise(unstored)
             .Take(B, new Input.Released(unstored.Id, ReleaseOutcome.Acked))
             .Decide(B, Telling(first))
             .Agree(Entry(3, first));
         if (isForgotten)
         {
-            var kept = new Snapshot(new LogIndex(3), new Term(1), [Founding]);
+            var kept = new Snapshot(new LogIndex(3), new Term(1), [BootstrapEntry]);
             trace.Decide(A, new Effect.Persist(default, DiskWrite.Nothing with { Snapshot = kept }));
         }
 
@@ -75,22 +75,22 @@ public sealed class TrueEndingsTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void AckThatIsToldOtherwiseLater_IsReported_OfTheProcessThatWroteIt(bool startsAnew)
+    public void AckThatIsReportedOtherwiseLater_IsReported_OfTheProcessThatWroteIt(bool restarts)
     {
-        var trace = Told().Decide(A, Telling(Acked));
-        (startsAnew ? trace.StartAgain(A) : trace)
+        var trace = Reported().Decide(A, Telling(Acked));
+        (restarts ? trace.StartAgain(A) : trace)
             .Decide(A, Telling(Acked with { Outcome = ReleaseOutcome.Late }))
             .Reports(new TrueEndings(), "and now tells that it ended as Late")
-            .ShouldBe(!startsAnew);
+            .ShouldBe(!restarts);
     }
 
     // A witness that started anew does not know that it let its waiter go.
     [Theory]
     [InlineData(ReleaseOutcome.Overtaken, "ended as Acked by entry 3, and again as Overtaken by entry 4")]
     [InlineData(ReleaseOutcome.Acked, null)]
-    public void WordThatHasEnded_DoesNotEndOtherwise(ReleaseOutcome outcome, string? says)
+    public void ReportThatHasEnded_DoesNotEndOtherwise(ReleaseOutcome outcome, string? says)
     {
-        var reason = Told()
+        var reason = Reported()
             .Take(A, new Input.Released(OfC.Id, ReleaseOutcome.Acked))
             .Decide(A, Telling(Acked))
             .Agree(Entry(3, Acked))
@@ -100,12 +100,12 @@ public sealed class TrueEndingsTests
     }
 
     [Fact]
-    public void LifeThatIsOverJoinsAgain_IsReported() =>
-        Founded()
-            .Start(C, tag: 8)
+    public void BootThatIsOverJoinsAgain_IsReported() =>
+        Bootstrapped()
+            .Start(C, bootCounter: 8)
             .Agree(
-                Entry(2, new EntryPayload.Joined(C, LifeOf(C, 8), DiskOf(C))),
-                Entry(3, new EntryPayload.Joined(C, LifeOf(C), DiskOf(C)))
+                Entry(2, new EntryPayload.Joined(C, BootOf(C, 8), DiskOf(C))),
+                Entry(3, new EntryPayload.Joined(C, BootOf(C), DiskOf(C)))
             )
             .Judge(new TrueEndings())
             .ShouldNotBeNull()

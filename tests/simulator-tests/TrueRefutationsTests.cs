@@ -7,16 +7,16 @@ namespace ClusterRas.Simulator.Tests;
 /// <summary>Who has outlived a claim, by the log and in truth: <see cref="TrueRefutations"/> is shown both.</summary>
 public sealed class TrueRefutationsTests
 {
-    private static readonly Words OfC = WordsOf(A, C);
+    private static readonly EventReport OfC = ReportOf(A, C);
     private static readonly IncidentId Second = new(new LogIndex(2));
 
-    private static Trace Told() => Founded().Raise(OfC).Agree(Entry(2, Opened(OfC, C)));
+    private static Trace Reported() => Bootstrapped().Raise(OfC).Agree(Entry(2, Opened(OfC, C)));
 
     [Fact]
     public void DeadVictimThatIsSaidToHaveOutlivedIt_IsReported()
     {
-        var trace = Told();
-        trace.Add(new Sighting.Stopped(trace.At, C, "off")).After(21).Start(C, tag: 8);
+        var trace = Reported();
+        trace.Add(new Sighting.Stopped(trace.At, C, "off")).After(21).Start(C, bootCounter: 8);
         trace
             .Agree(Entry(3, new EntryPayload.Closed(Second, CloseReason.Contradicted, "")))
             .Judge(new TrueRefutations(new ProtocolOptions()))
@@ -28,7 +28,7 @@ public sealed class TrueRefutationsTests
     public void VictimThatEndsBeforeAnotherIsSentTheEntry_IsFine()
     {
         var entry = Entry(3, new EntryPayload.Closed(Second, CloseReason.Contradicted, ""));
-        var trace = Told().After(21).Store(A, entry).After(1);
+        var trace = Reported().After(21).Store(A, entry).After(1);
         trace.Add(new Sighting.Stopped(trace.At, C, "off")).After(12);
         trace.Store(B, entry).Commit(A, entry).Judge(new TrueRefutations(new ProtocolOptions())).ShouldBeNull();
     }
@@ -37,8 +37,8 @@ public sealed class TrueRefutationsTests
     [Fact]
     public void ContradictedLongAfterThePanicThatWasHeardLast_IsFine()
     {
-        var reboot = WordsOf(A, C, EventKind.KernelReboot, msgid: 2);
-        Founded()
+        var reboot = ReportOf(A, C, EventKind.KernelReboot, msgid: 2);
+        Bootstrapped()
             .Raise(OfC)
             .After(12)
             .Raise(reboot)
@@ -55,8 +55,8 @@ public sealed class TrueRefutationsTests
     [InlineData(EventKind.Panic)]
     public void Panic_ContradictedSoonAfterItWasSaid_IsReported_WhateverWasSaidBefore(EventKind before)
     {
-        var first = WordsOf(A, C, before, msgid: 2);
-        Founded()
+        var first = ReportOf(A, C, before, msgid: 2);
+        Bootstrapped()
             .Raise(first)
             .Agree(Entry(2, Opened(first, C)))
             .After(30)
@@ -77,12 +77,12 @@ public sealed class TrueRefutationsTests
     [InlineData(EventKind.Panic, 20.1, false)]
     [InlineData(EventKind.KernelReboot, 79, true)]
     [InlineData(EventKind.KernelReboot, 80.1, false)]
-    public void Word_ContradictedBeforeTheTimeOfItsKind_IsReported(EventKind kind, double after, bool isReported)
+    public void Report_ContradictedBeforeTheTimeOfItsKind_IsReported(EventKind kind, double after, bool isReported)
     {
-        var words = WordsOf(A, C, kind);
-        Founded()
-            .Raise(words)
-            .Agree(Entry(2, Opened(words, C)))
+        var report = ReportOf(A, C, kind);
+        Bootstrapped()
+            .Raise(report)
+            .Agree(Entry(2, Opened(report, C)))
             .After(after)
             .Agree(Entry(3, new EntryPayload.Closed(Second, CloseReason.Contradicted, "")))
             .Reports(new TrueRefutations(new ProtocolOptions()), "is called contradicted")

@@ -8,26 +8,26 @@ namespace ClusterRas.Simulator.Tests;
 /// <summary>The oracles that hold against the world what a master chooses and what handlers wanted.</summary>
 public sealed class TruthOracleTests
 {
-    private static readonly Words OfC = WordsOf(A, C);
+    private static readonly EventReport OfC = ReportOf(A, C);
     private static readonly IncidentId Second = new(new LogIndex(2));
 
-    private static readonly Message.TimeoutNow Wish = new(new Term(1), new Trace().Now);
+    private static readonly Message.TimeoutNow Proposal = new(new Term(1), new Trace().Now);
 
-    private static Trace Told() => Founded().Raise(OfC).Agree(Entry(2, Opened(OfC, C)));
+    private static Trace Reported() => Bootstrapped().Raise(OfC).Agree(Entry(2, Opened(OfC, C)));
 
     [Theory]
     [InlineData(7, true)]
     [InlineData(8, false)]
-    public void Death_ThatIsPutToAnEarlierLife_IsReported(int tag, bool isReported)
+    public void Death_ThatIsPutToAnEarlierBoot_IsReported(int bootCounter, bool isReported)
     {
-        var trace = Founded()
+        var trace = Bootstrapped()
             .Send(A, B, new Message.AppendEntries(new Term(1), DiskOf(A), default, default, default, 1, []))
-            .Start(C, tag: 8)
-            .Agree(Entry(2, new EntryPayload.Joined(C, LifeOf(C, 8), DiskOf(C))))
+            .Start(C, bootCounter: 8)
+            .Agree(Entry(2, new EntryPayload.Joined(C, BootOf(C, 8), DiskOf(C))))
             .After(3);
         trace.Add(new Sighting.Stopped(trace.At, C, "panic"));
-        var opened = Opened(OfC, C) with { Life = LifeOf(C, tag) };
-        var reason = trace.Raise(OfC).Store(A, Entry(3, opened)).Judge(new TrueLives());
+        var opened = Opened(OfC, C) with { Boot = BootOf(C, bootCounter) };
+        var reason = trace.Raise(OfC).Store(A, Entry(3, opened)).Judge(new TrueBoots());
         (reason?.Contains("with which life", StringComparison.Ordinal) ?? false).ShouldBe(isReported, reason);
     }
 
@@ -37,9 +37,9 @@ public sealed class TruthOracleTests
     [InlineData(2, 1, false)]
     public void Successor_WhoDoesNotLeadSoon_IsReported(long term, int leads, bool isReported)
     {
-        var reason = Founded()
+        var reason = Bootstrapped()
             .Send(A, B, new Message.AppendEntries(new Term(1), DiskOf(A), default, default, default, 1, []))
-            .Send(A, B, Wish)
+            .Send(A, B, Proposal)
             .After(0.6)
             .Send(
                 new NodeId(leads),
@@ -53,11 +53,11 @@ public sealed class TruthOracleTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Successor_WishedByAnOperator_IsAsked(bool isAsked)
+    public void Successor_RequestedByAnOperator_IsAsked(bool isAsked)
     {
         var beat = new Message.AppendEntries(new Term(1), DiskOf(A), default, default, default, 1, []);
-        var wish = new EntryPayload.HandoverAsked(B, new Warrant("anna", "", 7));
-        var trace = Founded().Send(A, B, beat).Agree(Entry(2, wish));
+        var proposal = new EntryPayload.HandoverAsked(B, new AuditDetails("anna", "", 7));
+        var trace = Bootstrapped().Send(A, B, beat).Agree(Entry(2, proposal));
         if (isAsked)
         {
             trace.Send(A, B, new Message.TimeoutNow(new Term(1), trace.Now));
@@ -73,7 +73,7 @@ public sealed class TruthOracleTests
     [InlineData(0.6, false, true)]
     public void Answer_ThatLeavesLate_IsReported(double seconds, bool isRelayed, bool isReported)
     {
-        var trace = Founded();
+        var trace = Bootstrapped();
         Message answer = new Message.Answering(OfC.Id, null, Verdict.Recorded, 0, new Term(1), trace.Now);
         answer = isRelayed ? new Message.Relayed(A, B, 1, 1, answer) : answer;
         var reason = trace.After(seconds).Send(A, C, answer).Judge(new FreshDecisions(new ProtocolOptions()));
@@ -84,7 +84,7 @@ public sealed class TruthOracleTests
     public void Handlers_AskedAboutAnotherKind_IsReported()
     {
         var drain = Handler("drain") with { Kinds = [EventKind.LinkChange] };
-        Founded()
+        Bootstrapped()
             .Agree(Entry(2, Opened(OfC, C, drain)))
             .Judge(new HandlerRules())
             .ShouldNotBeNull()
@@ -95,7 +95,7 @@ public sealed class TruthOracleTests
     [InlineData(true)]
     [InlineData(false)]
     public void Handler_ThatWasDroppedAndIsAsked_IsReported(bool isDropped) =>
-        Founded()
+        Bootstrapped()
             .Agree(Entry(2, new EntryPayload.HandlerDeclared(Handler("drain"))))
             .Agree(Entry(3, new EntryPayload.HandlerDropped(isDropped ? "drain" : "page")))
             .Agree(Entry(4, Opened(OfC, C, Handler("drain"))))
@@ -108,7 +108,7 @@ public sealed class TruthOracleTests
     public void Drop_GrantedWhileTheHandlerStands_IsReported(bool stands)
     {
         var drop = new EntryPayload.HandlerDropped("drain");
-        var trace = Founded()
+        var trace = Bootstrapped()
             .Agree(Entry(2, new EntryPayload.HandlerDeclared(Handler("drain"))))
             .Take(A, new Input.Asked(7, drop));
         (stands ? trace : trace.Agree(Entry(3, drop)))
@@ -120,11 +120,15 @@ public sealed class TruthOracleTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Drop_GrantedBesideADeclaration_IsReportedIfThatCameBeforeTheWish(bool cameBefore)
+    public void Drop_GrantedBesideADeclaration_IsReportedIfThatCameBeforeTheProposal(bool cameBefore)
     {
         var declared = Entry(2, new EntryPayload.HandlerDeclared(Handler("drain")));
-        var wish = new Input.Asked(7, new EntryPayload.HandlerDropped("drain"));
-        (cameBefore ? Founded().Agree(declared).Take(A, wish) : Founded().Take(A, wish).Agree(declared))
+        var proposal = new Input.Asked(7, new EntryPayload.HandlerDropped("drain"));
+        (
+            cameBefore
+                ? Bootstrapped().Agree(declared).Take(A, proposal)
+                : Bootstrapped().Take(A, proposal).Agree(declared)
+        )
             .Decide(A, new Effect.Granted(7, ""))
             .Reports(new TrueGrants(), "HandlerDropped")
             .ShouldBe(cameBefore);
@@ -132,7 +136,7 @@ public sealed class TruthOracleTests
 
     [Fact]
     public void Handlers_HandledThoughOneFailed_IsReported() =>
-        Founded()
+        Bootstrapped()
             .Agree(Entry(2, Opened(OfC, C, Handler("drain"))))
             .Agree(
                 Entry(
@@ -155,11 +159,11 @@ public sealed class TruthOracleTests
     [InlineData(0ul, HandlerOutcome.TimedOut, true)]
     public void Handlers_PowerOffLetGo_NeedsTheConsentOfAll(ulong result, HandlerOutcome outcome, bool isReported)
     {
-        var words = WordsOf(C, C, EventKind.PowerOff);
+        var report = ReportOf(C, C, EventKind.PowerOff);
         var drain = Handler("drain") with { Kinds = [EventKind.PowerOff] };
-        var reason = Founded()
-            .Raise(words)
-            .Agree(Entry(2, Opened(words, C, drain)))
+        var reason = Bootstrapped()
+            .Raise(report)
+            .Agree(Entry(2, Opened(report, C, drain)))
             .Agree(
                 Entry(
                     3,
@@ -171,15 +175,15 @@ public sealed class TruthOracleTests
                     )
                 )
             )
-            .Release(words, 2)
+            .Release(report, 2)
             .Judge(new HandlerRules());
         (reason?.Contains("without the consent of drain", StringComparison.Ordinal) ?? false).ShouldBe(isReported);
     }
 
     [Fact]
-    public void DeadVoter_OfWhomNobodyHasToldAnything_IsReported()
+    public void DeadVoter_OfWhomNobodyHasReportedAnything_IsReported()
     {
-        var silent = new EntryPayload.Opened(C, LifeOf(C), 0, EventKind.Silent, null, 0, null, []);
+        var silent = new EntryPayload.Opened(C, BootOf(C), 0, EventKind.Silent, null, 0, null, []);
         var removal = new EntryPayload.GroupChanged(
             [new Voter(A, DiskOf(A)), new Voter(B, DiskOf(B))],
             new Voter(C, DiskOf(C)),
@@ -187,19 +191,19 @@ public sealed class TruthOracleTests
             Second
         );
         var options = new ProtocolOptions();
-        Founded()
+        Bootstrapped()
             .Agree(Entry(2, silent))
             .Store(A, Entry(3, removal))
             .Judge(new DeadVoters(options, new Hearing(options)))
             .ShouldNotBeNull()
             .ShouldContain("nobody has said anything");
-        Told().Store(A, Entry(3, removal)).Judge(new DeadVoters(options, new Hearing(options))).ShouldBeNull();
+        Reported().Store(A, Entry(3, removal)).Judge(new DeadVoters(options, new Hearing(options))).ShouldBeNull();
     }
 
     [Fact]
     public void Master_ThatLedUndisturbed_AndIsFollowed_IsReported()
     {
-        var trace = Founded();
+        var trace = Bootstrapped();
         Lead(trace, 8);
         trace.Send(B, A, Beat(B, 2)).Judge(new SteadyMaster()).ShouldNotBeNull().ShouldContain("led undisturbed");
     }
@@ -208,11 +212,11 @@ public sealed class TruthOracleTests
     [InlineData(0.1)]
     [InlineData(12)]
     public void Master_ThatHandsOver_MayBeFollowed_WheneverItsHeirIsBack(double heirIsAway) =>
-        HandedOver(heirIsAway, heirStands: true).ShouldBeNull();
+        HandedOver(heirIsAway, heirCampaigns: true).ShouldBeNull();
 
     [Fact]
     public void Master_WhoseHeirNeverStood_IsNotFollowedForThat() =>
-        HandedOver(heirIsAway: 12, heirStands: false).ShouldNotBeNull().ShouldContain("led undisturbed");
+        HandedOver(heirIsAway: 12, heirCampaigns: false).ShouldNotBeNull().ShouldContain("led undisturbed");
 
     // Found by a simulated life (5 nodes, seed 46000000006710): who had stood in vain, and died, came back 8 s after the others had elected
     // a master in a lower term.
@@ -222,7 +226,7 @@ public sealed class TruthOracleTests
     public void Master_MayBeFollowed_WhenADiskIsBackThatHadALaterTermBefore(bool isRelayed)
     {
         var refusal = new Message.AppendEntriesReply(new Term(2), DiskOf(C), false, default, 1);
-        var trace = Founded().Store(C, StoodInVain);
+        var trace = Bootstrapped().Store(C, StoodInVain);
         Lead(trace, 8);
         trace.Send(C, isRelayed ? B : A, isRelayed ? new Message.Relayed(C, A, 1, 1, refusal) : refusal);
         trace.After(0.7).Send(A, B, Beat(A, 3)).Judge(new SteadyMaster()).ShouldBeNull();
@@ -231,7 +235,7 @@ public sealed class TruthOracleTests
     [Fact]
     public void Master_IsNotFollowed_ForADiskWithALaterTermThatIsStillAway()
     {
-        var trace = Founded().Store(C, StoodInVain);
+        var trace = Bootstrapped().Store(C, StoodInVain);
         Lead(trace, 8);
         trace.Send(A, B, Beat(A, 3)).Judge(new SteadyMaster()).ShouldNotBeNull().ShouldContain("led undisturbed");
     }
@@ -239,7 +243,7 @@ public sealed class TruthOracleTests
     [Fact]
     public void Master_IsNotFollowed_ForWhoStoodWhileItLed()
     {
-        var trace = Founded();
+        var trace = Bootstrapped();
         Lead(trace, 8);
         trace
             .Store(C, StoodInVain)
@@ -256,12 +260,12 @@ public sealed class TruthOracleTests
             HardState = new HardState(new ClusterId(1), new Term(2), new Voter(C, DiskOf(C))),
         };
 
-    private static string? HandedOver(double heirIsAway, bool heirStands)
+    private static string? HandedOver(double heirIsAway, bool heirCampaigns)
     {
-        var trace = Founded();
+        var trace = Bootstrapped();
         Lead(trace, 8);
         trace.Send(A, B, new Message.TimeoutNow(new Term(1), default));
-        if (heirStands)
+        if (heirCampaigns)
         {
             var stands = new HardState(new ClusterId(1), new Term(2), new Voter(B, DiskOf(B)));
             trace.Store(B, DiskWrite.Nothing with { HardState = stands });

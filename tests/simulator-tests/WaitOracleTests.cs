@@ -10,14 +10,14 @@ public sealed class WaitOracleTests
     [Theory]
     [InlineData(false, true)]
     [InlineData(true, false)]
-    public void UnknownVictim_IsReportedUnlessAVoterHasAnsweredSinceTheWord(bool answersAfter, bool isReported)
+    public void UnknownVictim_IsReportedUnlessAVoterHasAnsweredSinceTheReport(bool answersAfter, bool isReported)
     {
-        var words = WordsOf(B, C);
+        var report = ReportOf(B, C);
         var reply = new Message.AppendEntriesReply(new Term(1), DiskOf(B), true, new LogIndex(1), 1);
-        var trace = Founded().Hear(A, B, reply).After(0.1);
-        trace.Hear(A, B, new Message.Reporting(new Report(words, trace.Now, null))).After(0.1);
+        var trace = Bootstrapped().Hear(A, B, reply).After(0.1);
+        trace.Hear(A, B, new Message.Reporting(new Report(report, trace.Now, null))).After(0.1);
         (answersAfter ? trace.Hear(A, B, reply) : trace)
-            .Decide(A, new Effect.Note(new Fact.AnswerSent(words.Id, null, Verdict.UnknownVictim)))
+            .Decide(A, new Effect.Note(new DiagnosticEvent.AnswerSent(report.Id, null, Verdict.UnknownVictim)))
             .Reports(new ConfirmedUnknowns(new FollowerAnswers()), "no majority has answered it")
             .ShouldBe(isReported);
     }
@@ -29,15 +29,16 @@ public sealed class WaitOracleTests
     public void UnknownVictim_NeedsAMajorityOfThePresentVoters(int second, bool isReported)
     {
         EquatableArray<Voter> five = [.. Enumerable.Range(0, 5).Select(id => new Voter(new(id), DiskOf(new(id))))];
-        var words = WordsOf(B, C);
+        var report = ReportOf(B, C);
         var reply = new Message.AppendEntriesReply(new Term(1), DiskOf(B), true, new LogIndex(2), 1);
-        var trace = Founded().Agree(Entry(2, new EntryPayload.GroupChanged(five, five[^1], GroupCause.Seated, null)));
+        var trace = Bootstrapped()
+            .Agree(Entry(2, new EntryPayload.GroupChanged(five, five[^1], GroupCause.Seated, null)));
         trace
-            .Hear(A, B, new Message.Reporting(new Report(words, trace.Now, null)))
+            .Hear(A, B, new Message.Reporting(new Report(report, trace.Now, null)))
             .After(0.1)
             .Hear(A, B, reply)
             .Hear(A, new(second), reply with { Disk = DiskOf(new(second)) })
-            .Decide(A, new Effect.Note(new Fact.AnswerSent(words.Id, null, Verdict.UnknownVictim)))
+            .Decide(A, new Effect.Note(new DiagnosticEvent.AnswerSent(report.Id, null, Verdict.UnknownVictim)))
             .Reports(new ConfirmedUnknowns(new FollowerAnswers()), "no majority has answered it")
             .ShouldBe(isReported);
     }

@@ -11,7 +11,7 @@ public sealed class WindowOracleTests
     private static readonly IncidentId Second = new(new LogIndex(2));
 
     // Its window is 10 s, so it must be answered after 8.5 s.
-    private static readonly Words OfC = WordsOf(B, C);
+    private static readonly EventReport OfC = ReportOf(B, C);
 
     [Theory]
     [InlineData(8.4, true, "open", true)]
@@ -26,7 +26,7 @@ public sealed class WindowOracleTests
         bool isReported
     )
     {
-        var trace = Founded();
+        var trace = Bootstrapped();
         Message.Reporting Copy(double left) => new(new Report(OfC, trace.Now, trace.Now + TimeSpan.FromSeconds(left)));
         trace.Hear(A, B, Copy(10)).Agree(Entry(2, Opened(OfC, C, Handler("drain") with { Required = isRequired })));
         _ = how switch
@@ -37,9 +37,9 @@ public sealed class WindowOracleTests
         };
         trace
             .After(after)
-            .Decide(A, new Effect.Note(new Fact.AnswerSent(OfC.Id, Second, Verdict.Recorded)))
+            .Decide(A, new Effect.Note(new DiagnosticEvent.AnswerSent(OfC.Id, Second, Verdict.Recorded)))
             .Take(A, new Input.HandlersPresent([]))
-            .Reports(new PatientAnswers(new ToldWindows()), "without drain, which has 100 ms left")
+            .Reports(new PatientAnswers(new ReportedWindows()), "without drain, which has 100 ms left")
             .ShouldBe(isReported);
     }
 
@@ -48,9 +48,9 @@ public sealed class WindowOracleTests
     [InlineData(170, false)]
     public void Answer_InAStormWhoseOtherWindowsAreOver_MayBeEarlyByItsSize(int others, bool isReported)
     {
-        var trace = Founded();
-        Message.Reporting Copy(Words words, double left) =>
-            new(new Report(words, trace.Now, trace.Now + TimeSpan.FromSeconds(left)));
+        var trace = Bootstrapped();
+        Message.Reporting Copy(EventReport report, double left) =>
+            new(new Report(report, trace.Now, trace.Now + TimeSpan.FromSeconds(left)));
         trace.Hear(A, B, Copy(OfC, 10)).Agree(Entry(2, Opened(OfC, C, Handler("drain") with { Required = true })));
         for (var other = 1; other <= others; other++)
         {
@@ -59,9 +59,9 @@ public sealed class WindowOracleTests
 
         trace
             .After(8.4)
-            .Decide(A, new Effect.Note(new Fact.AnswerSent(OfC.Id, Second, Verdict.Recorded)))
+            .Decide(A, new Effect.Note(new DiagnosticEvent.AnswerSent(OfC.Id, Second, Verdict.Recorded)))
             .Take(A, new Input.HandlersPresent([]))
-            .Reports(new PatientAnswers(new ToldWindows()), "without drain, which has 100 ms left")
+            .Reports(new PatientAnswers(new ReportedWindows()), "without drain, which has 100 ms left")
             .ShouldBe(isReported);
     }
 
@@ -79,12 +79,12 @@ public sealed class WindowOracleTests
         bool isReported
     )
     {
-        var words = WordsOf(B, C, kind);
-        var opened = Opened(words, C, Handler("drain") with { Required = isRequired });
+        var report = ReportOf(B, C, kind);
+        var opened = Opened(report, C, Handler("drain") with { Required = isRequired });
         var answered = new EntryPayload.Answered(Second, Verdict.Handled, isRequired ? 7ul : 0, []);
-        Founded()
+        Bootstrapped()
             .Agree(Entry(2, opened), Entry(3, answered))
-            .Do(B, new Effect.Delivered(words.Id, Second, verdict, result, false))
+            .Do(B, new Effect.Delivered(report.Id, Second, verdict, result, false))
             .Reports(new TrueResults(), "which incident 2 does not have")
             .ShouldBe(isReported);
     }
@@ -99,15 +99,15 @@ public sealed class WindowOracleTests
     public void Handler_ThatIsGivenUpBeforeItsTime_IsReported_UnlessItsNodeSaysSo(
         HandlerOutcome outcome,
         double after,
-        bool isSaid,
+        bool isReceived,
         bool isReported
     )
     {
         var call = new HandlerCall(Second, "drain", C, EventKind.Panic, OfC, TimeSpan.FromSeconds(1), new Term(1));
         var result = new HandlerResult("drain", outcome, 0, "");
-        var trace = Founded().Agree(Entry(2, Opened(OfC, C, Handler("drain"))));
+        var trace = Bootstrapped().Agree(Entry(2, Opened(OfC, C, Handler("drain"))));
         trace.Send(A, B, new Message.HandlerStart(call, 1, trace.Now)).After(after);
-        (isSaid ? trace.Hear(A, B, new Message.HandlerAnswer(Second, result)) : trace)
+        (isReceived ? trace.Hear(A, B, new Message.HandlerAnswer(Second, result)) : trace)
             .Agree(Entry(3, new EntryPayload.Answered(Second, Verdict.Failed, 0, [result])))
             .Reports(new PatientVerdicts(new ProtocolOptions()), "before it has had its time")
             .ShouldBe(isReported);
@@ -115,11 +115,11 @@ public sealed class WindowOracleTests
 
     // Life 904000000000461: its start came back as too old, and the next one had less time.
     [Fact]
-    public void Handler_ThatIsStartedAnewWithLessTime_IsLateByThat()
+    public void Handler_ThatIsRestartedWithLessTime_IsLateByThat()
     {
         var call = new HandlerCall(Second, "drain", C, EventKind.Panic, OfC, TimeSpan.FromSeconds(1), new Term(1));
         var late = new HandlerResult("drain", HandlerOutcome.TimedOut, 0, "");
-        Founded()
+        Bootstrapped()
             .Agree(Entry(2, Opened(OfC, C, Handler("drain"))))
             .Decide(A, new Effect.StartHandler(call, default))
             .Decide(A, new Effect.StartHandler(call with { Deadline = call.Deadline / 2 }, default))
@@ -137,22 +137,22 @@ public sealed class WindowOracleTests
     [InlineData(EventKind.Panic, 1_000, "which it does not react to")]
     public void Task_ThatWaitsForMemory_HasTheHandlersForThatAsked(EventKind reactsTo, int? givenMs, string? says)
     {
-        var words = WordsOf(A, A, EventKind.OutOfMemory) with
+        var report = ReportOf(A, A, EventKind.OutOfMemory) with
         {
             Detail = new EventDetail.OutOfMemory([0], true, 10_007, 1),
         };
-        var trace = Founded()
+        var trace = Bootstrapped()
             .Agree(Entry(2, new EntryPayload.HandlerDeclared(Handler("shrink") with { Kinds = [reactsTo] })))
             .Take(A, new Input.HandlersPresent(["shrink"]))
-            .Raise(words);
+            .Raise(report);
         if (givenMs is { } ms)
         {
             var call = new HandlerCall(
                 new IncidentId(new LogIndex(-1)),
                 "shrink",
                 A,
-                words.Kind,
-                words,
+                report.Kind,
+                report,
                 TimeSpan.FromMilliseconds(ms),
                 default
             );
@@ -166,12 +166,12 @@ public sealed class WindowOracleTests
     [InlineData(7_007, false)]
     [InlineData(10_007, true)]
     public void Window_OfWhichTheLogSaysThatMoreIsLeft_IsReported(long leftMs, bool isReported) =>
-        Founded()
-            .Decide(B, new Effect.Note(new Fact.RoleChanged(RaftRole.Leader, new Term(1))))
+        Bootstrapped()
+            .Decide(B, new Effect.Note(new DiagnosticEvent.RoleChanged(RaftRole.Leader, new Term(1))))
             .Raise(OfC)
             .After(3)
             .Store(B, Entry(2, Opened(OfC, C) with { AgeMs = 3_000, LeftMs = leftMs }))
-            .Reports(new TrueWindows(new ToldWindows()), "ms left, and it has 7007")
+            .Reports(new TrueWindows(new ReportedWindows()), "ms left, and it has 7007")
             .ShouldBe(isReported);
 
     [Theory]
@@ -179,10 +179,10 @@ public sealed class WindowOracleTests
     [InlineData(11, "nothing", true)]
     [InlineData(11, "over", false)]
     [InlineData(11, "released", false)]
-    public void Window_ThatEndsUntold_IsReported(double after, string told, bool isReported)
+    public void Window_ThatEndsUnreported_IsReported(double after, string text, bool isReported)
     {
-        var trace = Founded().Raise(OfC).After(after).Take(B, new Input.HandlersPresent([]));
-        _ = told switch
+        var trace = Bootstrapped().Raise(OfC).After(after).Take(B, new Input.HandlersPresent([]));
+        _ = text switch
         {
             "over" => trace.Decide(B, new Effect.WindowOver(OfC.Id)),
             "released" => trace.Release(OfC, 2),

@@ -22,10 +22,10 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
 
     private const int CountDefault = 3000;
     private const int DeathsDefault = 1000;
-    private const int KindLivesDefault = 30;
+    private const int KindRunsDefault = 30;
 
-    /// <summary>As <see cref="SweepOrder.KindLivesMin"/>; 0 where it was said how many lives, for how long, or which.</summary>
-    public int KindLivesMin { get; init; }
+    /// <summary>As <see cref="SweepOrder.KindRunsMin"/>; 0 where it was said how many lives, for how long, or which.</summary>
+    public int KindRunsMin { get; init; }
 
     /// <summary>DIEs of each node; null: drawn by seed.</summary>
     public int? DieCount { get; init; }
@@ -58,7 +58,7 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
     public bool Report { get; init; }
 
     /// <summary>Seeds stand for short lives in which the master dies, and not for those with all faults.</summary>
-    public bool Succession { get; init; }
+    public bool Failover { get; init; }
 
     /// <summary>Seeds stand for clusters on a model of etcd.</summary>
     public bool UsesStore { get; init; }
@@ -70,18 +70,18 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
     public FaultPlan PlanOf(ulong seed)
     {
         var plan =
-            Succession ? SuccessionPlanner.Draw(seed, NodeCount, DieCount)
+            Failover ? FailoverPlanner.Draw(seed, NodeCount, DieCount)
             : UsesStore ? StorePlanner.Draw(seed, NodeCount, DieCount)
             : FaultPlanner.Draw(seed, NodeCount, DieCount);
         return HasOwnTiming ? OwnTiming.Retime(plan) : plan;
     }
 
     /// <summary>How such a life went, with the line that plays it again.</summary>
-    public string ReportOf(ClusterLife life) =>
-        life.Report(
+    public string ReportOf(SimulationRun run) =>
+        run.Report(
             NodeCount,
             DieCount,
-            (Succession ? " --succession" : "") + (UsesStore ? " --store" : "") + (HasOwnTiming ? " --own-timing" : "")
+            (Failover ? " --succession" : "") + (UsesStore ? " --store" : "") + (HasOwnTiming ? " --own-timing" : "")
         );
 
     /// <summary>Null: this is no command line of ours.</summary>
@@ -104,7 +104,7 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
                     next = parsed with { Detection = true };
                     break;
                 case "--succession":
-                    next = parsed with { Succession = true };
+                    next = parsed with { Failover = true };
                     break;
                 case "--store":
                     next = parsed with { UsesStore = true };
@@ -166,7 +166,7 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
             is { Minimise: true, Seed: null }
                 or { CountMin: > 0, For: null }
                 or { Detection: true, NodeCount: not (null or 3 or 5 or 16) }
-                or { UsesStore: true, Succession: true }
+                or { UsesStore: true, Failover: true }
                 or { UsesStore: true, Coverage: true }
                 or { UsesStore: true }
                 and ({ Detection: true } or { Scenario: not null })
@@ -187,9 +187,9 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
                 : CountDefault,
 
             // Coverage is a rate among seeds as they come.
-            KindLivesMin = parsed
-                is { Count: 0, For: null, With.Count: 0, Coverage: false, Succession: false, UsesStore: false }
-                ? KindLivesDefault
+            KindRunsMin = parsed
+                is { Count: 0, For: null, With.Count: 0, Coverage: false, Failover: false, UsesStore: false }
+                ? KindRunsDefault
                 : 0,
         };
     }

@@ -7,9 +7,16 @@ namespace ClusterRas.Simulator;
 
 /// <summary>A word that a source caught at a node.</summary>
 /// <param name="At">When it was caught first.</param>
-/// <param name="SaidAt">When it was said, which is long before that at a node that stood still.</param>
+/// <param name="ReportedAt">When it was said, which is long before that at a node that stood still.</param>
 /// <param name="Run">Number of the agent's run at this node that caught it last.</param>
-internal sealed record CaughtWord(TimeSpan At, TimeSpan SaidAt, NodeId Node, int Run, Report Report, DeviceRef? Device);
+internal sealed record CaughtReport(
+    TimeSpan At,
+    TimeSpan ReportedAt,
+    NodeId Node,
+    int Run,
+    Report Report,
+    DeviceRef? Device
+);
 
 /// <summary>What is known of all nodes together, gathered from the sightings so far. Judges nothing.</summary>
 internal sealed class Chronicle
@@ -23,7 +30,7 @@ internal sealed class Chronicle
     private readonly NodeTable<List<Sighting.Booted>> boots = new();
     private readonly NodeTable<UnwrittenCuts> cuts = new();
     private readonly List<Fault> faults = [];
-    private readonly Dictionary<ReportId, CaughtWord> words = [];
+    private readonly Dictionary<ReportId, CaughtReport> reports = [];
     private readonly HashSet<ReportId> shed = [];
     private int masterRun;
 
@@ -35,7 +42,7 @@ internal sealed class Chronicle
         disks = new DiskImage?[shape.NodeCount];
         running = new NodeIdentity?[shape.NodeCount];
         Groups = new GroupHistory(shape.NodeCount);
-        Maps = new MapHistory(shape.Topology);
+        Topologies = new TopologyHistory(shape.Topology);
     }
 
     /// <summary>The control group as each log has it.</summary>
@@ -44,10 +51,10 @@ internal sealed class Chronicle
     public Shape Shape { get; }
 
     /// <summary>The maps that were applied.</summary>
-    public MapHistory Maps { get; }
+    public TopologyHistory Topologies { get; }
 
     /// <summary>Who was awaited when a master had died, and for how long.</summary>
-    public Successions Successions { get; } = new();
+    public Failovers Failovers { get; } = new();
 
     /// <summary>What the cluster has committed, as the nodes say.</summary>
     public CommittedLog Log { get; } = new();
@@ -60,11 +67,11 @@ internal sealed class Chronicle
 
     public IReadOnlyList<Fault> Faults => faults;
 
-    public IReadOnlyDictionary<ReportId, CaughtWord> Words => words;
+    public IReadOnlyDictionary<ReportId, CaughtReport> Reports => reports;
 
     /// <summary>Somebody has caught a word about this node, at whatever time and of whatever kind.</summary>
-    public bool HasWordOn(NodeId node) =>
-        Words.Values.Any(word => MapHistory.VictimOf(word.Report.Words, Shape.Topology) == node);
+    public bool HasReportOn(NodeId node) =>
+        Reports.Values.Any(report => TopologyHistory.VictimOf(report.Report.Event, Shape.Topology) == node);
 
     /// <summary>This very process led last: what it appends it decides itself, while one that has started anew only repeats what it is sent.</summary>
     public bool IsMaster(NodeId node) => Master == node && masterRun == Run(node);
@@ -76,8 +83,8 @@ internal sealed class Chronicle
     public DiskImage? Disk(NodeId node) => disks[node.Value];
 
     /// <summary>The disk of a seat, as it is or as it was when it was lost; null: never seen.</summary>
-    public DiskImage? Disk(Voter seat) =>
-        Disk(seat.Node) is { } disk && disk.Disk == seat.Disk ? disk : lostDisks.GetValueOrDefault(seat);
+    public DiskImage? Disk(Voter voter) =>
+        Disk(voter.Node) is { } disk && disk.Disk == voter.Disk ? disk : lostDisks.GetValueOrDefault(voter);
 
     /// <summary>A node's log is newer than one that ends so: by its disk, or by what that will have once a cut is written.</summary>
     public bool HasNewerLog(NodeId node, Term lastTerm, LogIndex lastIndex) =>
@@ -96,24 +103,25 @@ internal sealed class Chronicle
     public IReadOnlyList<Sighting.Booted> Boots(NodeId node) => boots.GetValueOrDefault(node) ?? [];
 
     /// <summary>The life that an incident names. By its tag alone, that is the last that had it when the first word was said; null: none had.</summary>
-    public Life? TrueLifeOf(EntryPayload.Opened opened) =>
-        opened.Life.Boot != default ? opened.Life
-        : opened.Words is { } first && words.TryGetValue(first.Id, out var caught)
+    public BootIdentity? TrueBootOf(EntryPayload.Opened opened) =>
+        opened.Boot.Id != default ? opened.Boot
+        : opened.Report is { } first && reports.TryGetValue(first.Id, out var caught)
             ? Boots(opened.Victim)
-                .LastOrDefault(boot => boot.At <= caught.SaidAt && boot.Life.Tag == opened.Life.Tag)
-                ?.Life
+                .LastOrDefault(boot => boot.At <= caught.ReportedAt && boot.Boot.Counter == opened.Boot.Counter)
+                ?.Boot
         : null;
 
     /// <summary>The tag of a word; 0 also where it is near none that its victim has had, as it is the fraction of somebody else's timeout.</summary>
-    public int TagOf(Words words) =>
-        MapHistory.VictimOf(words, Shape.Topology) is { } victim
-        && Boots(victim).All(boot => Math.Abs(boot.Life.Tag - words.Tag) is > 8 and < Life.TagMax - 8)
+    public int BootCounterOf(EventReport report) =>
+        TopologyHistory.VictimOf(report, Shape.Topology) is { } victim
+        && Boots(victim)
+            .All(boot => Math.Abs(boot.Boot.Counter - report.BootCounter) is > 8 and < BootIdentity.CounterMax - 8)
             ? 0
-            : words.Tag;
+            : report.BootCounter;
 
     /// <summary>When a word was said at the latest, for all its witness knows: of one that it kept through a reboot, only that it is older than that boot.</summary>
-    public TimeSpan LatestSaidAt(CaughtWord word) =>
-        LastBoot(word.Node) is { } boot && boot.At > word.SaidAt ? boot.At : word.SaidAt;
+    public TimeSpan LatestReportedAt(CaughtReport report) =>
+        LastBoot(report.Node) is { } boot && boot.At > report.ReportedAt ? boot.At : report.ReportedAt;
 
     /// <summary>Number of the agent's present or last run at a node, from 1.</summary>
     public int Run(NodeId node) => runs[node.Value];
@@ -123,10 +131,10 @@ internal sealed class Chronicle
 
     /// <summary>Some map that was in force since the word was said has nobody whom it is about.</summary>
     public bool WasNobodys(ReportId id) =>
-        words.TryGetValue(id, out var word) && Maps.WasNobodys(word.Report.Words, word.SaidAt);
+        reports.TryGetValue(id, out var report) && Topologies.WasNobodys(report.Report.Event, report.ReportedAt);
 
     /// <summary>Its witness had no room for it once, knows it no more, and takes what the kernel shows again for news (S12).</summary>
-    public bool WasShed(ReportId word) => shed.Contains(word);
+    public bool WasShed(ReportId reportId) => shed.Contains(reportId);
 
     public void Take(Sighting sighting)
     {
@@ -149,7 +157,7 @@ internal sealed class Chronicle
     private void TakeBeat(Sighting sighting, Message.AppendEntries beat)
     {
         TakeMaster(sighting.Node, beat.Term);
-        Successions.Take(sighting, this);
+        Failovers.Take(sighting, this);
     }
 
     private void TakeMaster(NodeId node, Term term)
@@ -165,7 +173,7 @@ internal sealed class Chronicle
         Lost = null;
         Log.BeginSighting();
         Groups.BeginSighting();
-        Maps.Take(sighting);
+        Topologies.Take(sighting);
         switch (sighting)
         {
             case Sighting.Decided { Effect: Effect.Committed committed }:
@@ -185,14 +193,20 @@ internal sealed class Chronicle
                 }
 
                 break;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.RoleChanged { Role: RaftRole.Leader } lead } }:
+            case Sighting.Decided
+            {
+                Effect: Effect.Note { Diagnostic: DiagnosticEvent.RoleChanged { Role: RaftRole.Leader } lead }
+            }:
                 // Who is alone sends no beats.
                 TakeMaster(sighting.Node, lead.Term);
                 break;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.OutboxShed gone } }:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.OutboxShed gone } }:
                 shed.Add(gone.Report);
                 break;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.AnswerSent { Incident: { } incident } answer } }:
+            case Sighting.Decided
+            {
+                Effect: Effect.Note { Diagnostic: DiagnosticEvent.AnswerSent { Incident: { } incident } answer }
+            }:
                 Log.TakeAnswer(answer.Report, incident);
                 break;
             case Sighting.Done { Effect: Effect.Send { Frame.Message: Message.AppendEntries beat } }:
@@ -223,15 +237,15 @@ internal sealed class Chronicle
                 break;
         }
 
-        Successions.Take(sighting, this);
+        Failovers.Take(sighting, this);
     }
 
     private void Take(Sighting.Took sighting, Input.Raised raised)
     {
-        var first = words.GetValueOrDefault(raised.Report.Id);
-        words[raised.Report.Id] = new CaughtWord(
+        var first = reports.GetValueOrDefault(raised.Report.Id);
+        reports[raised.Report.Id] = new CaughtReport(
             first?.At ?? sighting.At,
-            first?.SaidAt ?? sighting.At - (sighting.Now - raised.Report.RaisedAt),
+            first?.ReportedAt ?? sighting.At - (sighting.Now - raised.Report.RaisedAt),
             sighting.Node,
             runs[sighting.Node.Value],
             raised.Report,

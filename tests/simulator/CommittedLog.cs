@@ -4,7 +4,7 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Simulator;
 
 /// <summary>One incident, as the committed log tells it.</summary>
-internal sealed class IncidentStory(Entry entry, EntryPayload.Opened opened)
+internal sealed class LoggedIncident(Entry entry, EntryPayload.Opened opened)
 {
     public Entry Entry => entry;
 
@@ -12,7 +12,7 @@ internal sealed class IncidentStory(Entry entry, EntryPayload.Opened opened)
 
     public IncidentId Id => new(entry.Index);
 
-    public bool IsDrill => opened.Words is { IsDrill: true };
+    public bool IsDrill => opened.Report is { IsDrill: true };
 
     /// <summary>The kinds that it has been, and the entries that said so.</summary>
     public List<(EventKind Kind, LogIndex Since)> Kinds { get; } = [(opened.Kind, entry.Index)];
@@ -27,7 +27,7 @@ internal sealed class IncidentStory(Entry entry, EntryPayload.Opened opened)
     public EntryPayload.Answered? Answered { get; set; }
 
     /// <summary>The life that has registered since with the tag that it is about; null: none has.</summary>
-    public Life? Adopted { get; set; }
+    public BootIdentity? Adopted { get; set; }
 
     /// <summary>Why and where it ended; null: open.</summary>
     public (CloseReason Reason, LogIndex Index)? Closed { get; set; }
@@ -36,28 +36,28 @@ internal sealed class IncidentStory(Entry entry, EntryPayload.Opened opened)
     public bool IsOutlived { get; set; }
 
     /// <summary>It says that its victim's life ends, or may. What was only noted is never closed here, since its handlers are owed all the same.</summary>
-    public bool IsOpenClaim => Closed is null && (opened.Kind.IsFatal() || opened.Kind == EventKind.PowerOff);
+    public bool IsOpenAndFatal => Closed is null && (opened.Kind.IsFatal() || opened.Kind == EventKind.PowerOff);
 }
 
 /// <summary>The committed entries of the cluster, each as it was first said to be committed.</summary>
 internal sealed class CommittedLog
 {
     /// <summary>Of one incident. As the design has it, and not as the core does.</summary>
-    public const int WordsStoredMax = 64;
+    public const int ReportsStoredMax = 64;
 
     private readonly SortedList<long, (Entry Entry, TimeSpan At)> entries = [];
     private readonly List<Entry> skipping = [];
     private readonly List<Entry> fresh = [];
     private readonly HashSet<Term> terms = [];
     private readonly Dictionary<IncidentId, HashSet<LogIndex>> evidence = [];
-    private readonly Dictionary<IncidentId, IncidentStory> incidents = [];
-    private readonly Dictionary<ReportId, (IncidentId Incident, LogIndex Index)> words = [];
-    private readonly Dictionary<NodeId, (Life Current, Life? Previous)> lives = [];
+    private readonly Dictionary<IncidentId, LoggedIncident> incidents = [];
+    private readonly Dictionary<ReportId, (IncidentId Incident, LogIndex Index)> reports = [];
+    private readonly Dictionary<NodeId, (BootIdentity Current, BootIdentity? Previous)> boots = [];
 
     private readonly HashSet<Voter> lost = [];
     private readonly HashSet<IncidentId> forgotten = [];
     private readonly Dictionary<ReportId, HashSet<IncidentId>> earlier = [];
-    private readonly HashSet<(ReportId Word, IncidentId Incident)> stoodFor = [];
+    private readonly HashSet<(ReportId Report, IncidentId Incident)> stoodFor = [];
 
     /// <summary>An entry of this term is committed.</summary>
     public bool HasTerm(Term term) => terms.Contains(term);
@@ -71,7 +71,7 @@ internal sealed class CommittedLog
     /// <summary>The voters as of the last committed entry; empty: not founded.</summary>
     public EquatableArray<Voter> Voters { get; private set; }
 
-    public IReadOnlyCollection<IncidentStory> Incidents => incidents.Values;
+    public IReadOnlyCollection<LoggedIncident> Incidents => incidents.Values;
 
     /// <summary>This disk was declared lost (B4): it has no vote.</summary>
     public bool IsLost(Voter voter) => lost.Contains(voter);
@@ -92,49 +92,49 @@ internal sealed class CommittedLog
             .Sum(static entry => entry.Skipped);
 
     /// <summary>The incident; null: none with this id is committed.</summary>
-    public IncidentStory? Find(IncidentId incident) => incidents.GetValueOrDefault(incident);
+    public LoggedIncident? Find(IncidentId incident) => incidents.GetValueOrDefault(incident);
 
     /// <summary>Where a word stands in the log; null: it is not committed.</summary>
-    public (IncidentId Incident, LogIndex Index)? Find(ReportId word) =>
-        words.TryGetValue(word, out var place) ? place : null;
+    public (IncidentId Incident, LogIndex Index)? Find(ReportId reportId) =>
+        reports.TryGetValue(reportId, out var place) ? place : null;
 
     /// <summary>True if the incident stores the word, or is full and stands for words that it does not store.</summary>
-    public bool Covers(ReportId word, IncidentId? incident) =>
+    public bool Covers(ReportId reportId, IncidentId? incident) =>
         incident is { } id
         && (
-            Find(word)?.Incident == id
-            || WasRetold(word, id)
-            || ((Find(word) is null || IsForgotten(word)) && Find(id) is not null && IsFull(id))
+            Find(reportId)?.Incident == id
+            || WasRetold(reportId, id)
+            || ((Find(reportId) is null || IsForgotten(reportId)) && Find(id) is not null && IsFull(id))
         );
 
     /// <summary>Somebody has said something about it, committed or not.</summary>
-    public bool HasWords(IncidentId incident) => evidence.ContainsKey(incident);
+    public bool HasReports(IncidentId incident) => evidence.ContainsKey(incident);
 
     /// <summary>It stores no more words; those that come are answered all the same.</summary>
     public bool IsFull(IncidentId incident) =>
-        evidence.TryGetValue(incident, out var words) && words.Count >= WordsStoredMax;
+        evidence.TryGetValue(incident, out var reports) && reports.Count >= ReportsStoredMax;
 
     /// <summary>It was closed, and some node keeps it no more: a word of it that is said again is a new one there (S12).</summary>
     public bool IsForgotten(IncidentId incident) => forgotten.Contains(incident);
 
     /// <summary>The same of an incident that has this word, or had it before the word was told anew.</summary>
-    public bool IsForgotten(ReportId word) =>
-        earlier.ContainsKey(word) || (Find(word) is { } place && IsForgotten(place.Incident));
+    public bool IsForgotten(ReportId reportId) =>
+        earlier.ContainsKey(reportId) || (Find(reportId) is { } place && IsForgotten(place.Incident));
 
     /// <summary>This incident had the word before it was forgotten, or stood for it when it was full, and another one has it by now.</summary>
-    public bool WasRetold(ReportId word, IncidentId? from) =>
+    public bool WasRetold(ReportId reportId, IncidentId? from) =>
         from is { } incident
         && (
-            (earlier.TryGetValue(word, out var before) && before.Contains(incident))
-            || (stoodFor.Contains((word, incident)) && Find(word) is { } place && place.Incident != incident)
+            (earlier.TryGetValue(reportId, out var before) && before.Contains(incident))
+            || (stoodFor.Contains((reportId, incident)) && Find(reportId) is { } place && place.Incident != incident)
         );
 
     /// <summary>A master answers a word. What it has not stored, the next one folds by what he knows of the victim's lives (F3).</summary>
-    public void TakeAnswer(ReportId word, IncidentId incident)
+    public void TakeAnswer(ReportId reportId, IncidentId incident)
     {
-        if (Find(word) is null && Covers(word, incident))
+        if (Find(reportId) is null && Covers(reportId, incident))
         {
-            stoodFor.Add((word, incident));
+            stoodFor.Add((reportId, incident));
         }
     }
 
@@ -152,15 +152,15 @@ internal sealed class CommittedLog
     {
         foreach (var entry in appended)
         {
-            if (entry.Payload is EntryPayload.Reported or EntryPayload.Opened { Words: not null })
+            if (entry.Payload is EntryPayload.Reported or EntryPayload.Opened { Report: not null })
             {
                 var incident = (entry.Payload as EntryPayload.Reported)?.Incident ?? new IncidentId(entry.Index);
-                if (!evidence.TryGetValue(incident, out var words))
+                if (!evidence.TryGetValue(incident, out var reports))
                 {
-                    evidence.Add(incident, words = []);
+                    evidence.Add(incident, reports = []);
                 }
 
-                words.Add(entry.Index);
+                reports.Add(entry.Index);
             }
         }
     }
@@ -212,17 +212,17 @@ internal sealed class CommittedLog
     }
 
     /// <summary>What is committed of an incident's words, and where.</summary>
-    public IEnumerable<(LogIndex Index, Words Words)> WordsOf(IncidentId incident)
+    public IEnumerable<(LogIndex Index, EventReport Reports)> ReportsOf(IncidentId incident)
     {
         foreach (var entry in From(incident.Index))
         {
-            if (entry.Payload is EntryPayload.Opened { Words: { } first } && entry.Index == incident.Index)
+            if (entry.Payload is EntryPayload.Opened { Report: { } first } && entry.Index == incident.Index)
             {
                 yield return (entry.Index, first);
             }
             else if (entry.Payload is EntryPayload.Reported reported && reported.Incident == incident)
             {
-                yield return (entry.Index, reported.Words);
+                yield return (entry.Index, reported.Report);
             }
         }
     }
@@ -242,17 +242,17 @@ internal sealed class CommittedLog
 
                 fresh.Add(entry);
                 terms.Add(entry.Term);
-                Fold(entry);
+                Correlate(entry);
             }
         }
     }
 
-    private void Fold(Entry entry)
+    private void Correlate(Entry entry)
     {
         switch (entry.Payload)
         {
-            case EntryPayload.Founded founded:
-                Voters = founded.Voters;
+            case EntryPayload.Bootstrapped bootstrapped:
+                Voters = bootstrapped.Voters;
                 break;
             case EntryPayload.GroupChanged changed:
                 Voters = changed.Voters;
@@ -264,40 +264,40 @@ internal sealed class CommittedLog
                 lost.Add(new Voter(disk.Node, disk.Old));
                 break;
             case EntryPayload.Opened opened:
-                var story = new IncidentStory(entry, opened);
-                incidents.Add(story.Id, story);
+                var incident = new LoggedIncident(entry, opened);
+                incidents.Add(incident.Id, incident);
                 if (
-                    lives.TryGetValue(opened.Victim, out var known)
-                    && IsOver(opened.Life, known.Current, known.Previous)
+                    boots.TryGetValue(opened.Victim, out var known)
+                    && IsOver(opened.Boot, known.Current, known.Previous)
                 )
                 {
                     // The word of it came after its victim was back: it is over as it begins.
-                    story.Closed = (CloseReason.Rebooted, entry.Index);
+                    incident.Closed = (CloseReason.Rebooted, entry.Index);
                 }
 
-                if (opened.Words is { } first)
+                if (opened.Report is { } first)
                 {
-                    Place(first.Id, story.Id, entry.Index);
+                    Place(first.Id, incident.Id, entry.Index);
                 }
 
                 break;
             case EntryPayload.Reported reported:
-                Place(reported.Words.Id, reported.Incident, entry.Index);
+                Place(reported.Report.Id, reported.Incident, entry.Index);
                 Grow(reported, entry.Index);
                 break;
             case EntryPayload.Answered answered when Find(answered.Incident) is { } of:
                 of.Answered ??= answered;
                 break;
             case EntryPayload.Joined joined:
-                CloseEarlierLives(joined, entry.Index);
+                CloseEarlierBoots(joined, entry.Index);
                 // Who was out of the map and is in it again joins once more in the same life.
-                if (!lives.TryGetValue(joined.Node, out var old))
+                if (!boots.TryGetValue(joined.Node, out var old))
                 {
-                    lives[joined.Node] = (joined.Life, null);
+                    boots[joined.Node] = (joined.Boot, null);
                 }
-                else if (old.Current != joined.Life)
+                else if (old.Current != joined.Boot)
                 {
-                    lives[joined.Node] = (joined.Life, old.Current);
+                    boots[joined.Node] = (joined.Boot, old.Current);
                 }
 
                 break;
@@ -314,64 +314,65 @@ internal sealed class CommittedLog
     private void Grow(EntryPayload.Reported reported, LogIndex index)
     {
         if (
-            Find(reported.Incident) is { Closed: null } story
-            && story.Opened.Kind.IsFatal()
-            && reported.Words.Kind.IsFatal()
-            && reported.Words.Kind > story.Kinds[^1].Kind
+            Find(reported.Incident) is { Closed: null } incident
+            && incident.Opened.Kind.IsFatal()
+            && reported.Report.Kind.IsFatal()
+            && reported.Report.Kind > incident.Kinds[^1].Kind
         )
         {
-            story.Kinds.Add((reported.Words.Kind, index));
+            incident.Kinds.Add((reported.Report.Kind, index));
         }
     }
 
-    private void Place(ReportId word, IncidentId incident, LogIndex index)
+    private void Place(ReportId reportId, IncidentId incident, LogIndex index)
     {
-        if (Find(word) is { } place)
+        if (Find(reportId) is { } place)
         {
             if (!IsForgotten(place.Incident))
             {
                 return;
             }
 
-            if (!earlier.TryGetValue(word, out var before))
+            if (!earlier.TryGetValue(reportId, out var before))
             {
-                earlier.Add(word, before = []);
+                earlier.Add(reportId, before = []);
             }
 
             before.Add(place.Incident);
         }
 
-        words[word] = (incident, index);
+        reports[reportId] = (incident, index);
     }
 
     // Tags count boots, so the tag alone tells that a life lies back which never registered.
-    private static bool IsOver(Life life, Life current, Life? previous) =>
-        life == previous
-        || (life.Boot == default && life.Tag != 0 && current.Tag != 0 && LiesBack(life.Tag, current.Tag));
+    private static bool IsOver(BootIdentity boot, BootIdentity current, BootIdentity? previous) =>
+        boot == previous
+        || (boot.Id == default && boot.Counter != 0 && current.Counter != 0 && LiesBack(boot.Counter, current.Counter));
 
     // One of the first eight that is further than that from the other is of a newer disk (F2).
-    private static bool LiesBack(int tag, int current)
+    private static bool LiesBack(int bootCounter, int current)
     {
-        var boots = (current - tag + Life.TagMax) % Life.TagMax;
-        return boots is > 8 and < Life.TagMax - 8 && Math.Min(tag, current) <= 8
-            ? current < tag
-            : boots is > 0 and < Life.TagMax / 2;
+        var boots = (current - bootCounter + BootIdentity.CounterMax) % BootIdentity.CounterMax;
+        return boots is > 8 and < BootIdentity.CounterMax - 8 && Math.Min(bootCounter, current) <= 8
+            ? current < bootCounter
+            : boots is > 0 and < BootIdentity.CounterMax / 2;
     }
 
     // The next life of a victim ends its open incidents; one that was opened by tag before it registered is its own.
-    private void CloseEarlierLives(EntryPayload.Joined joined, LogIndex index)
+    private void CloseEarlierBoots(EntryPayload.Joined joined, LogIndex index)
     {
-        foreach (var story in incidents.Values.Where(s => s.Closed is null && s.Opened.Victim == joined.Node))
+        foreach (var incident in incidents.Values.Where(s => s.Closed is null && s.Opened.Victim == joined.Node))
         {
-            var life = story.Adopted ?? story.Opened.Life;
-            var isThis = life == joined.Life || (life.Boot == default && life.Tag != 0 && life.Tag == joined.Life.Tag);
+            var boot = incident.Adopted ?? incident.Opened.Boot;
+            var isThis =
+                boot == joined.Boot || (boot.Id == default && boot.Counter != 0 && boot.Counter == joined.Boot.Counter);
             if (isThis)
             {
-                story.Adopted = joined.Life;
+                incident.Adopted = joined.Boot;
             }
             else
             {
-                story.Closed = (CloseReason.Rebooted, index);
+                incident.Closed = (CloseReason.Rebooted, index);
             }
         }
     }

@@ -98,7 +98,7 @@ internal sealed class GroupHistory(int nodeCount)
     public static EquatableArray<Voter>? VotersOf(Entry entry) =>
         entry.Payload switch
         {
-            EntryPayload.Founded founded => founded.Voters,
+            EntryPayload.Bootstrapped bootstrapped => bootstrapped.Voters,
             EntryPayload.GroupChanged changed => changed.Voters,
             EntryPayload.Recovered recovered => [recovered.Survivor],
             _ => null,

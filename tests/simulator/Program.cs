@@ -33,9 +33,9 @@ static int Replay(ulong seed, Arguments arguments)
     var plan = arguments.PlanOf(seed);
     Console.Write(plan);
     using var output = new StreamWriter(Console.OpenStandardOutput(), bufferSize: 1 << 16);
-    var life = ClusterLife.Play(plan, new Transcript(output));
-    output.WriteLine(arguments.ReportOf(life));
-    return life.Violation is null ? Kept : Broken;
+    var run = SimulationRun.Play(plan, new Transcript(output));
+    output.WriteLine(arguments.ReportOf(run));
+    return run.Violation is null ? Kept : Broken;
 }
 
 static int PlayScenario(string name)
@@ -58,9 +58,9 @@ static int PlayScenario(string name)
     }
 
     using var output = new StreamWriter(Console.OpenStandardOutput(), bufferSize: 1 << 16);
-    var life = ClusterLife.Play(plan, new Transcript(output));
-    output.WriteLine(life.ReportWith($"--scenario {name}"));
-    return life.Violation is null ? Kept : Broken;
+    var run = SimulationRun.Play(plan, new Transcript(output));
+    output.WriteLine(run.ReportWith($"--scenario {name}"));
+    return run.Violation is null ? Kept : Broken;
 }
 
 static int Detect(Arguments arguments)
@@ -73,14 +73,14 @@ static int Detect(Arguments arguments)
 
 static int Minimise(ulong seed, Arguments arguments)
 {
-    var minimiser = Minimiser.OfLives;
+    var minimiser = Minimiser.OfRuns;
     if (minimiser.Shrink(arguments.PlanOf(seed)) is not { } plan)
     {
         Console.WriteLine($"seed {seed}: all promises kept");
         return Kept;
     }
 
-    var remark = arguments.ReportOf(ClusterLife.Play(plan, transcript: null));
+    var remark = arguments.ReportOf(SimulationRun.Play(plan, transcript: null));
     Console.Write(ScenarioText.Write(plan, $"{remark}\nshrunk in {minimiser.Tried} lives"));
     return Broken;
 }
@@ -102,7 +102,7 @@ static int SweepAll(Arguments arguments)
         CountMin = arguments.CountMin,
         Stop = stop.Token,
         With = arguments.With,
-        KindLivesMin = arguments.KindLivesMin,
+        KindRunsMin = arguments.KindRunsMin,
     };
     if (order.WhyEmpty() is { } why)
     {

@@ -4,18 +4,18 @@ namespace ClusterRas.Simulator;
 
 /// <summary>Which kinds of fault a sweep has had too seldom. Each episode is a kind.</summary>
 /// <remarks>A bug that shows in every third life of its episode passes five of them one time in eight, and thirty next to never (ADR 59).</remarks>
-/// <param name="livesMin">A kind that so many plans have had is not rare.</param>
-internal sealed class RareKinds(int livesMin)
+/// <param name="runsMin">A kind that so many plans have had is not rare.</param>
+internal sealed class RareKinds(int runsMin)
 {
-    private readonly Dictionary<string, int> lives = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> runs = new(StringComparer.Ordinal);
 
-    public bool AreIn(FaultPlan plan) => KindsOf(plan).Any(kind => lives.GetValueOrDefault(kind) < livesMin);
+    public bool AreIn(FaultPlan plan) => KindsOf(plan).Any(kind => runs.GetValueOrDefault(kind) < runsMin);
 
     public void NotePlayed(FaultPlan plan)
     {
         foreach (var kind in KindsOf(plan))
         {
-            lives[kind] = lives.GetValueOrDefault(kind) + 1;
+            runs[kind] = runs.GetValueOrDefault(kind) + 1;
         }
     }
 

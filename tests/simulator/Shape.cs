@@ -8,16 +8,16 @@ namespace ClusterRas.Simulator;
 /// <param name="Uvb">The kernels speak over UVB beside URMA, so each claim has two msgids at a witness (D4).</param>
 internal sealed record Shape(int NodeCount, int VoterCount, int DieCount, bool Uvb)
 {
-    private static readonly ConcurrentDictionary<(int, int, int, int?), Topology> Maps = new();
+    private static readonly ConcurrentDictionary<(int, int, int, int?), Topology> Topologies = new();
 
-    public Topology Topology => Maps.GetOrAdd((NodeCount, VoterCount, DieCount, null), static key => Draw(key));
+    public Topology Topology => Topologies.GetOrAdd((NodeCount, VoterCount, DieCount, null), static key => Draw(key));
 
     /// <summary>Episodes and stories give their parts to three voters at least.</summary>
     public bool HasCast => VoterCount >= 3;
 
     /// <summary>A map of the same nodes under another digest, which is this node's alone.</summary>
     public Topology ForeignTopology(NodeId node) =>
-        Maps.GetOrAdd((NodeCount, VoterCount, DieCount, node.Value), static key => Draw(key));
+        Topologies.GetOrAdd((NodeCount, VoterCount, DieCount, node.Value), static key => Draw(key));
 
     /// <summary>By seed. 3 of 4 and 5 of 7 are there because some faults show in these shapes only.</summary>
     /// <param name="nodeCount">2 to 32; null: drawn.</param>
@@ -67,7 +67,7 @@ internal sealed record Shape(int NodeCount, int VoterCount, int DieCount, bool U
     /// <summary>The oracles expect every silence to run its handlers. The protocol's own tests cover the hold on mass silence.</summary>
     public static Tuning WithoutHold(Tuning tuning) =>
         new([
-            .. tuning.Said.Select(static said => KeyValuePair.Create(said.Option, said.Value)),
+            .. tuning.Overrides.Select(static reported => KeyValuePair.Create(reported.Option, reported.Value)),
             new(ClusterOption.SilentNodesMax, Limits.NodeCountMax),
         ]);
 

@@ -16,22 +16,22 @@ internal abstract record Sighting(TimeSpan At, NodeId Node, Topic Topic = Topic.
     internal sealed record FaultBegan(TimeSpan At, NodeId Node, Fault Fault) : Sighting(At, Node);
 
     /// <summary>A machine is on, in a new life.</summary>
-    internal sealed record Booted(TimeSpan At, NodeId Node, Life Life) : Sighting(At, Node);
+    internal sealed record Booted(TimeSpan At, NodeId Node, BootIdentity Boot) : Sighting(At, Node);
 
     /// <summary>A machine is off.</summary>
     internal sealed record Off(TimeSpan At, NodeId Node, string Why) : Sighting(At, Node);
 
     /// <summary>An agent starts on what its disk gave back.</summary>
-    /// <param name="HasForeignMap">Its topology is not the others'.</param>
-    /// <param name="Map">With which it runs; null: not told.</param>
+    /// <param name="HasForeignTopology">Its topology is not the others'.</param>
+    /// <param name="Topology">With which it runs; null: not told.</param>
     internal sealed record Started(
         TimeSpan At,
         NodeId Node,
         NodeIdentity Identity,
         StoredState State,
-        bool HasForeignMap = false,
+        bool HasForeignTopology = false,
         TimeSpan SilentAfter = default,
-        Topology? Map = null
+        Topology? Topology = null
     ) : Sighting(At, Node);
 
     /// <summary>An agent is gone.</summary>
@@ -76,7 +76,7 @@ internal abstract record Sighting(TimeSpan At, NodeId Node, Topic Topic = Topic.
     ) : Sighting(At, Node);
 
     /// <summary>A node's kernel begins to claim that something happens to it.</summary>
-    internal sealed record Claimed(TimeSpan At, NodeId Node, Life Life, EventKind Kind, int WindowMs)
+    internal sealed record Claimed(TimeSpan At, NodeId Node, BootIdentity Boot, EventKind Kind, int WindowMs)
         : Sighting(At, Node);
 
     /// <summary>A copy of a device record was read at a witness.</summary>
@@ -99,10 +99,16 @@ internal abstract record Sighting(TimeSpan At, NodeId Node, Topic Topic = Topic.
     ) : Sighting(At, Node);
 
     /// <summary>A victim's kernel goes on because a witness's kernel told it so.</summary>
-    /// <param name="Life">The victim's life.</param>
+    /// <param name="Boot">The victim's life.</param>
     /// <param name="Meant">Whom the witness's kernel meant: it repeats acks for 10 s, and names no life in them.</param>
-    internal sealed record Freed(TimeSpan At, NodeId Node, Life Life, EventKind Kind, NodeId By, Life Meant)
-        : Sighting(At, Node);
+    internal sealed record Freed(
+        TimeSpan At,
+        NodeId Node,
+        BootIdentity Boot,
+        EventKind Kind,
+        NodeId By,
+        BootIdentity Meant
+    ) : Sighting(At, Node);
 
     /// <summary>A frame was damaged on its way and not let in.</summary>
     internal sealed record Refused(TimeSpan At, NodeId Node, LinkId Link, string Why) : Sighting(At, Node);
@@ -111,7 +117,7 @@ internal abstract record Sighting(TimeSpan At, NodeId Node, Topic Topic = Topic.
     internal sealed record Broke(TimeSpan At, NodeId Node, string What) : Sighting(At, Node);
 
     /// <summary>Near the end somebody asks a node what it knows, as people do.</summary>
-    internal sealed record Told(TimeSpan At, NodeId Node, NodeStatus Status) : Sighting(At, Node);
+    internal sealed record StatusRead(TimeSpan At, NodeId Node, NodeStatus Status) : Sighting(At, Node);
 
     /// <summary>An operator sees the node that he had removed in a committed map again.</summary>
     internal sealed record AddedAgain(TimeSpan At, Fault.Apply Removal) : Sighting(At, Removal.Place);
@@ -123,7 +129,7 @@ internal abstract record Sighting(TimeSpan At, NodeId Node, Topic Topic = Topic.
     /// <param name="Why">The first thing that is against one.</param>
     internal sealed record NoRecovery(
         TimeSpan At,
-        EquatableArray<SurvivorState> Said,
+        EquatableArray<SurvivorState> Reported,
         EquatableArray<NodeId> Lost,
         string Why
     ) : Sighting(At, default(NodeId));

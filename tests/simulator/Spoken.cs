@@ -7,7 +7,7 @@ namespace ClusterRas.Simulator;
 internal static class Spoken
 {
     /// <returns>No message: the node only passes on what another one says.</returns>
-    public static (Message? Message, NodeId To) SaidBy(this Effect.Send send, NodeId node) =>
+    public static (Message? Message, NodeId To) ReportedBy(this Effect.Send send, NodeId node) =>
         send.Frame.Message is not Message.Relayed relayed ? (send.Frame.Message, send.Link.Peer)
         : relayed.Origin == node ? (relayed.Inner, relayed.Destination)
         : default;
@@ -17,7 +17,7 @@ internal static class Spoken
         effect switch
         {
             Effect.StartHandler start => start.Call,
-            Effect.Send send when send.SaidBy(node) is (Message.HandlerStart said, _) => said.Call,
+            Effect.Send send when send.ReportedBy(node) is (Message.HandlerStart start, _) => start.Call,
             _ => null,
         };
 

@@ -9,17 +9,17 @@ namespace ClusterRas.Simulator;
 
 /// <summary>Which lives a sweep plays.</summary>
 /// <param name="First">The first seed; the others follow it.</param>
-/// <param name="Count">At most so many, but for <see cref="KindLivesMin"/>.</param>
+/// <param name="Count">At most so many, but for <see cref="KindRunsMin"/>.</param>
 /// <param name="Plan">What a seed stands for.</param>
 internal sealed record SweepOrder(ulong First, int Count, Func<ulong, FaultPlan> Plan)
 {
     private const int PlansTried = 20_000;
 
     // An episode is in one plan of some 700: this many have twice as many of each as are wanted.
-    private const int PlansPerRareLife = 1_500;
+    private const int PlansPerRareRun = 1_500;
 
     /// <summary>After <see cref="Count"/> lives it goes on with those seeds alone that have a kind of fault which fewer lives have had.</summary>
-    public int KindLivesMin { get; init; }
+    public int KindRunsMin { get; init; }
 
     /// <summary>Kinds of fault: seeds whose plan lacks one are passed over, and not counted.</summary>
     public EquatableArray<string> With { get; init; }
@@ -46,9 +46,9 @@ internal sealed record SweepOrder(ulong First, int Count, Func<ulong, FaultPlan>
     /// <summary>Its lives, in the order of their seeds.</summary>
     public IEnumerable<FaultPlan> Plans()
     {
-        var rare = new RareKinds(KindLivesMin);
+        var rare = new RareKinds(KindRunsMin);
         var (counted, beyond) = (0, 0);
-        for (var seed = First; counted < Count || beyond++ < KindLivesMin * PlansPerRareLife; seed++)
+        for (var seed = First; counted < Count || beyond++ < KindRunsMin * PlansPerRareRun; seed++)
         {
             if (Plan(seed) is var plan && Wants(plan) && (counted < Count || rare.AreIn(plan)))
             {
@@ -80,10 +80,10 @@ internal sealed record SweepOrder(ulong First, int Count, Func<ulong, FaultPlan>
 }
 
 /// <summary>Many lives, one after the other on each processor.</summary>
-/// <param name="LifeCount">Lives that were played.</param>
+/// <param name="RunCount">Lives that were played.</param>
 /// <param name="Broken">Lives in which a promise was broken, in order of their seeds.</param>
 /// <param name="Tally">The faults of all lives.</param>
-internal sealed record Sweep(int LifeCount, TimeSpan Simulated, IReadOnlyList<ClusterLife> Broken, Tally Tally)
+internal sealed record Sweep(int RunCount, TimeSpan Simulated, IReadOnlyList<SimulationRun> Broken, Tally Tally)
 {
     /// <summary>All nodes' hours together, by the profile of their life.</summary>
     public required IReadOnlyDictionary<TimingProfile, double> NodeHours { get; init; }
@@ -93,10 +93,10 @@ internal sealed record Sweep(int LifeCount, TimeSpan Simulated, IReadOnlyList<Cl
 
     /// <summary>Plays seeds in order.</summary>
     /// <param name="onPlayed">Told of each life as it ends, one at a time; not in order.</param>
-    public static Sweep Play(SweepOrder order, Action<ClusterLife> onPlayed)
+    public static Sweep Play(SweepOrder order, Action<SimulationRun> onPlayed)
     {
         var gate = new Lock();
-        var broken = new SortedDictionary<ulong, ClusterLife>();
+        var broken = new SortedDictionary<ulong, SimulationRun>();
         var (simulated, took) = (TimeSpan.Zero, TimeSpan.Zero);
         var played = 0;
         using var plans = order.Plans().GetEnumerator();
@@ -115,8 +115,8 @@ internal sealed record Sweep(int LifeCount, TimeSpan Simulated, IReadOnlyList<Cl
                 while (Next() is { } plan)
                 {
                     var (begins, compiled) = (Stopwatch.GetTimestamp(), CompiledHere());
-                    var life = ClusterLife.Play(plan, transcript: null);
-                    Note(life, Stopwatch.GetElapsedTime(begins) - (CompiledHere() - compiled));
+                    var run = SimulationRun.Play(plan, transcript: null);
+                    Note(run, Stopwatch.GetElapsedTime(begins) - (CompiledHere() - compiled));
                 }
             }
         );
@@ -132,31 +132,31 @@ internal sealed record Sweep(int LifeCount, TimeSpan Simulated, IReadOnlyList<Cl
                     broken.Count < order.BrokenMax
                     && (played < order.CountMin || !(watch.Elapsed >= order.For))
                     && !order.Stop.IsCancellationRequested
-                    && (order.BrokenMax == int.MaxValue || tally.Successions.WhyTooSlow is null);
+                    && (order.BrokenMax == int.MaxValue || tally.Failovers.WhyTooSlow is null);
                 return goesOn && plans.MoveNext() ? plans.Current : null;
             }
         }
 
-        void Note(ClusterLife life, TimeSpan playing)
+        void Note(SimulationRun run, TimeSpan playing)
         {
             lock (gate)
             {
                 played++;
-                simulated += life.Simulated;
+                simulated += run.Simulated;
                 took += playing;
-                if (life.Plan.Profile is var profile && TimingProfile.All.Contains(profile))
+                if (run.Plan.Profile is var profile && TimingProfile.All.Contains(profile))
                 {
                     nodeHours[profile] =
-                        nodeHours.GetValueOrDefault(profile) + (life.Simulated * life.Plan.Shape.NodeCount).TotalHours;
+                        nodeHours.GetValueOrDefault(profile) + (run.Simulated * run.Plan.Shape.NodeCount).TotalHours;
                 }
 
-                tally.Add(life.Tally);
-                if (life.Violation is not null)
+                tally.Add(run.Tally);
+                if (run.Violation is not null)
                 {
-                    broken.Add(life.Plan.Seed, life);
+                    broken.Add(run.Plan.Seed, run);
                 }
 
-                onPlayed(life);
+                onPlayed(run);
             }
         }
     }

@@ -12,7 +12,7 @@ namespace ClusterRas.Simulator;
 internal sealed class SweepReport(TextWriter output, Arguments arguments)
 {
     // Some minutes on two cores: a sweep of a night is not taken for a hung one, and one that is killed has left its count.
-    private const int ProgressEveryLives = 10_000;
+    private const int ProgressEveryRuns = 10_000;
 
     private readonly Stopwatch watch = new();
     private TimeSpan processorBefore;
@@ -25,23 +25,23 @@ internal sealed class SweepReport(TextWriter output, Arguments arguments)
         var what = arguments.For is { } time ? Say($"for {time}") : Say($"{arguments.Count} lives");
         var only = string.Concat(arguments.With.Select(kind => $", only with {kind}"));
         var more =
-            arguments.KindLivesMin > 0 ? Say($", then rare faults until each has had {arguments.KindLivesMin}") : "";
+            arguments.KindRunsMin > 0 ? Say($", then rare faults until each has had {arguments.KindRunsMin}") : "";
         output.WriteLine(Say($"sweeping {what} from seed {first}{only}{more}"));
         nextSeed = first;
         processorBefore = Environment.CpuUsage.TotalTime;
         watch.Start();
     }
 
-    public void OnPlayed(ClusterLife life)
+    public void OnPlayed(SimulationRun run)
     {
-        nextSeed = Math.Max(nextSeed, life.Plan.Seed + 1);
-        if (life.Violation is not null)
+        nextSeed = Math.Max(nextSeed, run.Plan.Seed + 1);
+        if (run.Violation is not null)
         {
             brokenCount++;
-            output.WriteLine(arguments.ReportOf(life));
+            output.WriteLine(arguments.ReportOf(run));
         }
 
-        if (++playedCount % ProgressEveryLives == 0)
+        if (++playedCount % ProgressEveryRuns == 0)
         {
             output.WriteLine(
                 Say($"so far {playedCount} lives in {watch.Elapsed.TotalMinutes:0} min; {brokenCount} broken")
@@ -55,7 +55,7 @@ internal sealed class SweepReport(TextWriter output, Arguments arguments)
         var missed = arguments.Coverage ? Cover(sweep) : [];
         Count(sweep);
         Succeed(sweep);
-        if (sweep.Tally.Successions.WhyTooSlow is { } slow)
+        if (sweep.Tally.Failovers.WhyTooSlow is { } slow)
         {
             output.WriteLine($"all seeds: L4 broken {slow}");
         }
@@ -68,18 +68,18 @@ internal sealed class SweepReport(TextWriter output, Arguments arguments)
 
         output.WriteLine(Say($"to go on with new lives: --from {nextSeed}"));
         var seconds = watch.Elapsed.TotalSeconds;
-        var (lives, simulated) = (sweep.LifeCount / seconds, sweep.Simulated.TotalSeconds / seconds);
+        var (runs, simulated) = (sweep.RunCount / seconds, sweep.Simulated.TotalSeconds / seconds);
         output.WriteLine(
             Say(
-                $"{sweep.LifeCount} lives in {seconds:0.0} s: {lives:0.0} lives and {simulated:0} simulated seconds per second; {sweep.Broken.Count} broken"
+                $"{sweep.RunCount} lives in {seconds:0.0} s: {runs:0.0} lives and {simulated:0} simulated seconds per second; {sweep.Broken.Count} broken"
             )
         );
-        return sweep.Broken.Count == 0 && sweep.Tally.Successions.WhyTooSlow is null && missed.Count == 0;
+        return sweep.Broken.Count == 0 && sweep.Tally.Failovers.WhyTooSlow is null && missed.Count == 0;
     }
 
     private IReadOnlyList<string> Cover(Sweep sweep)
     {
-        var table = new CoverageTable(sweep.Tally, sweep.LifeCount, arguments.NodeCount);
+        var table = new CoverageTable(sweep.Tally, sweep.RunCount, arguments.NodeCount);
         output.Write(table);
         foreach (var pair in table.Missed)
         {
@@ -94,7 +94,7 @@ internal sealed class SweepReport(TextWriter output, Arguments arguments)
         var kinds = sweep.Tally.Kinds;
         output.WriteLine(
             Say(
-                $"{sweep.LifeCount} lives, {sweep.Simulated.TotalHours:0.0} simulated hours, {kinds.Values.Sum()} faults:"
+                $"{sweep.RunCount} lives, {sweep.Simulated.TotalHours:0.0} simulated hours, {kinds.Values.Sum()} faults:"
             )
         );
         output.WriteLine("  " + string.Join(", ", kinds.Select(kind => Say($"{kind.Key} {kind.Value}"))));
@@ -104,20 +104,20 @@ internal sealed class SweepReport(TextWriter output, Arguments arguments)
 
     private void Succeed(Sweep sweep)
     {
-        foreach (var isTold in (bool[])[true, false])
+        foreach (var isReported in (bool[])[true, false])
         {
-            var these = sweep.Tally.Successions.All.Where(one => one.IsTold == isTold).ToArray();
-            Succeed(isTold ? "masters whose death was told" : "masters who died without a word", these);
+            var these = sweep.Tally.Failovers.All.Where(one => one.IsReported == isReported).ToArray();
+            Succeed(isReported ? "masters whose death was told" : "masters who died without a word", these);
             var alone = these.Where(one => !one.IsStruckAgain).ToArray();
             Succeed("  of them, with no other voter struck meanwhile", alone);
-            if (alone.Any(one => one.IsToldBehindCuts))
+            if (alone.Any(one => one.IsReportedBehindCuts))
             {
-                Succeed("    of those, told within reach of a majority", alone.Where(one => !one.IsToldBehindCuts));
+                Succeed("    of those, told within reach of a majority", alone.Where(one => !one.IsReportedBehindCuts));
             }
         }
     }
 
-    private void Succeed(string who, IEnumerable<SuccessionTime> these)
+    private void Succeed(string who, IEnumerable<FailoverTime> these)
     {
         var ordered = these.OrderBy(one => (one.Took, one.Seed)).ToArray();
         var all = Array.ConvertAll(ordered, one => one.Took.TotalSeconds);
@@ -134,8 +134,8 @@ internal sealed class SweepReport(TextWriter output, Arguments arguments)
     {
         foreach (var profile in TimingProfile.All.Where(sweep.NodeHours.ContainsKey))
         {
-            var alarms = sweep.Broken.Count(life =>
-                life.Plan.Profile == profile && life.Violation?.SeenBy == typeof(FalseSilence)
+            var alarms = sweep.Broken.Count(run =>
+                run.Plan.Profile == profile && run.Violation?.SeenBy == typeof(FalseSilence)
             );
             output.WriteLine(
                 $"nodes called silent that were heard, profile {profile}: "
@@ -153,7 +153,7 @@ internal sealed class SweepReport(TextWriter output, Arguments arguments)
         var compiling = JitInfo.GetCompilationTime();
         output.WriteLine(
             Say(
-                $"on one core: {sweep.LifeCount / sweep.Played.TotalSeconds:0.0} lives a second, {sweep.Simulated / sweep.Played:0} times as fast as the clock"
+                $"on one core: {sweep.RunCount / sweep.Played.TotalSeconds:0.0} lives a second, {sweep.Simulated / sweep.Played:0} times as fast as the clock"
             )
         );
         output.WriteLine(

@@ -77,7 +77,7 @@ internal enum Topic
     NewsTaken = HelloTaken | FrameTaken | InputTaken,
 
     /// <summary>Whatever frame it asks to be sent.</summary>
-    Said = BeatDecided | AppendDecided | ReplyDecided | HelloDecided | FrameDecided,
+    Sent = BeatDecided | AppendDecided | ReplyDecided | HelloDecided | FrameDecided,
 
     /// <summary>Beats with entries and without, and whatever else is no routine.</summary>
     LeadSent = AppendSent | FrameSent,
@@ -114,7 +114,7 @@ internal static class Topics
                 Topic.HelloTaken => Topic.HelloDecided,
                 _ => Topic.FrameDecided,
             },
-            Effect.Note note => note.Fact is Fact.EntryCommitted ? Topic.CommitNoted : Topic.Note,
+            Effect.Note note => note.Diagnostic is DiagnosticEvent.EntryCommitted ? Topic.CommitNoted : Topic.Note,
             Effect.Persist => Topic.Persist,
             Effect.Committed or Effect.Restored => Topic.Commit,
             _ => Topic.Act,
@@ -135,7 +135,8 @@ internal static class Topics
         message switch
         {
             Message.Relayed relayed => IsOverOnceDecided(relayed.Inner),
-            Message.Hello or Message.Reporting or Message.Presence or Message.LifeProbe or Message.LifeReply => true,
+            Message.Hello or Message.Reporting or Message.Presence or Message.LivenessProbe or Message.LivenessReply =>
+                true,
             _ => false,
         };
 

@@ -35,9 +35,14 @@ internal static class Samples
             )
         );
 
-    public static Words Words(NodeId witness, EventKind kind, ulong number, ReportDoor door = ReportDoor.Device) =>
+    public static EventReport Report(
+        NodeId witness,
+        EventKind kind,
+        ulong number,
+        ReportOrigin origin = ReportOrigin.Device
+    ) =>
         new(
-            new ReportId(witness, Boot, door, kind, number, 7),
+            new ReportId(witness, Boot, origin, kind, number, 7),
             new Eid(0xFD00_0000_0000_0000, 1),
             null,
             null,
@@ -50,12 +55,12 @@ internal static class Samples
 
     public static StoredReport Report(ulong number, long raisedNs = 5_000) =>
         new(
-            new Report(Words(new NodeId(2), EventKind.Panic, number), new Instant(raisedNs), new Instant(90_000)),
+            new Report(Report(new NodeId(2), EventKind.Panic, number), new Instant(raisedNs), new Instant(90_000)),
             new DeviceRef(1, 3)
         );
 
     public static EntryPayload.Opened Opened(NodeId victim, EventKind kind, ulong number) =>
-        new(victim, new Life(Boot, 17), 0, kind, Words(new NodeId(3), kind, number), 12, 35_005, []);
+        new(victim, new BootIdentity(Boot, 17), 0, kind, Report(new NodeId(3), kind, number), 12, 35_005, []);
 
     public static DiskWrite Append(params ReadOnlySpan<Entry> entries) =>
         DiskWrite.Nothing with

@@ -19,12 +19,12 @@ internal sealed class TestFolder : IDisposable
         var opening = Open();
         using (opening.Ledger)
         {
-            var told = new Told();
-            opening.Ledger.Start(told.Signals);
+            var events = new LedgerEvents();
+            opening.Ledger.Start(events.Signals);
             for (var i = 0; i < writes.Length; i++)
             {
                 opening.Ledger.Enqueue(new(i + 1), writes[i]).ShouldBeTrue();
-                told.WaitForPersisted(i + 1);
+                events.WaitForPersisted(i + 1);
             }
         }
 

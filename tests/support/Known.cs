@@ -10,10 +10,10 @@ public sealed class Known(int nodeCount = 5)
     public static readonly Instant Now = new(3_600_000_000_000);
 
     private readonly List<EntryPayload> log = [];
-    private IncidentBook book = IncidentBook.Empty;
+    private ClusterState state = ClusterState.Empty;
     private int folded;
 
-    public Topology Map { get; } =
+    public Topology Topology { get; } =
         Topology.Create(
             "test",
             [
@@ -34,7 +34,7 @@ public sealed class Known(int nodeCount = 5)
     /// <summary>Stored times by log index.</summary>
     public Dictionary<long, long?> Times { get; } = [];
 
-    public List<PeerSights> Sights { get; } = [];
+    public List<PeerContacts> Contacts { get; } = [];
 
     public List<LinkStatus> Links { get; } = [];
 
@@ -49,7 +49,8 @@ public sealed class Known(int nodeCount = 5)
 
     public static NodeId Node(int number) => new(number - 1);
 
-    public static Life LifeOf(int number, int tag = 1) => new(new BootId((UInt128)((number * 1000) + tag)), tag);
+    public static BootIdentity BootOf(int number, int bootCounter = 1) =>
+        new(new BootId((UInt128)((number * 1000) + bootCounter)), bootCounter);
 
     /// <summary>The index of the entry.</summary>
     public long Log(EntryPayload payload)
@@ -70,15 +71,21 @@ public sealed class Known(int nodeCount = 5)
     public long Note(IncidentId incident, OrderKind kind, string text = "") =>
         Log(new EntryPayload.Ordered(new(1, kind, [], new("ana", text, 1)) { Incident = incident }, OrderRefusal.None));
 
-    public long Join(int number, int tag = 1) =>
-        Log(new EntryPayload.Joined(Node(number), LifeOf(number, tag), new DiskId((UInt128)number)));
+    public long Join(int number, int bootCounter = 1) =>
+        Log(new EntryPayload.Joined(Node(number), BootOf(number, bootCounter), new DiskId((UInt128)number)));
 
-    public long Open(int number, EventKind kind, Words? words, long? leftMs = null) =>
-        Log(new EntryPayload.Opened(Node(number), LifeOf(number), 0, kind, words, 120, leftMs, []));
+    public long Open(int number, EventKind kind, EventReport? report, long? leftMs = null) =>
+        Log(new EntryPayload.Opened(Node(number), BootOf(number), 0, kind, report, 120, leftMs, []));
 
-    public static Words Word(int witness, int victim, EventKind kind, ulong msgid = 7, EventDetail? detail = null) =>
+    public static EventReport Report(
+        int witness,
+        int victim,
+        EventKind kind,
+        ulong msgid = 7,
+        EventDetail? detail = null
+    ) =>
         new(
-            ReportId.ForDevice(Node(witness), LifeOf(witness).Boot, kind, msgid, 123_456),
+            ReportId.ForDevice(Node(witness), BootOf(witness).Id, kind, msgid, 123_456),
             null,
             null,
             Node(victim),
@@ -97,13 +104,13 @@ public sealed class Known(int nodeCount = 5)
             {
                 UnixMs = Times.GetValueOrDefault(folded + 1),
             };
-            book = book.Apply(entry, Now - TimeSpan.FromSeconds(5));
+            state = state.Apply(entry, Now - TimeSpan.FromSeconds(5));
         }
 
         return new NodeStatus(
             Now,
             Node(1),
-            LifeOf(1),
+            BootOf(1),
             new DiskId(1),
             new ClusterId(99),
             RaftRole.Leader,
@@ -113,17 +120,17 @@ public sealed class Known(int nodeCount = 5)
             true,
             new LogIndex(log.Count),
             new LogIndex(log.Count),
-            new([.. Map.ControlGroup.Select(node => new Voter(node, new DiskId((UInt128)(node.Value + 1))))]),
-            book,
-            new([.. Map.Nodes.Select((node, at) => Health.GetValueOrDefault(at + 1, NodeHealth.Up))]),
+            new([.. Topology.ControlGroup.Select(node => new Voter(node, new DiskId((UInt128)(node.Value + 1))))]),
+            state,
+            new([.. Topology.Nodes.Select((node, at) => Health.GetValueOrDefault(at + 1, NodeHealth.Up))]),
             new([.. Links]),
-            new([.. Sights]),
+            new([.. Contacts]),
             [],
             0,
             Storage,
             null,
-            new MapStatus(Map, 0, [], []),
-            FileStanding.InForce
+            new TopologyStatus(Topology, 0, [], []),
+            TopologyFileStatus.InForce
         )
         {
             Programs = new([.. Programs]),

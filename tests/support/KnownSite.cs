@@ -40,7 +40,7 @@ public sealed class KnownSite
         Known.Open(
             Agent(number).Value + 1,
             EventKind.Panic,
-            Known.Word(1, Agent(number).Value + 1, EventKind.Panic, (ulong)number)
+            Known.Report(1, Agent(number).Value + 1, EventKind.Panic, (ulong)number)
         );
 
     public NodeStatus Status()
@@ -53,10 +53,10 @@ public sealed class KnownSite
             );
         return status with
         {
-            Nodes = new(Known.Map, [], status.Book.Agents),
+            Nodes = new(Known.Topology, [], status.State.Agents),
             AgentsSeen = new(
                 status.CommitIndex,
-                [.. Missed.Select(one => new AgentSight(Agent(one.Key), one.Value, null))]
+                [.. Missed.Select(one => new AgentContact(Agent(one.Key), one.Value, null))]
             ),
             PanicReporting = PanicReportingStatus.None with
             {

@@ -11,89 +11,101 @@ public sealed record Mutator(TopologyProblemCode Code, Func<JsonObject, Dice, bo
     /// <summary>Mistakes that a tree of JSON can hold; those of its text are in the tests of files.</summary>
     public static IReadOnlyList<Mutator> All { get; } =
     [
-        new(WrongType, (map, _) => Set(map, "cluster", 5)),
-        new(WrongType, (map, dice) => Set(NodeOf(map, dice), "dies", "none")),
-        new(UnknownMember, (map, dice) => Set(NodeOf(map, dice), "colour", "red")),
-        new(MissingMember, (map, _) => map.Remove("cluster")),
-        new(MissingMember, (map, dice) => NodeOf(map, dice).Remove("id") && map["control"] is not null),
-        new(TopologyProblemCode.Version, (map, _) => Set(map, "version", 2)),
-        new(TopologyProblemCode.Name, (map, _) => Set(map, "cluster", "Lab")),
-        new(TopologyProblemCode.Name, (map, dice) => Set(map, "cluster", new string('a', 64))),
-        new(SiteName, (map, dice) => Set(NodeOf(map, dice), "rack", "rack 5")),
-        new(SiteName, (map, dice) => Set(DieOf(map, dice), "switch", "")),
-        new(TopologyProblemCode.NodeId, (map, dice) => Set(NodeOf(map, dice), "id", 32 + dice.Below(100))),
-        new(TopologyProblemCode.NodeId, (map, dice) => Set(NodeOf(map, dice), "id", -1)),
-        new(EidForm, (map, dice) => Set(DieOf(map, dice), "eid", Text(DieOf(map, dice), "eid")[..38])),
-        new(EidForm, (map, dice) => Set(DieOf(map, dice), "eid", "fd00::1")),
-        new(EidUnset, (map, dice) => Set(DieOf(map, dice), "eid", Eid.None.ToString())),
-        new(CnaRange, (map, dice) => Set(NodeOf(map, dice), "cna", 16777216 + dice.Below(1000))),
-        new(CnaRange, (map, dice) => Set(NodeOf(map, dice), "cna", -1)),
-        new(CnaBroadcast, (map, dice) => Set(NodeOf(map, dice), "cna", 16777215)),
-        new(Address, (map, dice) => Set(DieOf(map, dice), "grpc", "nowhere")),
-        new(Address, (map, dice) => Set(DieOf(map, dice), "grpc", "0.0.0.0:7400")),
-        new(IdTaken, (map, dice) => Copy(map, dice, "id")),
-        new(NameTaken, (map, dice) =>
-            IsNamedNowhere(map, Nodes(map)[^1]!) && CopyFrom(Nodes(map)[0]!, Nodes(map)[^1]!, "name")
+        new(WrongType, (topology, _) => Set(topology, "cluster", 5)),
+        new(WrongType, (topology, dice) => Set(NodeOf(topology, dice), "dies", "none")),
+        new(UnknownMember, (topology, dice) => Set(NodeOf(topology, dice), "colour", "red")),
+        new(MissingMember, (topology, _) => topology.Remove("cluster")),
+        new(MissingMember, (topology, dice) => NodeOf(topology, dice).Remove("id") && topology["control"] is not null),
+        new(TopologyProblemCode.Version, (topology, _) => Set(topology, "version", 2)),
+        new(TopologyProblemCode.Name, (topology, _) => Set(topology, "cluster", "Lab")),
+        new(TopologyProblemCode.Name, (topology, dice) => Set(topology, "cluster", new string('a', 64))),
+        new(SiteName, (topology, dice) => Set(NodeOf(topology, dice), "rack", "rack 5")),
+        new(SiteName, (topology, dice) => Set(DieOf(topology, dice), "switch", "")),
+        new(TopologyProblemCode.NodeId, (topology, dice) => Set(NodeOf(topology, dice), "id", 32 + dice.Below(100))),
+        new(TopologyProblemCode.NodeId, (topology, dice) => Set(NodeOf(topology, dice), "id", -1)),
+        new(EidForm, (topology, dice) => Set(DieOf(topology, dice), "eid", Text(DieOf(topology, dice), "eid")[..38])),
+        new(EidForm, (topology, dice) => Set(DieOf(topology, dice), "eid", "fd00::1")),
+        new(EidUnset, (topology, dice) => Set(DieOf(topology, dice), "eid", Eid.None.ToString())),
+        new(CnaRange, (topology, dice) => Set(NodeOf(topology, dice), "cna", 16777216 + dice.Below(1000))),
+        new(CnaRange, (topology, dice) => Set(NodeOf(topology, dice), "cna", -1)),
+        new(CnaBroadcast, (topology, dice) => Set(NodeOf(topology, dice), "cna", 16777215)),
+        new(Address, (topology, dice) => Set(DieOf(topology, dice), "grpc", "nowhere")),
+        new(Address, (topology, dice) => Set(DieOf(topology, dice), "grpc", "0.0.0.0:7400")),
+        new(IdTaken, (topology, dice) => Copy(topology, dice, "id")),
+        new(NameTaken, (topology, dice) =>
+            IsNamedNowhere(topology, Nodes(topology)[^1]!)
+            && CopyFrom(Nodes(topology)[0]!, Nodes(topology)[^1]!, "name")
         ),
-        new(CnaTaken, (map, dice) => Copy(map, dice, "cna")),
-        new(EidTaken, (map, dice) => CopyFrom(Dies(Nodes(map)[0]!)[0]!, Dies(Nodes(map)[^1]!)[^1]!, "eid")),
-        new(AddressTaken, (map, dice) => CopyFrom(Dies(Nodes(map)[0]!)[0]!, Dies(Nodes(map)[^1]!)[^1]!, "grpc")),
+        new(CnaTaken, (topology, dice) => Copy(topology, dice, "cna")),
+        new(EidTaken, (topology, dice) =>
+            CopyFrom(Dies(Nodes(topology)[0]!)[0]!, Dies(Nodes(topology)[^1]!)[^1]!, "eid")
+        ),
+        new(AddressTaken, (topology, dice) =>
+            CopyFrom(Dies(Nodes(topology)[0]!)[0]!, Dies(Nodes(topology)[^1]!)[^1]!, "grpc")
+        ),
         new(TopologyProblemCode.DieCount, RemoveDie),
         new(DiesSwapped, SwapDies),
-        new(ControlSize, (map, dice) => Control(map).Count > 1 && Drop(Control(map), dice)),
-        new(ControlMember, (map, dice) => Set(Control(map), dice.Below(Control(map).Count), "nobody")),
-        new(ControlMember, (map, dice) => Control(map).Count > 1 && Set(Control(map), 1, Control(map)[0]!.ToString())),
-        new(ControlDomain, (map, dice) => GatherIn(map, "rack", node => node)),
-        new(ControlDomain, (map, dice) =>
-            Dies(Nodes(map)[0]!).Count == 1 && GatherIn(map, "switch", node => Dies(node)[0]!)
+        new(ControlSize, (topology, dice) => Control(topology).Count > 1 && Drop(Control(topology), dice)),
+        new(ControlMember, (topology, dice) => Set(Control(topology), dice.Below(Control(topology).Count), "nobody")),
+        new(ControlMember, (topology, dice) =>
+            Control(topology).Count > 1 && Set(Control(topology), 1, Control(topology)[0]!.ToString())
+        ),
+        new(ControlDomain, (topology, dice) => GatherIn(topology, "rack", node => node)),
+        new(ControlDomain, (topology, dice) =>
+            Dies(Nodes(topology)[0]!).Count == 1 && GatherIn(topology, "switch", node => Dies(node)[0]!)
         ),
         new(SharedSwitch, PlugBothIntoOne),
-        new(JettyRange, (map, dice) => Set(map, "jetty", dice.Below(2) == 0 ? dice.Below(3) : 1024 + dice.Below(100))),
-        new(TopologyProblemCode.Timeout, (map, dice) => SetWindow(map, dice, 3_600_001 + dice.Below(1000))),
-        new(TopologyProblemCode.Timeout, (map, dice) => SetWindow(map, dice, -1 - dice.Below(1000))),
-        new(TopologyProblemCode.Timeout, (map, dice) => SetWindow(map, dice, 2000.5)),
-        new(WindowNeverSent, (map, dice) => SetWindow(map, dice, dice.Below(1000))),
-        new(WindowTooShort, (map, dice) => SetWindow(map, dice, 1000 + dice.Below(1000))),
-        new(WindowFraction, (map, dice) => SetWindow(map, dice, 4001 + (dice.Below(3000) * 1000) + dice.Below(998))),
-        new(TuningRange, (map, dice) =>
-            SetOption(map, dice, option => option.Min - 1 - dice.Below(Math.Max(1, option.Min)))
+        new(JettyRange, (topology, dice) =>
+            Set(topology, "jetty", dice.Below(2) == 0 ? dice.Below(3) : 1024 + dice.Below(100))
         ),
-        new(TuningRange, (map, dice) => SetOption(map, dice, option => option.Max + 1 + dice.Below(1000))),
-        new(TuningRange, (map, _) => SetTiming(map, "beat_ms", 100.5)),
-        new(TuningProfile, (map, dice) => SetTiming(map, "profile", dice.Below(2) == 0 ? "fats" : "FAST")),
-        new(TuningElection, (map, dice) => SetTiming(map, "beat_ms", 200 + dice.Below(100))),
-        new(TuningElection, (map, dice) => SetTiming(map, "election_max_ms", 400 + dice.Below(199))),
-        new(TuningElection, (map, dice) => SetTiming(map, "seat_delay_ms", 110 + dice.Below(100))),
-        new(TuningSilence, (map, dice) => SetTiming(map, "link_ack_ms", 310 + dice.Below(100))),
-        new(TuningSilence, (map, dice) => SetTiming(map, "probe_ms", 310 + dice.Below(100))),
-        new(TuningSilence, (map, dice) => SetTiming(map, "election_max_ms", 1100 + dice.Below(100))),
-        new(TuningSilence, (map, dice) => SetTiming(map, "deliver_ms", 100 + dice.Below(400))),
-        new(TuningLink, (map, dice) =>
-            SetTiming(map, "election_min_ms", 300 + dice.Below(100))
-            && ((JsonObject)map["timing"]!).TryAdd("link_ack_ms", 200)
+        new(TopologyProblemCode.Timeout, (topology, dice) => SetWindow(topology, dice, 3_600_001 + dice.Below(1000))),
+        new(TopologyProblemCode.Timeout, (topology, dice) => SetWindow(topology, dice, -1 - dice.Below(1000))),
+        new(TopologyProblemCode.Timeout, (topology, dice) => SetWindow(topology, dice, 2000.5)),
+        new(WindowNeverSent, (topology, dice) => SetWindow(topology, dice, dice.Below(1000))),
+        new(WindowTooShort, (topology, dice) => SetWindow(topology, dice, 1000 + dice.Below(1000))),
+        new(WindowFraction, (topology, dice) =>
+            SetWindow(topology, dice, 4001 + (dice.Below(3000) * 1000) + dice.Below(998))
         ),
-        new(TuningWindow, (map, dice) => SetWindow(map, dice, dice.Below(2) == 0 ? 2000 : 3000)),
-        new(GapPair, (map, dice) => AddGap(map, 0, "nobody", NodeOf(map, dice)["name"]!.ToString())),
-        new(GapPair, (map, dice) => AddGap(map, 0, NodeOf(map, dice)["name"]!.ToString())),
-        new(GapPair, (map, dice) =>
-            Nodes(map).Count > 1
-            && AddGap(map, 2, Nodes(map)[0]!["name"]!.ToString(), Nodes(map)[1]!["name"]!.ToString())
+        new(TuningRange, (topology, dice) =>
+            SetOption(topology, dice, option => option.Min - 1 - dice.Below(Math.Max(1, option.Min)))
+        ),
+        new(TuningRange, (topology, dice) => SetOption(topology, dice, option => option.Max + 1 + dice.Below(1000))),
+        new(TuningRange, (topology, _) => SetTiming(topology, "beat_ms", 100.5)),
+        new(TuningProfile, (topology, dice) => SetTiming(topology, "profile", dice.Below(2) == 0 ? "fats" : "FAST")),
+        new(TuningElection, (topology, dice) => SetTiming(topology, "beat_ms", 200 + dice.Below(100))),
+        new(TuningElection, (topology, dice) => SetTiming(topology, "election_max_ms", 400 + dice.Below(199))),
+        new(TuningElection, (topology, dice) => SetTiming(topology, "seat_delay_ms", 110 + dice.Below(100))),
+        new(TuningSilence, (topology, dice) => SetTiming(topology, "link_ack_ms", 310 + dice.Below(100))),
+        new(TuningSilence, (topology, dice) => SetTiming(topology, "probe_ms", 310 + dice.Below(100))),
+        new(TuningSilence, (topology, dice) => SetTiming(topology, "election_max_ms", 1100 + dice.Below(100))),
+        new(TuningSilence, (topology, dice) => SetTiming(topology, "deliver_ms", 100 + dice.Below(400))),
+        new(TuningLink, (topology, dice) =>
+            SetTiming(topology, "election_min_ms", 300 + dice.Below(100))
+            && ((JsonObject)topology["timing"]!).TryAdd("link_ack_ms", 200)
+        ),
+        new(TuningWindow, (topology, dice) => SetWindow(topology, dice, dice.Below(2) == 0 ? 2000 : 3000)),
+        new(GapPair, (topology, dice) => AddGap(topology, 0, "nobody", NodeOf(topology, dice)["name"]!.ToString())),
+        new(GapPair, (topology, dice) => AddGap(topology, 0, NodeOf(topology, dice)["name"]!.ToString())),
+        new(GapPair, (topology, dice) =>
+            Nodes(topology).Count > 1
+            && AddGap(topology, 2, Nodes(topology)[0]!["name"]!.ToString(), Nodes(topology)[1]!["name"]!.ToString())
         ),
     ];
 
-    private static JsonArray Nodes(JsonObject map) => map["nodes"]!.AsArray();
+    private static JsonArray Nodes(JsonObject topology) => topology["nodes"]!.AsArray();
 
-    private static JsonObject NodeOf(JsonObject map, Dice dice) => Nodes(map)[dice.Below(Nodes(map).Count)]!.AsObject();
+    private static JsonObject NodeOf(JsonObject topology, Dice dice) =>
+        Nodes(topology)[dice.Below(Nodes(topology).Count)]!.AsObject();
 
     private static JsonArray Dies(JsonNode node) => node["dies"]!.AsArray();
 
-    private static JsonObject DieOf(JsonObject map, Dice dice)
+    private static JsonObject DieOf(JsonObject topology, Dice dice)
     {
-        var dies = Dies(NodeOf(map, dice));
+        var dies = Dies(NodeOf(topology, dice));
         return dies[dice.Below(dies.Count)]!.AsObject();
     }
 
-    private static JsonArray Control(JsonObject map) => map["control"]!.AsArray();
+    private static JsonArray Control(JsonObject topology) => topology["control"]!.AsArray();
 
     private static string Text(JsonObject owner, string member) => owner[member]!.ToString();
 
@@ -115,11 +127,11 @@ public sealed record Mutator(TopologyProblemCode Code, Func<JsonObject, Dice, bo
         return true;
     }
 
-    private static bool Copy(JsonObject map, Dice dice, string member)
+    private static bool Copy(JsonObject topology, Dice dice, string member)
     {
-        var from = dice.Below(Nodes(map).Count);
-        var to = dice.Below(Nodes(map).Count);
-        return from != to && CopyFrom(Nodes(map)[from]!, Nodes(map)[to]!, member);
+        var from = dice.Below(Nodes(topology).Count);
+        var to = dice.Below(Nodes(topology).Count);
+        return from != to && CopyFrom(Nodes(topology)[from]!, Nodes(topology)[to]!, member);
     }
 
     private static bool CopyFrom(JsonNode from, JsonNode to, string member)
@@ -133,16 +145,17 @@ public sealed record Mutator(TopologyProblemCode Code, Func<JsonObject, Dice, bo
         return true;
     }
 
-    private static bool IsNamedNowhere(JsonObject map, JsonNode node)
+    private static bool IsNamedNowhere(JsonObject topology, JsonNode node)
     {
         var name = $"\"{node["name"]}\"";
-        return !Control(map).ToJsonString().Contains(name) && map["gaps"]?.ToJsonString().Contains(name) != true;
+        return !Control(topology).ToJsonString().Contains(name)
+            && topology["gaps"]?.ToJsonString().Contains(name) != true;
     }
 
-    private static bool RemoveDie(JsonObject map, Dice dice)
+    private static bool RemoveDie(JsonObject topology, Dice dice)
     {
-        var dies = Dies(NodeOf(map, dice));
-        if (dies.Count < 2 || Nodes(map).Count < 3)
+        var dies = Dies(NodeOf(topology, dice));
+        if (dies.Count < 2 || Nodes(topology).Count < 3)
         {
             return false;
         }
@@ -151,15 +164,15 @@ public sealed record Mutator(TopologyProblemCode Code, Func<JsonObject, Dice, bo
         return true;
     }
 
-    private static bool SwapDies(JsonObject map, Dice dice)
+    private static bool SwapDies(JsonObject topology, Dice dice)
     {
-        if (Dies(Nodes(map)[0]!).Count < 2 || Nodes(map).Count < 3)
+        if (Dies(Nodes(topology)[0]!).Count < 2 || Nodes(topology).Count < 3)
         {
             return false;
         }
 
-        var odd = dice.Below(Nodes(map).Count);
-        foreach (var (at, node) in Nodes(map).Index())
+        var odd = dice.Below(Nodes(topology).Count);
+        foreach (var (at, node) in Nodes(topology).Index())
         {
             for (var die = 0; die < 2; die++)
             {
@@ -171,16 +184,17 @@ public sealed record Mutator(TopologyProblemCode Code, Func<JsonObject, Dice, bo
         return true;
     }
 
-    private static bool GatherIn(JsonObject map, string member, Func<JsonNode, JsonNode> ownerIn)
+    private static bool GatherIn(JsonObject topology, string member, Func<JsonNode, JsonNode> ownerIn)
     {
-        var names = Control(map).Select(name => name!.ToString()).ToList();
+        var names = Control(topology).Select(name => name!.ToString()).ToList();
         if (names.Count < 3)
         {
             return false;
         }
 
         foreach (
-            var node in Nodes(map).Where(node => names.Take((names.Count / 2) + 1).Contains(node!["name"]!.ToString()))
+            var node in Nodes(topology)
+                .Where(node => names.Take((names.Count / 2) + 1).Contains(node!["name"]!.ToString()))
         )
         {
             ownerIn(node!)[member] = "one";
@@ -189,9 +203,9 @@ public sealed record Mutator(TopologyProblemCode Code, Func<JsonObject, Dice, bo
         return true;
     }
 
-    private static bool PlugBothIntoOne(JsonObject map, Dice dice)
+    private static bool PlugBothIntoOne(JsonObject topology, Dice dice)
     {
-        var dies = Dies(NodeOf(map, dice));
+        var dies = Dies(NodeOf(topology, dice));
         if (dies.Count < 2)
         {
             return false;
@@ -202,31 +216,31 @@ public sealed record Mutator(TopologyProblemCode Code, Func<JsonObject, Dice, bo
         return true;
     }
 
-    private static bool SetWindow(JsonObject map, Dice dice, JsonNode ms)
+    private static bool SetWindow(JsonObject topology, Dice dice, JsonNode ms)
     {
-        JsonNode owner = dice.Below(2) == 0 ? map : NodeOf(map, dice);
+        JsonNode owner = dice.Below(2) == 0 ? topology : NodeOf(topology, dice);
         owner["timeouts"] ??= new JsonObject();
         owner["timeouts"]![dice.Below(2) == 0 ? "panic_ms" : "kernel_reboot_ms"] = ms;
         return true;
     }
 
-    private static bool SetOption(JsonObject map, Dice dice, Func<ClusterOption, int> value)
+    private static bool SetOption(JsonObject topology, Dice dice, Func<ClusterOption, int> value)
     {
         var option = ClusterOption.All[dice.Below(ClusterOption.All.Length)];
-        map[option.Member] = new JsonObject { [option.Name] = value(option) };
+        topology[option.Member] = new JsonObject { [option.Name] = value(option) };
         return true;
     }
 
-    private static bool SetTiming(JsonObject map, string name, JsonNode value)
+    private static bool SetTiming(JsonObject topology, string name, JsonNode value)
     {
-        map["timing"] = new JsonObject { [name] = value };
+        topology["timing"] = new JsonObject { [name] = value };
         return true;
     }
 
-    private static bool AddGap(JsonObject map, int die, params string[] names)
+    private static bool AddGap(JsonObject topology, int die, params string[] names)
     {
-        map["gaps"] ??= new JsonArray();
-        map["gaps"]!
+        topology["gaps"] ??= new JsonArray();
+        topology["gaps"]!
             .AsArray()
             .Add(
                 new JsonObject { ["die"] = die, ["between"] = new JsonArray([.. names.Select(name => (JsonNode)name)]) }

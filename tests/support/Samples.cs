@@ -7,23 +7,26 @@ public static class Samples
 {
     public static readonly Instant Now = new(5_000_000_000_000);
 
-    public static readonly Life Life = new(new BootId(new UInt128(0x1111_2222_3333_4444, 0x5555_6666_7777_8888)), 17);
+    public static readonly BootIdentity Boot = new(
+        new BootId(new UInt128(0x1111_2222_3333_4444, 0x5555_6666_7777_8888)),
+        17
+    );
     public static readonly DiskId Disk = new(new UInt128(0xd15c_0000_0000_0001, 0xd15c_0000_0000_0002));
     public static readonly ClusterId Cluster = new(new UInt128(0xc105_0000_0000_0001, 0xc105_0000_0000_0002));
     public static readonly IncidentId Incident = new(new LogIndex(4711));
 
     public static readonly ReportId DeviceId = ReportId.ForDevice(
         new NodeId(0),
-        Life.Boot,
+        Boot.Id,
         EventKind.Panic,
         19,
         4_999_000_000_000
     );
 
-    public static readonly ReportId SaidId = ReportId.ForNonce(
+    public static readonly ReportId InjectedId = ReportId.ForNonce(
         new NodeId(31),
-        Life.Boot,
-        ReportDoor.Drill,
+        Boot.Id,
+        ReportOrigin.Drill,
         EventKind.KernelReboot,
         new UInt128(ulong.MaxValue, ulong.MaxValue - 1)
     );
@@ -40,7 +43,7 @@ public static class Samples
         new EventDetail.Unknown([]),
     ];
 
-    public static readonly Words DeviceWords = new(
+    public static readonly EventReport DeviceReport = new(
         DeviceId,
         new Eid(0xfd00_0000_0000_0000, 0x0000_0000_0000_0107),
         new Cna(0),
@@ -52,12 +55,12 @@ public static class Samples
         null
     );
 
-    public static readonly Words SaidWords = new(
-        SaidId,
+    public static readonly EventReport InjectedReport = new(
+        InjectedId,
         null,
         null,
         new NodeId(0),
-        Life.Boot,
+        Boot.Id,
         0,
         Waiter.Nobody,
         null,
@@ -76,29 +79,29 @@ public static class Samples
     public static readonly HandlerResult Result = new("fence-it", HandlerOutcome.TimedOut, ulong.MaxValue, "too slow");
 
     public static readonly Report Report = new(
-        DeviceWords,
+        DeviceReport,
         Now - TimeSpan.FromMilliseconds(1234),
         Now + TimeSpan.FromMilliseconds(33_783)
     );
 
-    public static readonly Report ReportWithoutWindow = new(SaidWords, Now, null);
+    public static readonly Report ReportWithoutWindow = new(InjectedReport, Now, null);
 
     public static readonly EntryPayload[] Payloads =
     [
         new EntryPayload.NoOp(),
-        new EntryPayload.Founded(Cluster, [new Voter(new NodeId(0), Disk), new Voter(new NodeId(4), Disk)]),
-        new EntryPayload.Founded(
+        new EntryPayload.Bootstrapped(Cluster, [new Voter(new NodeId(0), Disk), new Voter(new NodeId(4), Disk)]),
+        new EntryPayload.Bootstrapped(
             Cluster,
             [new Voter(new NodeId(0), Disk), new Voter(new NodeId(4), default)],
-            new Warrant("anna", "no power supply", 1_700_000_000_000)
+            new AuditDetails("anna", "no power supply", 1_700_000_000_000)
         ),
-        new EntryPayload.Joined(new NodeId(3), Life, Disk),
+        new EntryPayload.Joined(new NodeId(3), Boot, Disk),
         new EntryPayload.Opened(
             new NodeId(7),
-            Life,
+            Boot,
             2,
             EventKind.Panic,
-            DeviceWords,
+            DeviceReport,
             12,
             34_000,
             [Handler, Handler with { Name = "x", Kinds = [], Required = false }]
@@ -106,7 +109,7 @@ public static class Samples
         new EntryPayload.Opened(new NodeId(0), default, 0, EventKind.Silent, null, 0, null, []),
         .. Details.Select(detail => new EntryPayload.Reported(
             Incident,
-            SaidWords with
+            InjectedReport with
             {
                 Detail = detail,
             },
@@ -114,28 +117,28 @@ public static class Samples
             0
         )),
         new EntryPayload.Answered(Incident, Verdict.Handled, 9, [Result]),
-        new EntryPayload.Released(Incident, SaidId, Verdict.Failed, ReleaseOutcome.Late, null),
+        new EntryPayload.Released(Incident, InjectedId, Verdict.Failed, ReleaseOutcome.Late, null),
         new EntryPayload.Released(Incident, DeviceId, Verdict.Recorded, ReleaseOutcome.Acked, 0),
-        new EntryPayload.FellSilent(Incident, Life),
+        new EntryPayload.FellSilent(Incident, Boot),
         new EntryPayload.SilenceSeen(
             Incident,
             [new NodeId(0), new NodeId(31)],
             [
-                new LastSight(new NodeId(0), new Die(0), 1060, false),
-                new LastSight(new NodeId(0), new Die(1), 0, false),
-                new LastSight(new NodeId(31), new Die(1), null, true),
+                new LastContact(new NodeId(0), new Die(0), 1060, false),
+                new LastContact(new NodeId(0), new Die(1), 0, false),
+                new LastContact(new NodeId(31), new Die(1), null, true),
             ]
         ),
         new EntryPayload.SilenceSeen(Incident, [], []),
         new EntryPayload.Closed(Incident, CloseReason.Operator, "anna"),
         new EntryPayload.HandlerDeclared(Handler),
         new EntryPayload.HandlerDropped("fence-it"),
-        new EntryPayload.HandlerDropped("fence-it") { Warrant = new("anna", "retired", 5) },
+        new EntryPayload.HandlerDropped("fence-it") { Audit = new("anna", "retired", 5) },
         new EntryPayload.ChannelDeclared("pager"),
         new EntryPayload.ChannelDeclared("pager") { Topics = [] },
         new EntryPayload.ChannelDeclared("pager") { Topics = [new("end", new LogIndex(7)), new("panic", default)] },
         new EntryPayload.Revoked(["4abc", new string('f', 64)]),
-        new EntryPayload.Revoked(["4abc"]) { Warrant = new("rasd@n1", "listed in ca.crl", 5) },
+        new EntryPayload.Revoked(["4abc"]) { Audit = new("rasd@n1", "listed in ca.crl", 5) },
         new EntryPayload.SessionEnded("0a1b", "anna", 9, 5) { Number = 3 },
         new EntryPayload.Ordered(
             new(21, OrderKind.RevokeHolder, [], new("anna", "left", 5)) { Subject = "bob" },
@@ -145,19 +148,28 @@ public static class Samples
             new(22, OrderKind.RevokeSerial, [], new("anna", "", 5)) { Subject = "4abc" },
             OrderRefusal.TooManyRevocations
         ),
-        new EntryPayload.Notified(Incident, "pager", NoticeMoment.Opened, NoticeStage.Started, 1, new NodeId(0), 0, ""),
         new EntryPayload.Notified(
             Incident,
             "pager",
-            NoticeMoment.Closed,
-            NoticeStage.Inhibited,
+            NotificationMoment.Opened,
+            NotificationStage.Started,
+            1,
+            new NodeId(0),
+            0,
+            ""
+        ),
+        new EntryPayload.Notified(
+            Incident,
+            "pager",
+            NotificationMoment.Closed,
+            NotificationStage.Inhibited,
             0,
             new NodeId(31),
             ulong.MaxValue,
             "incident 7 of the same node"
         ),
-        new EntryPayload.Muted(null, [], 1_700_000_000_123, false, new Warrant("", "", 0)),
-        new EntryPayload.Muted(new NodeId(1), [], 1, true, new Warrant("", "", 0))
+        new EntryPayload.Muted(null, [], 1_700_000_000_123, false, new AuditDetails("", "", 0)),
+        new EntryPayload.Muted(new NodeId(1), [], 1, true, new AuditDetails("", "", 0))
         {
             MoreNodes = [new(2), new(20_031)],
         },
@@ -166,7 +178,7 @@ public static class Samples
             [EventKind.Silent, EventKind.LinkChange],
             1,
             true,
-            new Warrant("anna", "new memory", 1)
+            new AuditDetails("anna", "new memory", 1)
         ),
         new EntryPayload.Attached(Incident, new("dump", "kdump", 0, ""), default),
         new EntryPayload.Attached(
@@ -206,7 +218,7 @@ public static class Samples
             },
             new LogIndex(300)
         ),
-        new EntryPayload.Audited("sysrq", new NodeId(0), "c", new Warrant("root", "hung", 1)),
+        new EntryPayload.Audited("sysrq", new NodeId(0), "c", new AuditDetails("root", "hung", 1)),
         new EntryPayload.AgentRegistered(new NodeId(40), "cn1", [AgentAddress], "0a1b"),
         new EntryPayload.AgentJoinRequested(
             "cn1",
@@ -230,12 +242,12 @@ public static class Samples
         {
             IsOver = true,
         },
-        new EntryPayload.AgentsRemoved([new NodeId(40)], new Warrant("rasd", "absent", 5)) { IsExpiry = true },
-        new EntryPayload.AgentsRemoved([new NodeId(40), new NodeId(70_000)], new Warrant("anna", "retired", 5)),
+        new EntryPayload.AgentsRemoved([new NodeId(40)], new AuditDetails("rasd", "absent", 5)) { IsExpiry = true },
+        new EntryPayload.AgentsRemoved([new NodeId(40), new NodeId(70_000)], new AuditDetails("anna", "retired", 5)),
         new EntryPayload.NodesDeclared(
             new NodeId(41),
             [new("cn2", [AgentAddress], [new("rack", "r1")]), new("cn3", [], [])],
-            new Warrant("anna", "", 5)
+            new AuditDetails("anna", "", 5)
         )
         {
             KeepsRemovals = true,
@@ -243,7 +255,7 @@ public static class Samples
         new EntryPayload.NodesLabelled(
             [new NodeId(0), new NodeId(40)],
             [new("rack", "r1")],
-            new Warrant("anna", "", 5)
+            new AuditDetails("anna", "", 5)
         ),
         new EntryPayload.Opened(new NodeId(40), default, 0, EventKind.Condition, null, 0, null, [])
         {
@@ -313,11 +325,20 @@ public static class Samples
             },
             OrderRefusal.None
         ),
-        new EntryPayload.Notified(Incident, "chat", NoticeMoment.Annotated, NoticeStage.Sent, 1, new(0), 1, "")
+        new EntryPayload.Notified(
+            Incident,
+            "chat",
+            NotificationMoment.Annotated,
+            NotificationStage.Sent,
+            1,
+            new(0),
+            1,
+            ""
+        )
         {
             NoteCount = 2,
         },
-        new EntryPayload.Audited("quarantine", new NodeId(0), "start", new Warrant("anna", "", 5))
+        new EntryPayload.Audited("quarantine", new NodeId(0), "start", new AuditDetails("anna", "", 5))
         {
             MoreNodes = [new NodeId(40)],
         },
@@ -336,13 +357,13 @@ public static class Samples
         ),
         new EntryPayload.FeatureLevelRaised(FeatureLevels.Supported),
         new EntryPayload.HoldDecided([new(new LogIndex(7)), new(new LogIndex(300))], true, null),
-        new EntryPayload.HoldDecided([new(new LogIndex(7))], false, new Warrant("anna", "the PDU failed", 1)),
+        new EntryPayload.HoldDecided([new(new LogIndex(7))], false, new AuditDetails("anna", "the PDU failed", 1)),
         new EntryPayload.Opened(new NodeId(2), default, 0, EventKind.Silent, null, 0, null, [])
         {
             AwaitsHoldDecision = true,
         },
-        new EntryPayload.Unmuted(new LogIndex(300), new Warrant("anna", "", 1)),
-        new EntryPayload.Unmuted(new LogIndex(300), new Warrant("anna", "", 1)) { Nodes = [new(0), new(4)] },
+        new EntryPayload.Unmuted(new LogIndex(300), new AuditDetails("anna", "", 1)),
+        new EntryPayload.Unmuted(new LogIndex(300), new AuditDetails("anna", "", 1)) { Nodes = [new(0), new(4)] },
         new EntryPayload.GroupChanged(
             [new Voter(new NodeId(0), Disk)],
             new Voter(new NodeId(4), Disk),
@@ -356,33 +377,33 @@ public static class Samples
             null
         ),
         new EntryPayload.DiskLost(new NodeId(0), Disk, default),
-        new EntryPayload.StopPlanned(new NodeId(0), Life, true, new Warrant("", "", 0)),
-        new EntryPayload.StopPlanned(new NodeId(5), Life, false, new Warrant("anna", "new memory", 1)),
-        new EntryPayload.HandoverAsked(new NodeId(0), new Warrant("anna", "new memory", 1_700_000_000_123)),
-        new EntryPayload.HandoverAsked(null, new Warrant("", "", 0)),
+        new EntryPayload.StopPlanned(new NodeId(0), Boot, true, new AuditDetails("", "", 0)),
+        new EntryPayload.StopPlanned(new NodeId(5), Boot, false, new AuditDetails("anna", "new memory", 1)),
+        new EntryPayload.HandoverAsked(new NodeId(0), new AuditDetails("anna", "new memory", 1_700_000_000_123)),
+        new EntryPayload.HandoverAsked(null, new AuditDetails("", "", 0)),
         new EntryPayload.Recovered(
             2,
             new Term(5),
             new Voter(new NodeId(0), Disk),
             [new Voter(new NodeId(3), Disk), new Voter(new NodeId(4), Disk)],
-            new Warrant("anna", "the rack burned", 1_700_000_000_123)
+            new AuditDetails("anna", "the rack burned", 1_700_000_000_123)
         ),
-        new EntryPayload.Recovered(1, default, new Voter(new NodeId(3), Disk), [], new Warrant("", "", 0)),
-        new EntryPayload.Recovered(1, default, new Voter(new NodeId(3), Disk), [], new Warrant("anna", "", 1))
+        new EntryPayload.Recovered(1, default, new Voter(new NodeId(3), Disk), [], new AuditDetails("", "", 0)),
+        new EntryPayload.Recovered(1, default, new Voter(new NodeId(3), Disk), [], new AuditDetails("anna", "", 1))
         {
             IsRestore = true,
         },
         new EntryPayload.LedgerLost(null),
-        new EntryPayload.LedgerLost(new Warrant("rasd", "cn1 was an agent of the earlier cluster 1a2b3c4d", 1)),
-        new EntryPayload.LedgerLossAccepted(new Warrant("anna", "no backup", 1)),
-        new EntryPayload.MapChanged(
+        new EntryPayload.LedgerLost(new AuditDetails("rasd", "cn1 was an agent of the earlier cluster 1a2b3c4d", 1)),
+        new EntryPayload.LedgerLossAccepted(new AuditDetails("anna", "no backup", 1)),
+        new EntryPayload.TopologyChanged(
             2,
             [new string('a', 64), new string('0', 64)],
             "{\n  \"version\": 1 }\n",
             [new FormerNode(new NodeId(0), "n01"), new FormerNode(new NodeId(31), "n32")],
-            new Warrant("anna", "rack r3", 1_700_000_000_123)
+            new AuditDetails("anna", "rack r3", 1_700_000_000_123)
         ),
-        new EntryPayload.MapChanged(0, [], "", [], new Warrant("", "", 0)),
+        new EntryPayload.TopologyChanged(0, [], "", [], new AuditDetails("", "", 0)),
         new EntryPayload.Unknown([0xfa, 0x3e, 0x02, 7, 8]),
     ];
 
@@ -395,16 +416,16 @@ public static class Samples
         "fence-it",
         new NodeId(7),
         EventKind.Panic,
-        DeviceWords,
+        DeviceReport,
         TimeSpan.FromMilliseconds(2500),
         new Term(6)
     );
 
     public static readonly Message[] Messages =
     [
-        new Message.Hello(new NodeId(0), Life, Disk, Cluster, new string('a', 64), ulong.MaxValue, 5, true),
+        new Message.Hello(new NodeId(0), Boot, Disk, Cluster, new string('a', 64), ulong.MaxValue, 5, true),
         new Message.Hello(new NodeId(9), default, default, default, new string('0', 64), 0, 0, false),
-        new Message.Hello(new NodeId(3), Life, Disk, Cluster, new string('b', 64), 7, 8, false)
+        new Message.Hello(new NodeId(3), Boot, Disk, Cluster, new string('b', 64), 7, 8, false)
         {
             Recoveries =
             [
@@ -422,39 +443,39 @@ public static class Samples
         {
             Lineage = new Lineage(ulong.MaxValue),
         },
-        new Message.Hello(new NodeId(4), Life, Disk, Cluster, new string('c', 64), 7, 8, false)
+        new Message.Hello(new NodeId(4), Boot, Disk, Cluster, new string('c', 64), 7, 8, false)
         {
             AnswersSentAt = new Instant(86_400_000_001_000),
-            MapKin = [new string('b', 64), new string('d', 64)],
-            Rhythm = new ProtocolOptions().Rhythm,
+            RelatedDigests = [new string('b', 64), new string('d', 64)],
+            Timing = new ProtocolOptions().Timing,
             Version = "0.2.0-rc.1",
             SupportedFeatureLevel = FeatureLevels.Supported + 1,
             VotePreference = VotePreference.Fallback,
             HasLostLedger = true,
         },
-        new Message.Heartbeat(Life, [])
+        new Message.Heartbeat(Boot, [])
         {
             PanicReporting = PanicReportingState.Unverified,
             KeyIds = ulong.MaxValue,
             UsesSentryDrivers = true,
             SelfTestUnixSeconds = uint.MaxValue,
         },
-        new Message.Heartbeat(Life, [])
+        new Message.Heartbeat(Boot, [])
         {
             CapturePaths = CapturePaths.NotifierSetUp | CapturePaths.NetconsoleReady,
             NetconsoleHeard = uint.MaxValue,
         },
-        new Message.Heartbeat(Life, []) { Problems = [new("storage_stalled", true), new("x", false)] },
-        new Message.Heartbeat(Life, [])
+        new Message.Heartbeat(Boot, []) { Problems = [new("storage_stalled", true), new("x", false)] },
+        new Message.Heartbeat(Boot, [])
         {
-            MapVersion = long.MaxValue,
+            TopologyVersion = long.MaxValue,
             WallUnixMs = 253_402_300_799_999,
             TakesTurns = true,
         },
         new Message.Refused("another cluster"),
-        new Message.Heartbeat(Life, []),
+        new Message.Heartbeat(Boot, []),
         new Message.Heartbeat(
-            Life,
+            Boot,
             [
                 new Heard(new NodeId(0), new Die(0), -1, true),
                 new Heard(new NodeId(1), new Die(1), 0, false),
@@ -462,26 +483,26 @@ public static class Samples
             ]
         ),
         new Message.LinkAck(),
-        new Message.LifeProbe(ulong.MaxValue),
-        new Message.LifeReply(7, Life),
+        new Message.LivenessProbe(ulong.MaxValue),
+        new Message.LivenessReply(7, Boot),
         new Message.DeathQuery(7, new IncidentId(new LogIndex(42)), 60_000),
         new Message.DeathReply(7, "it still sends heartbeats"),
         new Message.AgentsObserved(Observation),
         new Message.SignsQuery(7, new IncidentId(new LogIndex(42)), new NodeId(0)),
         new Message.SignsQuery(8, new IncidentId(new LogIndex(42)), new NodeId(40)) { JoinedAt = new(41) },
-        new Message.SignsReply(7, new IncidentId(new LogIndex(42)), new(Life.Boot, 4, 3, 2, 0, true)),
+        new Message.SignsReply(7, new IncidentId(new LogIndex(42)), new(Boot.Id, 4, 3, 2, 0, true)),
         new Message.SignsReply(0, new IncidentId(new LogIndex(42)), new(default, null, null, null, null, false)),
-        new Message.Relayed(new NodeId(0), new NodeId(15), 98, 1, new Message.LifeProbe(1)),
+        new Message.Relayed(new NodeId(0), new NodeId(15), 98, 1, new Message.LivenessProbe(1)),
         new Message.Relayed(new NodeId(0), new NodeId(15), 99, 1, new Message.Reporting(Report) { ReadAt = Now }),
         new Message.Adopt(Entries[1]),
         new Message.Reporting(Report) { ReadAt = Now },
         new Message.Reporting(Report with { AgeIsAtLeast = true }) { ReadAt = Now },
         new Message.Reporting(ReportWithoutWindow) { ReadAt = Now },
         new Message.Answering(DeviceId, Incident, Verdict.Recorded, 3, new Term(6), Now),
-        new Message.Answering(SaidId, null, Verdict.UnknownVictim, 0, default, Now),
+        new Message.Answering(InjectedId, null, Verdict.UnknownVictim, 0, default, Now),
         new Message.Releasing(Incident, DeviceId, Verdict.Handled, ReleaseOutcome.Acked, 33_000),
-        new Message.Releasing(Incident, SaidId, Verdict.Closed, ReleaseOutcome.NobodyWaits, null),
-        new Message.Presence(Life, Disk, 77, ["a", "b-2"]) { Held = TimeSpan.FromMilliseconds(2_345) },
+        new Message.Releasing(Incident, InjectedId, Verdict.Closed, ReleaseOutcome.NobodyWaits, null),
+        new Message.Presence(Boot, Disk, 77, ["a", "b-2"]) { Held = TimeSpan.FromMilliseconds(2_345) },
         .. Payloads.Select(payload => new Message.Asking(77, payload)),
         new Message.Asking(77, new EntryPayload.ChannelDeclared("people")) { Term = new Term(6), Revocations = 3 },
         new Message.Granting(77, "no such incident"),
@@ -491,7 +512,7 @@ public static class Samples
         new Message.Granting(77, "") { Commit = new LogIndex(9) },
         new Message.Granting(77, "no such incident") { Term = new Term(6) },
         new Message.HandlerStart(Call, 77, Now),
-        new Message.HandlerStart(Call with { Kind = EventKind.Silent, Words = null }, 77, Now),
+        new Message.HandlerStart(Call with { Kind = EventKind.Silent, Report = null }, 77, Now),
         new Message.HandlerStart(Call with { Message = "from a later report" }, 77, Now),
         new Message.HandlerAnswer(Incident, Result),
         new Message.HandlerAnswer(Incident, Result) { Term = new Term(long.MaxValue) },

@@ -7,7 +7,7 @@ public sealed class SickSite
 {
     public const string Markup = "<img src=x onerror=document.title='owned'>";
 
-    private static readonly Warrant Anna = new("anna", "new DIMM", 1);
+    private static readonly AuditDetails Anna = new("anna", "new DIMM", 1);
 
     public SickSite(int racks)
     {
@@ -52,11 +52,11 @@ public sealed class SickSite
     public long Set(int number, Condition condition)
     {
         var agent = KnownSite.Agent(number);
-        var life = Known.LifeOf(agent.Value + 1);
+        var boot = Known.BootOf(agent.Value + 1);
         return Site.Known.Log(
-            new EntryPayload.Opened(agent, life, 0, EventKind.Condition, null, 0, null, [])
+            new EntryPayload.Opened(agent, boot, 0, EventKind.Condition, null, 0, null, [])
             {
-                Condition = condition with { Boot = life.Boot },
+                Condition = condition with { Boot = boot.Id },
             }
         );
     }

@@ -7,8 +7,8 @@ namespace ClusterRas.Views.Tests;
 /// <summary>Audit entries as sentences, and the search of entries and incidents.</summary>
 public sealed class AuditTextTests
 {
-    private static readonly Warrant Anna = new("anna", "new fans", 1000);
-    private static readonly Warrant Bob = new("bob", "", 2000);
+    private static readonly AuditDetails Anna = new("anna", "new fans", 1000);
+    private static readonly AuditDetails Bob = new("bob", "", 2000);
 
     private readonly KnownSite site = new(5);
     private readonly long window;
@@ -48,7 +48,7 @@ public sealed class AuditTextTests
     public void EveryKind_HasItsOwnSentence() =>
         Enum.GetValues<V1.ActKind>()
             .Except([V1.ActKind.Unspecified, V1.ActKind.NodeAction, V1.ActKind.Triage])
-            .Where(kind => ActText.Sentence(new() { Kind = kind }) == $"requested {EnumNames.Word(kind)}")
+            .Where(kind => AuditText.Sentence(new() { Kind = kind }) == $"requested {EnumNames.Word(kind)}")
             .ShouldBeEmpty();
 
     [Theory]
@@ -70,14 +70,14 @@ public sealed class AuditTextTests
         var status = site.Status();
         var search = new RecordSearch(Search.Parse(text), status, new(status.Nodes.NameOf, ""));
 
-        search.Matches(status.Book.Incidents[new(new(incident))]).ShouldBe(isFound);
+        search.Matches(status.State.Incidents[new(new(incident))]).ShouldBe(isFound);
     }
 
     [Fact]
     public void SearchThatRunsOutOfTime_SaysWhereToGoOn_AndMissesNothing()
     {
         var record = new ClusterRecord(site.Status(), null);
-        var scan = new RecordScan<Entry>(5, act => act.Payload is EntryPayload.Muted) { SearchFor = TimeSpan.Zero };
+        var scan = new RecordScan<Entry>(5, entry => entry.Payload is EntryPayload.Muted) { SearchFor = TimeSpan.Zero };
         var pages = new List<RecordPage<Entry>> { record.Audit(long.MaxValue, scan) };
         while (pages[^1].NextBefore > 0)
         {
@@ -85,7 +85,7 @@ public sealed class AuditTextTests
         }
 
         pages[0].Items.ShouldBeEmpty();
-        pages.SelectMany(page => page.Items).Select(act => act.Index.Value).ShouldBe([window + 3, window]);
+        pages.SelectMany(page => page.Items).Select(entry => entry.Index.Value).ShouldBe([window + 3, window]);
     }
 
     private List<string> Sentences(string text)
@@ -93,12 +93,15 @@ public sealed class AuditTextTests
         var status = site.Status();
         var (record, names) = (new ClusterRecord(status, null), new StatusView(status.Nodes.NameOf, ""));
         var (rows, search) = (
-            new AuditRows(names, record.FindAct, record.Find),
+            new AuditRows(names, record.FindAuditEntry, record.Find),
             new RecordSearch(Search.Parse(text), status, names)
         );
         return
         [
-            .. status.Book.Audit.Acts.Where(act => search.Matches(act, rows)).Select(rows.Of).Select(ActText.Sentence),
+            .. status
+                .State.Audit.Entries.Where(entry => search.Matches(entry, rows))
+                .Select(rows.Of)
+                .Select(AuditText.Sentence),
         ];
     }
 }

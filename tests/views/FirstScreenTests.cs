@@ -21,11 +21,11 @@ public sealed class FirstScreenTests
     [Fact]
     public void ModuleAndCrashKernel_BothReport_AndTheFirstCounts()
     {
-        var id = known.Open(3, EventKind.Panic, Report(1, ReportDoor.KernelModule), 34_990);
-        Ack(id, Report(1, ReportDoor.KernelModule), 34_976);
-        Repeat(id, Report(2, ReportDoor.KernelModule), 34_970);
-        Repeat(id, Report(1, ReportDoor.CrashKernel), 20_600);
-        Repeat(id, Report(2, ReportDoor.CrashKernel), 20_600);
+        var id = known.Open(3, EventKind.Panic, Report(1, ReportOrigin.KernelModule), 34_990);
+        Ack(id, Report(1, ReportOrigin.KernelModule), 34_976);
+        Repeat(id, Report(2, ReportOrigin.KernelModule), 34_970);
+        Repeat(id, Report(1, ReportOrigin.CrashKernel), 20_600);
+        Repeat(id, Report(2, ReportOrigin.CrashKernel), 20_600);
 
         var page = Page(id);
 
@@ -40,8 +40,8 @@ public sealed class FirstScreenTests
     [Fact]
     public void ModuleThatDoesNotWait_StillGivesTheTimeOfRecording()
     {
-        var id = known.Open(3, EventKind.Panic, Report(1, ReportDoor.KernelModule) with { WindowMs = null });
-        Repeat(id, Report(1, ReportDoor.CrashKernel), 20_600);
+        var id = known.Open(3, EventKind.Panic, Report(1, ReportOrigin.KernelModule) with { WindowMs = null });
+        Repeat(id, Report(1, ReportOrigin.CrashKernel), 20_600);
 
         AckWindow.Of(Page(id).Incident).ShouldBe(new(35_001, 120, 20_600));
     }
@@ -56,7 +56,7 @@ public sealed class FirstScreenTests
         var id = known.Open(
             3,
             EventKind.Panic,
-            Known.Word(1, 3, EventKind.Panic, detail: new EventDetail.Text(message))
+            Known.Report(1, 3, EventKind.Panic, detail: new EventDetail.Text(message))
         );
         Attach(
             id,
@@ -77,7 +77,7 @@ public sealed class FirstScreenTests
     [Fact]
     public void Drill_DoesNotReadAsAFailure()
     {
-        var id = known.Open(3, EventKind.Panic, Report(1, ReportDoor.Drill));
+        var id = known.Open(3, EventKind.Panic, Report(1, ReportOrigin.Drill));
         Page(id).Severity.ShouldBe(V1.ConditionSeverity.Info);
         known.Log(new EntryPayload.Closed(Id(id), CloseReason.Contradicted, ""));
 
@@ -104,21 +104,21 @@ public sealed class FirstScreenTests
     [Fact]
     public void NextStep_FollowsTheIncident()
     {
-        var id = known.Open(3, EventKind.Panic, Report(1, ReportDoor.KernelModule));
+        var id = known.Open(3, EventKind.Panic, Report(1, ReportOrigin.KernelModule));
         Next().Text.ShouldStartWith("Wait for n03 to reboot");
-        Repeat(id, Report(1, ReportDoor.CrashKernel), 20_000);
+        Repeat(id, Report(1, ReportOrigin.CrashKernel), 20_000);
         Next().Text.ShouldEndWith("would lose the dump.");
-        known.Join(3, tag: 2);
+        known.Join(3, bootCounter: 2);
         Next().Command.ShouldBe("rasctl doctor");
         Attach(id, Trace);
         Next().Command.ShouldBe($"rasctl events export {id}");
 
         var again = known.Log(
-            new EntryPayload.Opened(Known.Node(3), Known.LifeOf(3, 2), 0, EventKind.Silent, null, 0, null, [])
+            new EntryPayload.Opened(Known.Node(3), Known.BootOf(3, 2), 0, EventKind.Silent, null, 0, null, [])
         );
         Attach(again, Trace);
         Next().Command.ShouldBe($"rasctl events show {again}");
-        known.Join(3, tag: 3);
+        known.Join(3, bootCounter: 3);
         Next().Command.ShouldStartWith("rasctl nodes quarantine n03");
         Attach(known.Open(2, EventKind.Silent, null), Trace);
         Next().Text.ShouldStartWith("2 nodes had this crash");
@@ -147,7 +147,7 @@ public sealed class FirstScreenTests
                 Id(sick.Set(42, flapping)),
                 flapping with
                 {
-                    Boot = Known.LifeOf(KnownSite.Agent(42).Value + 1).Boot,
+                    Boot = Known.BootOf(KnownSite.Agent(42).Value + 1).Id,
                 },
                 true,
                 ""
@@ -197,7 +197,7 @@ public sealed class FirstScreenTests
             if (boot is not null)
             {
                 sick.Site.Known.Log(
-                    new EntryPayload.BootDescribed(agent, Known.LifeOf(agent.Value + 1).Boot, boot, 60_000)
+                    new EntryPayload.BootDescribed(agent, Known.BootOf(agent.Value + 1).Id, boot, 60_000)
                 );
             }
 
@@ -212,7 +212,7 @@ public sealed class FirstScreenTests
     [Fact]
     public void Copies_AreThoseThatBroughtTheReportHere_ByRailAndRelay()
     {
-        var report = Report(2, ReportDoor.KernelModule);
+        var report = Report(2, ReportOrigin.KernelModule);
         var id = known.Open(3, EventKind.Panic, report, 34_000);
         Page(id).Incident.Reports[0].Copies.ShouldBeEmpty();
 
@@ -230,13 +230,27 @@ public sealed class FirstScreenTests
     [Fact]
     public void Notifications_AreTheNewestOfEachChannelAndMoment()
     {
-        var id = known.Open(3, EventKind.Panic, Report(1, ReportDoor.KernelModule));
+        var id = known.Open(3, EventKind.Panic, Report(1, ReportOrigin.KernelModule));
         foreach (
-            var (stage, attempt) in new[] { (NoticeStage.Started, 1), (NoticeStage.Started, 2), (NoticeStage.Sent, 2) }
+            var (stage, attempt) in new[]
+            {
+                (NotificationStage.Started, 1),
+                (NotificationStage.Started, 2),
+                (NotificationStage.Sent, 2),
+            }
         )
         {
             known.Log(
-                new EntryPayload.Notified(Id(id), "pager", NoticeMoment.Opened, stage, attempt, Known.Node(2), 7, "")
+                new EntryPayload.Notified(
+                    Id(id),
+                    "pager",
+                    NotificationMoment.Opened,
+                    stage,
+                    attempt,
+                    Known.Node(2),
+                    7,
+                    ""
+                )
             );
         }
 
@@ -245,19 +259,19 @@ public sealed class FirstScreenTests
 
     private static IncidentId Id(long index) => new(new LogIndex(index));
 
-    private static Words Report(int witness, ReportDoor source)
+    private static EventReport Report(int witness, ReportOrigin source)
     {
-        var report = Known.Word(witness, 3, EventKind.Panic);
-        return report with { Id = report.Id with { Door = source } };
+        var report = Known.Report(witness, 3, EventKind.Panic);
+        return report with { Id = report.Id with { Origin = source } };
     }
 
     private void Attach(long id, Attachment attachment) =>
         known.Log(new EntryPayload.Attached(Id(id), attachment, default));
 
-    private void Ack(long id, Words report, long leftMs) =>
+    private void Ack(long id, EventReport report, long leftMs) =>
         known.Log(new EntryPayload.Released(Id(id), report.Id, Verdict.Recorded, ReleaseOutcome.Acked, leftMs));
 
-    private void Repeat(long id, Words report, long leftMs)
+    private void Repeat(long id, EventReport report, long leftMs)
     {
         known.Log(new EntryPayload.Reported(Id(id), report, 35_001 - leftMs, leftMs));
         Ack(id, report, leftMs);
@@ -266,8 +280,8 @@ public sealed class FirstScreenTests
     private IncidentAccount Page(long id, NodeStatus? status = null)
     {
         status ??= known.Status();
-        var account = IncidentAccount.Of(status, status.Book.Incidents[Id(id)]);
-        var context = IncidentContext.Of(status.Book, status.Book.Incidents[Id(id)]);
+        var account = IncidentAccount.Of(status, status.State.Incidents[Id(id)]);
+        var context = IncidentContext.Of(status.State, status.State.Incidents[Id(id)]);
         EvidenceView.WriteContext(status, context, account.Incident, new(status.Nodes.NameOf, ""));
         return account;
     }

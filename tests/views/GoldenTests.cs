@@ -41,7 +41,7 @@ public sealed class GoldenTests
     [Fact]
     public void NodeState() => Verify("node-state", one =>
         {
-            var api = NodeMessages.Of(one.Status, one.Status.Map.Topology.Nodes[1], "1.2.3");
+            var api = NodeMessages.Of(one.Status, one.Status.TopologyStatus.Topology.Nodes[1], "1.2.3");
             return [$"{EnumNames.Word(api.State)}: {string.Join(", ", api.Facts)}"];
         });
 
@@ -64,7 +64,7 @@ public sealed class GoldenTests
     public Task HandlerVariables() => VerifyVariablesAsync("handler-variables", (one, command, stop) =>
         {
             var (incident, diagnosis, deadline) = (one.Incident, Diagnosis.Of(one.Incident), TimeSpan.FromMinutes(1));
-            var report = incident.Reports.FirstOrDefault()?.Words;
+            var report = incident.Reports.FirstOrDefault()?.Report;
             var call = new HandlerCall(incident.Id, "env", incident.Victim, incident.Kind, report, deadline, new(3))
             {
                 Message = incident.Message,
@@ -86,7 +86,7 @@ public sealed class GoldenTests
         {
             Policy = new() { ConsoleUrl = "https://ras.example" },
         };
-        var moment = incident.IsOver ? NoticeMoment.Closed : NoticeMoment.Opened;
+        var moment = incident.IsOver ? NotificationMoment.Closed : NotificationMoment.Opened;
         return new NotificationText(status, Now).Of(incident, channel, moment);
     }
 

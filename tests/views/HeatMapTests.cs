@@ -40,7 +40,7 @@ public sealed class HeatMapTests(ITestOutputHelper output)
     [InlineData("maintenance", "cn45")]
     [InlineData("hung", "cn41")]
     [InlineData("nothing", "")]
-    public void Search_NarrowsTheMap_ButHidesNoProblem(string search, string hosts)
+    public void Search_NarrowsTheTopology_ButHidesNoProblem(string search, string hosts)
     {
         var site = Of(Status, search: search);
 
@@ -51,7 +51,7 @@ public sealed class HeatMapTests(ITestOutputHelper output)
     [Fact]
     public void EachFact_FindsAsManyNodesAsTheLegendCounts_WhateverTheirColour()
     {
-        var (site, anna) = (new SickSite(racks: 3).Site, new Warrant("anna", "", 1));
+        var (site, anna) = (new SickSite(racks: 3).Site, new AuditDetails("anna", "", 1));
         site.Known.Log(
             new EntryPayload.NodesDeclared(KnownSite.Agent(121), [.. InventoryFile.Read("cn121\ncn122")], anna)
         );

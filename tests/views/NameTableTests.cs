@@ -10,12 +10,12 @@ public sealed class NameTableTests
     [
         typeof(CloseReason),
         typeof(EventKind),
-        typeof(FileStanding),
+        typeof(TopologyFileStatus),
         typeof(GroupCause),
         typeof(HandlerOutcome),
-        typeof(NoticeStage),
+        typeof(NotificationStage),
         typeof(ReleaseOutcome),
-        typeof(ReportDoor),
+        typeof(ReportOrigin),
         typeof(Verdict),
         typeof(Waiter),
     ];
@@ -49,7 +49,7 @@ public sealed class NameTableTests
     {
         Type[] others =
         [
-            typeof(NoticeMoment),
+            typeof(NotificationMoment),
             typeof(ConditionClearing),
             typeof(PanicReportingState),
             typeof(CaptureMethod),
@@ -57,8 +57,8 @@ public sealed class NameTableTests
         ];
         foreach (var value in ValuesOf([.. ConsoleTypes, .. others]))
         {
-            var type = value is FileStanding ? nameof(V1.MapFile) : value.GetType().Name;
-            var row = NameTables.Rows.Where(one => $"{one.Value.GetType().Name}.{one.Value}" == $"{type}.{value}");
+            var type = value is TopologyFileStatus ? nameof(V1.MapFile) : TableOf(value);
+            var row = NameTables.Rows.Where(one => $"{TableOf(one.Value)}.{one.Value}" == $"{type}.{value}");
             EnumNames.Word(value).ShouldBe(row.ShouldHaveSingleItem($"{type}.{value}").Word);
         }
     }
@@ -91,7 +91,7 @@ public sealed class NameTableTests
             .Concat(
                 from value in ValuesOf(NamedTables)
                 where EnumNames.Word(value) != EnumNames.Text(value)
-                select (Value: $"{value.GetType().Name}.{EnumNames.Word(value)}", Text: EnumNames.Text(value))
+                select (Value: $"{TableOf(value)}.{EnumNames.Word(value)}", Text: EnumNames.Text(value))
             )
             .Append((Value: "no_ack", Text: "no ack"))
             .Distinct()
@@ -114,6 +114,17 @@ public sealed class NameTableTests
             """.ShouldMatchFile("../../src/Console/web/labels.js");
     }
 
+    // The golden files and the console name some tables differently from their C# types.
+    private static string TableOf(Enum value) =>
+        value switch
+        {
+            Protocol.NotificationMoment => "NoticeMoment",
+            Protocol.NotificationStage => "NoticeStage",
+            Protocol.ReportOrigin => "ReportDoor",
+            Protocol.TopologyFileStatus => "FileStanding",
+            _ => value.GetType().Name,
+        };
+
     private static IEnumerable<Enum> ValuesOf(IEnumerable<Type> types) =>
         types
             .SelectMany(type => Enum.GetValues(type).Cast<Enum>())
@@ -121,7 +132,7 @@ public sealed class NameTableTests
 
     private static void Verify(string golden, IEnumerable<Type> types, Func<Enum, string> name)
     {
-        var lines = ValuesOf(types).Select(value => $"{value.GetType().Name}.{value}: {name(value)}\n");
+        var lines = ValuesOf(types).Select(value => $"{TableOf(value)}.{value}: {name(value)}\n");
         string.Concat(lines.Order(StringComparer.Ordinal)).ShouldMatchFile($"goldens/{golden}.txt");
     }
 }

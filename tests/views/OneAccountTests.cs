@@ -50,7 +50,7 @@ public sealed partial class OneAccountTests
         var sample = new SampleIncident("silent-heard-again");
         var (incident, history) = (sample.Incident, new Storage.Archive.NodeHistory());
         var (id, node, start) = (incident.Id.Index.Value, incident.Victim, SampleIncident.StartUnixMs);
-        history.Boots.Add(new(1, node, incident.Life.Boot, start, null, null));
+        history.Boots.Add(new(1, node, incident.Boot.Id, start, null, null));
         history.Outages.Add(
             new(id, node, 1, false, start + 2880, Storage.Archive.OutageKind.Interruption, false, "", "")
         );
@@ -66,15 +66,15 @@ public sealed partial class OneAccountTests
     public void DrillWithARealReport_IsNoDrillAnywhere()
     {
         // Masters of older releases added real reports to a drill.
-        var (known, report) = (new Known(3), Known.Word(3, 2, EventKind.Panic));
+        var (known, report) = (new Known(3), Known.Report(3, 2, EventKind.Panic));
         var id = new IncidentId(
-            new(known.Open(2, EventKind.Panic, report with { Id = report.Id with { Door = ReportDoor.Drill } }))
+            new(known.Open(2, EventKind.Panic, report with { Id = report.Id with { Origin = ReportOrigin.Drill } }))
         );
         known.Log(new EntryPayload.Reported(id, report, 0, null));
         var status = known.Status();
-        var incident = status.Book.Incidents[id];
+        var incident = status.State.Incidents[id];
 
-        new StatusView(status.Nodes.NameOf, "").Of(incident, status.Book.KnownIssues).Drill.ShouldBeFalse();
+        new StatusView(status.Nodes.NameOf, "").Of(incident, status.State.KnownIssues).Drill.ShouldBeFalse();
         GoldenTests.NotificationOf(status, incident).IsDrill.ShouldBeFalse();
     }
 

@@ -19,18 +19,18 @@ internal sealed class SampleIncident
     {
         ["panic-rebooted"] = one => one.PanicWithEvidence(),
         ["panic-contradicted"] = one =>
-            one.Report(EventKind.Panic, ReportDoor.Said, new EventDetail.Text("a test"))
+            one.Report(EventKind.Panic, ReportOrigin.Said, new EventDetail.Text("a test"))
                 .Ack(ReleaseOutcome.Late)
                 .Close(CloseReason.Contradicted),
         ["panic-escalated"] = one =>
             one.Open(Opening(EventKind.Silent, null))
-                .Log(new EntryPayload.Reported(one.Id, Said(3, EventKind.Panic, ReportDoor.CrashKernel), 40, null))
+                .Log(new EntryPayload.Reported(one.Id, Report(3, EventKind.Panic, ReportOrigin.CrashKernel), 40, null))
                 .Attach(new(AttachmentTypes.CrashKernel, AttachmentSources.FenceKdump, one.Now, "Crash kernel runs")),
-        ["panic-drill"] = one => one.Report(EventKind.Panic, ReportDoor.Drill).Ack().Close(CloseReason.Contradicted),
+        ["panic-drill"] = one => one.Report(EventKind.Panic, ReportOrigin.Drill).Ack().Close(CloseReason.Contradicted),
         ["reboot-open"] = one =>
-            one.Report(EventKind.KernelReboot, ReportDoor.Logind, new EventDetail.Text("systemd: reboot")).Ack(),
+            one.Report(EventKind.KernelReboot, ReportOrigin.Logind, new EventDetail.Text("systemd: reboot")).Ack(),
         ["reboot-cancelled"] = one =>
-            one.Report(EventKind.KernelReboot, ReportDoor.Logind)
+            one.Report(EventKind.KernelReboot, ReportOrigin.Logind)
                 .Ack(ReleaseOutcome.Overtaken)
                 .Close(CloseReason.Cancelled),
         ["poweroff-rebooted"] = one =>
@@ -39,13 +39,13 @@ internal sealed class SampleIncident
                 .Ack(verdict: Verdict.Handled)
                 .Rejoin(),
         ["oom"] = one =>
-            one.Report(EventKind.OutOfMemory, ReportDoor.Device, new EventDetail.OutOfMemory([0, 1], true, 500, 2))
+            one.Report(EventKind.OutOfMemory, ReportOrigin.Device, new EventDetail.OutOfMemory([0, 1], true, 500, 2))
                 .Ack(ReleaseOutcome.NoSuchMessage),
         ["memory"] = one =>
-            one.Report(EventKind.MemoryFault, ReportDoor.KernelLog, new EventDetail.MemoryFault(0x1f000, 1, true, 3))
+            one.Report(EventKind.MemoryFault, ReportOrigin.KernelLog, new EventDetail.MemoryFault(0x1f000, 1, true, 3))
                 .Ack(ReleaseOutcome.NobodyWaits),
         ["link"] = one =>
-            one.Report(EventKind.LinkChange, ReportDoor.Device, new EventDetail.LinkChange(4, new(9), false)),
+            one.Report(EventKind.LinkChange, ReportOrigin.Device, new EventDetail.LinkChange(4, new(9), false)),
         ["silent-heard-again"] = one => one.Silence().Close(CloseReason.HeardAgain),
         ["silent-operator"] = one => one.Silence().Close(CloseReason.Operator, "ada"),
         ["silent-held"] = one =>
@@ -62,8 +62,8 @@ internal sealed class SampleIncident
 
     public SampleIncident(string name)
     {
-        Log(new EntryPayload.Joined(Victim, Known.LifeOf(2), new(2)));
-        Log(new EntryPayload.BootDescribed(Victim, Known.LifeOf(2).Boot, new("6.1.0-18", 512, "R650", "1.9"), 60_000));
+        Log(new EntryPayload.Joined(Victim, Known.BootOf(2), new(2)));
+        Log(new EntryPayload.BootDescribed(Victim, Known.BootOf(2).Id, new("6.1.0-18", 512, "R650", "1.9"), 60_000));
         Scripts[name](this);
         Status = known.Status();
     }
@@ -72,7 +72,7 @@ internal sealed class SampleIncident
 
     public NodeStatus Status { get; }
 
-    public Incident Incident => Status.Book.Incidents[Id];
+    public Incident Incident => Status.State.Incidents[Id];
 
     public StatusView Api => new(Status.Nodes.NameOf, "1.0");
 
@@ -81,8 +81,8 @@ internal sealed class SampleIncident
     {
         get
         {
-            var message = Api.Of(Incident, Status.Book.KnownIssues);
-            EvidenceView.WriteContext(Status, IncidentContext.Of(Status.Book, Incident), message, Api);
+            var message = Api.Of(Incident, Status.State.KnownIssues);
+            EvidenceView.WriteContext(Status, IncidentContext.Of(Status.State, Incident), message, Api);
             return V1.Incident.Parser.ParseFrom(Google.Protobuf.MessageExtensions.ToByteArray(message));
         }
     }
@@ -103,17 +103,17 @@ internal sealed class SampleIncident
     private static HandlerDeclaration Handler(string name, params EventKind[] kinds) =>
         new(name, [.. kinds], TimeSpan.FromSeconds(10), Required: true, Idempotent: false, NeedsSilence: false);
 
-    private static Words Said(int witness, EventKind kind, ReportDoor origin, EventDetail? detail = null)
+    private static EventReport Report(int witness, EventKind kind, ReportOrigin origin, EventDetail? detail = null)
     {
-        var report = Known.Word(witness, 2, kind, detail: detail);
-        return report with { Id = report.Id with { Door = origin } };
+        var report = Known.Report(witness, 2, kind, detail: detail);
+        return report with { Id = report.Id with { Origin = origin } };
     }
 
     private void PanicWithEvidence()
     {
         Set(DiskError);
-        Report(EventKind.Panic, ReportDoor.KernelModule, new EventDetail.Text("Fatal exception"));
-        Log(new EntryPayload.Reported(Id, Said(1, EventKind.Panic, ReportDoor.KernelModule), 200, 33_800));
+        Report(EventKind.Panic, ReportOrigin.KernelModule, new EventDetail.Text("Fatal exception"));
+        Log(new EntryPayload.Reported(Id, Report(1, EventKind.Panic, ReportOrigin.KernelModule), 200, 33_800));
         HandlerResult[] results =
         [
             new("fence", HandlerOutcome.Done, 0, "powered off"),
@@ -131,9 +131,20 @@ internal sealed class SampleIncident
             }
         );
         Silence();
-        foreach (var stage in new[] { NoticeStage.Started, NoticeStage.Sent })
+        foreach (var stage in new[] { NotificationStage.Started, NotificationStage.Sent })
         {
-            Log(new EntryPayload.Notified(Id, "pager", NoticeMoment.Opened, stage, 1, Known.Node(1), 7, "HTTP 200"));
+            Log(
+                new EntryPayload.Notified(
+                    Id,
+                    "pager",
+                    NotificationMoment.Opened,
+                    stage,
+                    1,
+                    Known.Node(1),
+                    7,
+                    "HTTP 200"
+                )
+            );
         }
 
         Rejoin();
@@ -155,8 +166,8 @@ internal sealed class SampleIncident
         return this;
     }
 
-    private static EntryPayload.Opened Opening(EventKind kind, Words? report) =>
-        new(Victim, Known.LifeOf(2), 0, kind, report, 120, report is null ? null : 34_000, [Fence, Mail]);
+    private static EntryPayload.Opened Opening(EventKind kind, EventReport? report) =>
+        new(Victim, Known.BootOf(2), 0, kind, report, 120, report is null ? null : 34_000, [Fence, Mail]);
 
     private SampleIncident Open(EntryPayload.Opened entry)
     {
@@ -164,31 +175,34 @@ internal sealed class SampleIncident
         return this;
     }
 
-    private SampleIncident Report(EventKind kind, ReportDoor origin = ReportDoor.Device, EventDetail? detail = null) =>
-        Open(Opening(kind, Said(3, kind, origin, detail)));
+    private SampleIncident Report(
+        EventKind kind,
+        ReportOrigin origin = ReportOrigin.Device,
+        EventDetail? detail = null
+    ) => Open(Opening(kind, Report(3, kind, origin, detail)));
 
     private SampleIncident Set(Condition condition) =>
-        Open(Opening(EventKind.Condition, null) with { Condition = condition with { Boot = Known.LifeOf(2).Boot } });
+        Open(Opening(EventKind.Condition, null) with { Condition = condition with { Boot = Known.BootOf(2).Id } });
 
     private SampleIncident Silence()
     {
         _ =
             Id == default
                 ? Open(Opening(EventKind.Silent, null))
-                : Log(new EntryPayload.FellSilent(Id, Known.LifeOf(2)));
-        LastSight[] sights = [new(Known.Node(1), new(0), 1100, false), new(Known.Node(3), new(1), null, true)];
-        return Log(new EntryPayload.SilenceSeen(Id, [Known.Node(3)], [.. sights]));
+                : Log(new EntryPayload.FellSilent(Id, Known.BootOf(2)));
+        LastContact[] contacts = [new(Known.Node(1), new(0), 1100, false), new(Known.Node(3), new(1), null, true)];
+        return Log(new EntryPayload.SilenceSeen(Id, [Known.Node(3)], [.. contacts]));
     }
 
     private SampleIncident Ack(ReleaseOutcome outcome = ReleaseOutcome.Acked, Verdict verdict = Verdict.Recorded)
     {
-        var report = known.Status().Book.Incidents[Id].Reports[0].Words.Id;
+        var report = known.Status().State.Incidents[Id].Reports[0].Report.Id;
         return Log(new EntryPayload.Released(Id, report, verdict, outcome, 33_500));
     }
 
     private SampleIncident Attach(Attachment attachment) => Log(new EntryPayload.Attached(Id, attachment, default));
 
-    private SampleIncident Rejoin() => Log(new EntryPayload.Joined(Victim, Known.LifeOf(2, tag: 2), new(2)));
+    private SampleIncident Rejoin() => Log(new EntryPayload.Joined(Victim, Known.BootOf(2, bootCounter: 2), new(2)));
 
     private SampleIncident Close(CloseReason reason, string by = "") => Log(new EntryPayload.Closed(Id, reason, by));
 }

@@ -74,7 +74,7 @@ public sealed class WorkloadTests
         MessageLines
             .Of(message.WithoutKernelLog())
             .ShouldNotContain(line => line.Contains("a.out", StringComparison.Ordinal));
-        var view = WorkloadView.Of(incident, new RepeatSuspects(known.Status().Book).Of(incident))!;
+        var view = WorkloadView.Of(incident, new RepeatSuspects(known.Status().State).Of(incident))!;
         (WorkloadView.IsRunning(view, "7"), WorkloadView.IsRunning(view, "8")).ShouldBe((true, false));
         ((string[])["7", "8", "9", "train", ""]).Where(name => Names(incident, name)).ShouldBe(["7", "8"]);
         JsonLine
@@ -106,9 +106,9 @@ public sealed class WorkloadTests
         var id = known.Open(
             2,
             EventKind.OutOfMemory,
-            Known.Word(2, 2, EventKind.OutOfMemory, detail: new EventDetail.Text(text))
+            Known.Report(2, 2, EventKind.OutOfMemory, detail: new EventDetail.Text(text))
         );
-        var incident = known.Status().Book.Incidents[new(new(id))];
+        var incident = known.Status().State.Incidents[new(new(id))];
 
         RunningTask.Of(incident)!.Text(null).ShouldBe(killed);
         MessageLines
@@ -219,7 +219,7 @@ public sealed class WorkloadTests
         Crash(1, $"{Steps}/job_99");
         var unlisted = Crash(2, $"{Steps}/job_99");
 
-        var repeats = new RepeatSuspects(known.Status().Book);
+        var repeats = new RepeatSuspects(known.Status().State);
         ((Incident[])[task, pod, session, unlisted])
             .Select(one => repeats.Of(one) is { } found ? $"{found.Workload.Id} {found.ProvenJob is not null}" : "")
             .ShouldBe(["20 True", "ml/StatefulSet/db False", "", "99 False"]);
@@ -249,7 +249,7 @@ public sealed class WorkloadTests
     }
 
     private string VerdictOn(Incident incident) =>
-        new RepeatSuspects(known.Status().Book).Of(incident) switch
+        new RepeatSuspects(known.Status().State).Of(incident) switch
         {
             null => "",
             { ProvenJob: null } => "named",
@@ -267,7 +267,7 @@ public sealed class WorkloadTests
         uint uid = 1000
     )
     {
-        var id = new IncidentId(new(known.Open(node, EventKind.Panic, Known.Word(4, node, EventKind.Panic))));
+        var id = new IncidentId(new(known.Open(node, EventKind.Panic, Known.Report(4, node, EventKind.Panic))));
         known.Times[id.Index.Value] = SampleIncident.StartUnixMs + (days * Day);
         var trace = new Attachment(AttachmentTypes.StackTrace, AttachmentSources.KernelModule, 0, "")
         {
@@ -285,7 +285,7 @@ public sealed class WorkloadTests
         };
         known.Log(new EntryPayload.Attached(id, trace, default));
         known.Log(new EntryPayload.Attached(id, mark, default));
-        return known.Status().Book.Incidents[id];
+        return known.Status().State.Incidents[id];
     }
 
     private static bool Names(Incident incident, string job) =>

@@ -7,9 +7,9 @@ namespace ClusterRas.Mutants;
 /// <param name="Seed">Draws the sample.</param>
 /// <param name="Count">How many are drawn.</param>
 /// <param name="Skip">So many of the draw come first and are left out: a long sample can be tried in parts.</param>
-/// <param name="LivesMax">Lives that the simulator plays for each before it counts as survived.</param>
+/// <param name="RunsMax">Lives that the simulator plays for each before it counts as survived.</param>
 /// <param name="Only">Changes whose name has this text; empty: all.</param>
-internal sealed record Arguments(string Root, int Seed, int Count, int Skip, int LivesMax, string Only)
+internal sealed record Arguments(string Root, int Seed, int Count, int Skip, int RunsMax, string Only)
 {
     public const string Usage =
         "usage: mutants [--count N] [--seed S] [--skip N] [--lives N] [--only TEXT] [--root DIR]";
@@ -28,7 +28,7 @@ internal sealed record Arguments(string Root, int Seed, int Count, int Skip, int
                 "--seed" when isNumber => parsed with { Seed = number },
                 "--skip" when isNumber => parsed with { Skip = number },
                 "--count" when isNumber && number > 0 => parsed with { Count = number },
-                "--lives" when isNumber && number > 0 => parsed with { LivesMax = number },
+                "--lives" when isNumber && number > 0 => parsed with { RunsMax = number },
                 _ => null,
             };
             if (next is null)

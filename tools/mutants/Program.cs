@@ -9,11 +9,15 @@ switch (args)
     case [TestHost.Verb, var program, var changed]:
         TestHost.Serve(program, changed);
         return 0;
-    case [LifeHost.Verb, var root, var simulator, .. var folders]:
-        LifeHost.Serve(Room.Read(root, "Protocol"), simulator, [.. folders.Select(folder => new PlantedBug(folder))]);
+    case [SimulatorHost.Verb, var root, var simulator, .. var folders]:
+        SimulatorHost.Serve(
+            SourceProject.Read(root, "Protocol"),
+            simulator,
+            [.. folders.Select(folder => new PlantedBug(folder))]
+        );
         return 0;
     case [PlantedBug.AloneVerb, var root, .. var folders]:
-        var sound = Room.Read(root, "Protocol");
+        var sound = SourceProject.Read(root, "Protocol");
         Array.ForEach(folders, folder => new PlantedBug(folder).CompileAlone(sound));
         return 0;
 }
@@ -24,18 +28,18 @@ if (Arguments.Parse(args) is not { } arguments)
     return 2;
 }
 
-var room = Room.Read(arguments.Root, "Protocol");
+var project = SourceProject.Read(arguments.Root, "Protocol");
 var judgements = Judgements.Read(Path.Combine(arguments.Root, "tools/mutants/judged.txt"));
 var drawn = Lot.Draw(
-    room.Mutations.Where(mutation => mutation.Name.Contains(arguments.Only, StringComparison.Ordinal)),
+    project.Mutations.Where(mutation => mutation.Name.Contains(arguments.Only, StringComparison.Ordinal)),
     arguments.Seed
 );
 Console.WriteLine(
     $"{Math.Min(arguments.Count, drawn.Count)} of {drawn.Count} changes of src/Protocol, drawn by seed {arguments.Seed}: "
-        + $"./x mutants --seed {arguments.Seed} --skip {arguments.Skip} --count {arguments.Count} --lives {arguments.LivesMax}"
+        + $"./x mutants --seed {arguments.Seed} --skip {arguments.Skip} --count {arguments.Count} --lives {arguments.RunsMax}"
         + (arguments.Only.Length > 0 ? $" --only \"{arguments.Only}\"" : "")
 );
-using var trial = new Trial(room, arguments);
+using var trial = new Trial(project, arguments);
 var gate = new Lock();
 var outcomes = trial.Run(drawn.Skip(arguments.Skip), outcome =>
 {

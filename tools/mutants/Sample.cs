@@ -12,11 +12,11 @@ internal sealed record Mutant(Mutation Mutation, string Assembly, int Number, in
 /// <param name="Assembly">Most of it, and the sound sources where the number is 0.</param>
 internal sealed record Sample(string Assembly, IReadOnlyList<Mutant> Mutants)
 {
-    /// <param name="room">The sources.</param>
+    /// <param name="project">The sources.</param>
     /// <param name="drawn">What does not compile is left out, and the next one comes in.</param>
     /// <param name="count">So many are wanted.</param>
     /// <param name="folder">Receives the assemblies.</param>
-    public static Sample Compile(Room room, IEnumerable<Mutation> drawn, int count, string folder)
+    public static Sample Compile(SourceProject project, IEnumerable<Mutation> drawn, int count, string folder)
     {
         var together = new SortedDictionary<int, Mutation>();
         var apart = new List<Mutant>();
@@ -27,21 +27,21 @@ internal sealed record Sample(string Assembly, IReadOnlyList<Mutant> Mutants)
             while (together.Count + apart.Count < count && next.MoveNext())
             {
                 number++;
-                if (room.HomeOf(next.Current) is not null)
+                if (project.HomeOf(next.Current) is not null)
                 {
                     together.Add(number, next.Current);
                 }
-                else if (room.TryEmit(next.Current, PathOf(number)))
+                else if (project.TryEmit(next.Current, PathOf(number)))
                 {
                     apart.Add(new Mutant(next.Current, PathOf(number), number, 0));
                 }
             }
 
-            var refused = room.EmitSwitched(together, PathOf(0));
+            var refused = project.EmitSwitched(together, PathOf(0));
             if (refused.Count == 0)
             {
                 var switched = together
-                    .GroupBy(one => room.HomeOf(one.Value))
+                    .GroupBy(one => project.HomeOf(one.Value))
                     .SelectMany(home =>
                         home.Select(one => new Mutant(one.Value, PathOf(0), one.Key, home.Min(other => other.Key)))
                     );
@@ -57,7 +57,7 @@ internal sealed record Sample(string Assembly, IReadOnlyList<Mutant> Mutants)
         string PathOf(int one)
         {
             var own = Directory.CreateDirectory(Path.Combine(folder, one.ToString(CultureInfo.InvariantCulture)));
-            return Path.Combine(own.FullName, room.AssemblyFile);
+            return Path.Combine(own.FullName, project.AssemblyFile);
         }
     }
 }

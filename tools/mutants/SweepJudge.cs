@@ -4,7 +4,7 @@ using System.Globalization;
 namespace ClusterRas.Mutants;
 
 /// <summary>The simulator, with a process of its own for each change.</summary>
-internal sealed class SweepJudge(string folder, string program, int lives) : Judge("simulator", folder)
+internal sealed class SweepJudge(string folder, string program, int runs) : Judge("simulator", folder)
 {
     public override void Dispose() { }
 
@@ -13,7 +13,7 @@ internal sealed class SweepJudge(string folder, string program, int lives) : Jud
         Place(assembly);
         var start = new ProcessStartInfo(
             Path.Combine(Folder, program),
-            ["--from", "1", "--count", lives.ToString(CultureInfo.InvariantCulture), "--first"]
+            ["--from", "1", "--count", runs.ToString(CultureInfo.InvariantCulture), "--first"]
         )
         {
             RedirectStandardOutput = true,

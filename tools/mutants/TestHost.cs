@@ -20,9 +20,9 @@ internal sealed class TestHost
     private readonly Type chooser;
     private readonly string notes;
 
-    private TestHost(string program, string room)
+    private TestHost(string program, string project)
     {
-        chooser = Assembly.LoadFrom(room).GetType(Schemata.ChooserName, throwOnError: true)!;
+        chooser = Assembly.LoadFrom(project).GetType(Schemata.ChooserName, throwOnError: true)!;
         tests =
         [
             .. Assembly
@@ -42,9 +42,9 @@ internal sealed class TestHost
     private bool[] Reached => (bool[])chooser.GetField("Reached")!.GetValue(null)!;
 
     /// <summary>For each line of the input, a change and its place, writes one with what was noticed; empty: nothing.</summary>
-    public static void Serve(string program, string room)
+    public static void Serve(string program, string project)
     {
-        var host = new TestHost(program, room);
+        var host = new TestHost(program, project);
         Console.SetOut(TextWriter.Null);
         while (Console.ReadLine()?.Split(' ') is [var number, var place])
         {

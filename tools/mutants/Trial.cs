@@ -8,7 +8,7 @@ namespace ClusterRas.Mutants;
 internal sealed record Outcome(Mutation Mutation, string? By, string Story);
 
 /// <summary>Puts each drawn change before the judges, cheapest first, on all processors.</summary>
-internal sealed class Trial(Room room, Arguments arguments) : IDisposable
+internal sealed class Trial(SourceProject project, Arguments arguments) : IDisposable
 {
     private readonly string scratch = Directory.CreateTempSubdirectory("clusterras-mutants").FullName;
     private readonly ConcurrentBag<Outcome> outcomes = [];
@@ -16,7 +16,7 @@ internal sealed class Trial(Room room, Arguments arguments) : IDisposable
     /// <summary>Null: the judges condemn the sound room too, so they prove nothing.</summary>
     public IReadOnlyList<Outcome>? Run(IEnumerable<Mutation> drawn, Action<Outcome> tell)
     {
-        var sample = Sample.Compile(room, drawn, arguments.Count, scratch);
+        var sample = Sample.Compile(project, drawn, arguments.Count, scratch);
         var waiting = new ConcurrentQueue<Mutant>(sample.Mutants);
         var isSound = true;
         Parallel.For(0, Environment.ProcessorCount, worker =>
@@ -58,7 +58,7 @@ internal sealed class Trial(Room room, Arguments arguments) : IDisposable
     private Judge[] Judges(string folder) =>
         [
             new TestJudge(Copy("ClusterRas.Protocol.Tests", folder), "ClusterRas.Protocol.Tests.dll"),
-            new SweepJudge(Copy("ClusterRas.Simulator", folder), "ClusterRas.Simulator", arguments.LivesMax),
+            new SweepJudge(Copy("ClusterRas.Simulator", folder), "ClusterRas.Simulator", arguments.RunsMax),
         ];
 
     private string Copy(string program, string folder)

@@ -85,7 +85,7 @@ public sealed class ConsoleFeed(ConsoleSource source, Moments moments, TimeProvi
     public async Task<OverviewView> OverviewAsync() => Overview(await source.Read());
 
     /// <summary>The links of this node, as they are now.</summary>
-    public async Task<LinksView> LinksAsync() => LinkPicture.Of(await source.Read(), source.TellWire);
+    public async Task<LinksView> LinksAsync() => LinkViewBuilder.Of(await source.Read(), source.DescribeTransport);
 
     /// <inheritdoc />
     public async ValueTask DisposeAsync()
@@ -133,21 +133,21 @@ public sealed class ConsoleFeed(ConsoleSource source, Moments moments, TimeProvi
     }
 
     private OverviewView Overview(NodeStatus status) =>
-        ClusterPicture.Overview(status, source.Version, source.AheadOfMs);
+        ClusterViewBuilder.Overview(status, source.Version, source.AheadOfMs);
 
     private void Take(NodeStatus status)
     {
         var now = Now;
         Put("overview", Overview(status), ConsoleJson.Default.OverviewView);
-        Put("topology", ClusterPicture.Topology(status), ConsoleJson.Default.TopologyView);
+        Put("topology", ClusterViewBuilder.Topology(status), ConsoleJson.Default.TopologyView);
         PutElections(status, now);
         if (clock.GetTimestamp() is var stamp && Due(stamp))
         {
             linksAt = stamp;
-            Put("links", LinkPicture.Of(status, source.TellWire), ConsoleJson.Default.LinksView);
+            Put("links", LinkViewBuilder.Of(status, source.DescribeTransport), ConsoleJson.Default.LinksView);
         }
 
-        age = ClusterPicture.Age(status, now, source.AheadOfEntriesMs) with { Outage = Outage.Of(status) };
+        age = ClusterViewBuilder.Age(status, now, source.AheadOfEntriesMs) with { Outage = Outage.Of(status) };
         Volatile.Write(ref takenAt, clock.GetTimestamp());
     }
 
@@ -155,7 +155,7 @@ public sealed class ConsoleFeed(ConsoleSource source, Moments moments, TimeProvi
     private bool Due(long stamp) => linksAt == long.MinValue || clock.GetElapsedTime(linksAt, stamp) >= LookEvery;
 
     private void PutElections(NodeStatus status, long now) =>
-        Put("elections", HistoryPicture.Elections(status, moments, now), ConsoleJson.Default.ElectionsView);
+        Put("elections", HistoryViewBuilder.Elections(status, moments, now), ConsoleJson.Default.ElectionsView);
 
     private void Put<T>(string name, T value, JsonTypeInfo<T> type) =>
         Latest.Put(name, JsonSerializer.SerializeToUtf8Bytes(value, type));

@@ -11,7 +11,7 @@ public sealed record Outage(string Title, string Text)
     public static Outage? Of(NodeStatus status)
     {
         var node = status.Of(status.Node);
-        var blocker = HealthPicture.Blocker(status);
+        var blocker = HealthViewBuilder.Blocker(status);
         if (blocker is { Code: "no_master" or "no_quorum" })
         {
             return Because(blocker.Code == "no_master" ? "No master" : "No quorum", $"N{blocker.Message[1..]}");

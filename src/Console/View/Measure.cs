@@ -22,14 +22,14 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
             [new(1, ("version", version))]
         ),
         new("clusterras.cluster_info", "", "Always 1; the label is the name of this node's cluster.", (status, _) =>
-            [new(1, ("cluster_name", status.Map.Topology.Cluster))]
+            [new(1, ("cluster_name", status.TopologyStatus.Topology.Cluster))]
         ),
         new("clusterras.server_info", "", "Always 1, with this node's name and its own labels.", (status, _) =>
             [
                 new(
                     1,
                     [
-                        ("cluster_name", status.Map.Topology.Cluster),
+                        ("cluster_name", status.TopologyStatus.Topology.Cluster),
                         ("node", status.Of(status.Node)),
                         .. AlertIdentity.LabelsOf(status.Nodes, status.Node),
                     ]
@@ -45,13 +45,14 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
         One(
             "clusterras.health_level",
             "The exit code of rasctl health at this node: 0 OK, 1 warning, 2 critical.",
-            status => HealthPicture.Of(status) is [var worst, ..] ? (int)worst.Level : 0
+            status => HealthViewBuilder.Of(status) is [var worst, ..] ? (int)worst.Level : 0
         ),
         new(
             "clusterras.health_problem",
             "",
             "1 for each problem that rasctl health lists at this node, with the labels of the node that it names.",
-            (status, _) => HealthPicture.Of(status).Select(problem => Problem(status, HealthPicture.View(problem)))
+            (status, _) =>
+                HealthViewBuilder.Of(status).Select(problem => Problem(status, HealthViewBuilder.View(problem)))
         ),
         new(
             "clusterras.node_problem",
@@ -92,7 +93,7 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
         One(
             "clusterras.quorum_spare_planned",
             "Voters that could fail with all servers up and able to vote; 0 if there are too few servers for a spare.",
-            status => ClusterPicture.PlannedSpare(status)
+            status => ClusterViewBuilder.PlannedSpare(status)
         ),
         One("clusterras.outbox_words", "Reports on this node that are waiting for the master.", status =>
             status.Outbox
@@ -100,7 +101,7 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
         One("clusterras.storage_stalled", "1 if this node cannot write its ledger.", status =>
             status.StorageStalled is null ? 0 : 1
         ),
-        One("clusterras.incidents_held", "Incidents in the ledger.", status => status.Book.Incidents.Count),
+        One("clusterras.incidents_held", "Incidents in the ledger.", status => status.State.Incidents.Count),
         new("clusterras.incidents_open", "", "Open incidents by kind.", (status, _) => OpenByKind(status)),
         new(
             "clusterras.condition_nodes",
@@ -116,13 +117,16 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
                     ))
         ),
         new("clusterras.node_state", "", "1 for each node's current state, as this node sees it.", (status, _) =>
-            status.Map.Topology.Nodes.Select(
+            status.TopologyStatus.Topology.Nodes.Select(
                 (node, at) =>
                     new Sample(1, ("node", node.Name), ("state", NodeStateLabel.Of(status, node.Id, status.Health[at])))
             )
         ),
         new("clusterras.node_maintenance", "", "1 for each node that is in maintenance, otherwise 0.", (status, _) =>
-            status.Map.Topology.Nodes.Select(node => new Sample(Maintenance(status, node.Id), ("node", node.Name)))
+            status.TopologyStatus.Topology.Nodes.Select(node => new Sample(
+                Maintenance(status, node.Id),
+                ("node", node.Name)
+            ))
         ),
         new(
             "clusterras.coverage_nodes",
@@ -164,31 +168,31 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
             Maintenance(status, status.Node)
         ),
         new("clusterras.link_up", "", "1 if the peer acknowledges messages on this link in time.", (status, _) =>
-            status.Links.Select(link => Road(status, link, link.State == LinkState.Up ? 1 : 0))
+            status.Links.Select(link => Route(status, link, link.State == LinkState.Up ? 1 : 0))
         ),
         new("clusterras.link_loss", "1", "Fraction of the peer's recent heartbeats that were lost.", (status, _) =>
-            status.Links.Select(link => Road(status, link, link.LossPermille / 1000.0))
+            status.Links.Select(link => Route(status, link, link.LossPermille / 1000.0))
         ),
         new("clusterras.link_round_trip", "s", "Smoothed round-trip time.", (status, _) =>
             status
                 .Links.Where(link => link.RoundTrip is not null)
-                .Select(link => Road(status, link, link.RoundTrip!.Value.TotalSeconds))
+                .Select(link => Route(status, link, link.RoundTrip!.Value.TotalSeconds))
         ),
         new(
             "clusterras.panic_reporting_armed",
             "",
             "1 if the node's kernel module would report a panic.",
             (status, _) =>
-                status.Map.Topology.Nodes.Select(node => new Sample(
-                    PanicReportingPicture.Of(status, node.Id).Armed ? 1 : 0,
+                status.TopologyStatus.Topology.Nodes.Select(node => new Sample(
+                    PanicReportingViewBuilder.Of(status, node.Id).Armed ? 1 : 0,
                     ("node", node.Name)
                 ))
         ),
         new("clusterras.panic_reporting_state", "", "1 for the node's panic reporting state.", (status, _) =>
-            status.Map.Topology.Nodes.Select(node => new Sample(
+            status.TopologyStatus.Topology.Nodes.Select(node => new Sample(
                 1,
                 ("node", node.Name),
-                ("state", PanicReportingPicture.Of(status, node.Id).State)
+                ("state", PanicReportingViewBuilder.Of(status, node.Id).State)
             ))
         ),
         new(
@@ -275,7 +279,7 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
     private static int Maintenance(NodeStatus status, Fabric.NodeId node)
     {
         var now = ClusterTime.UnixMs;
-        return status.Book.NoticeRules.IsInMaintenance(node, now) ? 1 : 0;
+        return status.State.NotificationRules.IsInMaintenance(node, now) ? 1 : 0;
     }
 
     /// <summary>Two series for each state, in and out of maintenance, however many agents there are.</summary>
@@ -293,8 +297,8 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
 
         var now = ClusterTime.UnixMs;
         var counts = status
-            .Book.Agents.Active.Keys.Concat(status.Book.Agents.Expected.Keys)
-            .CountBy(node => (stateOf(node), status.Book.NoticeRules.IsInMaintenance(node, now)))
+            .State.Agents.Active.Keys.Concat(status.State.Agents.Expected.Keys)
+            .CountBy(node => (stateOf(node), status.State.NotificationRules.IsInMaintenance(node, now)))
             .ToDictionary();
         return from state in Enum.GetValues<TState>()
             from maintenance in (bool[])[false, true]
@@ -309,11 +313,14 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
     {
         var now = ClusterTime.UnixMs;
         var counts = status
-            .Map.Topology.Nodes.Select(static server => server.Id)
-            .Concat(status.Book.Agents.Active.Keys)
+            .TopologyStatus.Topology.Nodes.Select(static server => server.Id)
+            .Concat(status.State.Agents.Active.Keys)
             .Where(node => status.StateOf(node).IsRunning())
             .CountBy(node =>
-                (status.PanicReporting.CaptureOf(node).Method, status.Book.NoticeRules.IsInMaintenance(node, now))
+                (
+                    status.PanicReporting.CaptureOf(node).Method,
+                    status.State.NotificationRules.IsInMaintenance(node, now)
+                )
             )
             .ToDictionary();
         return from method in Enum.GetValues<CaptureMethod>()
@@ -328,23 +335,26 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
     private static IEnumerable<Sample> Channels(NodeStatus status)
     {
         var faulty = status.Problems.SelectMany(problem => problem.Channels.Split(' ')).ToHashSet();
-        return status.Book.NoticeRules.ActiveChannels.Select(name => new Sample(
+        return status.State.NotificationRules.ActiveChannels.Select(name => new Sample(
             faulty.Contains(name) ? 0 : 1,
             ("channel", name)
         ));
     }
 
-    private static QuorumView Quorum(NodeStatus status) => ClusterPicture.Quorum(status);
+    private static QuorumView Quorum(NodeStatus status) => ClusterViewBuilder.Quorum(status);
 
     private static IEnumerable<Sample> OpenByKind(NodeStatus status)
     {
-        var open = status.Book.Open.Values.SelectMany(ids => ids).Select(id => status.Book.Incidents[id].Kind).ToList();
+        var open = status
+            .State.Open.Values.SelectMany(ids => ids)
+            .Select(id => status.State.Incidents[id].Kind)
+            .ToList();
         return Enum.GetValues<EventKind>()
             .Where(kind => kind is not (EventKind.None or EventKind.Condition))
             .Select(kind => new Sample(open.Count(one => one == kind), ("kind", EnumNames.ConsoleValue(kind))));
     }
 
-    private static Sample Road(NodeStatus status, LinkStatus link, double value) =>
+    private static Sample Route(NodeStatus status, LinkStatus link, double value) =>
         new(
             value,
             ("peer", status.Of(link.Link.Peer)),

@@ -117,10 +117,10 @@ public enum Sighting
 }
 
 /// <summary>One observer's row of one DIE.</summary>
-public sealed record SightRow(string By, IReadOnlyList<Sighting> Cells);
+public sealed record ContactRow(string By, IReadOnlyList<Sighting> Cells);
 
 /// <summary>The matrix of one DIE: rows hear columns.</summary>
-public sealed record RailMatrix(int Die, IReadOnlyList<SightRow> Rows);
+public sealed record RailMatrix(int Die, IReadOnlyList<ContactRow> Rows);
 
 /// <summary>One link of the serving node, with what only its own end can measure.</summary>
 /// <param name="Transport">The wire that carries it now, and those that carry copies.</param>

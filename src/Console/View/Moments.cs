@@ -28,9 +28,9 @@ public sealed class Moments(TimeProvider clock)
     }
 
     /// <summary>Takes in what the core tells; called by the loop, so it does next to nothing.</summary>
-    public void Note(Fact fact)
+    public void Note(DiagnosticEvent diagnostic)
     {
-        if (fact is Fact.MasterChanged changed)
+        if (diagnostic is DiagnosticEvent.MasterChanged changed)
         {
             NoteTerm(changed.Term.Value, changed.Master);
         }

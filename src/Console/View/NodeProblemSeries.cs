@@ -23,11 +23,11 @@ internal sealed class NodeProblemSeries(NodeStatus status)
 
     public IEnumerable<Sample> Samples() =>
         status
-            .Map.Topology.Nodes.Select(static server => server.Id)
-            .Concat(status.Book.Agents.Active.Keys)
-            .Concat(status.Book.Agents.Expected.Keys)
+            .TopologyStatus.Topology.Nodes.Select(static server => server.Id)
+            .Concat(status.State.Agents.Active.Keys)
+            .Concat(status.State.Agents.Expected.Keys)
             .SelectMany(ProblemsOf)
-            .Where(problem => !status.Book.NoticeRules.IsInMaintenance(problem.Node, now))
+            .Where(problem => !status.State.NotificationRules.IsInMaintenance(problem.Node, now))
             .GroupBy(static problem => (problem.Type, problem.State, problem.Severity))
             .SelectMany(static same => MostUrgent(same))
             .Select(SampleOf);
@@ -46,8 +46,8 @@ internal sealed class NodeProblemSeries(NodeStatus status)
         var state = status.StateOf(node);
         if (state != NodeState.Up && !absences.Covers(node, state))
         {
-            var moment = state == NodeState.Rebooting ? NoticeMoment.Overdue : NoticeMoment.Opened;
-            yield return With(new(node, "state", state.Name()), status.Book.OpenFatal(node), moment);
+            var moment = state == NodeState.Rebooting ? NotificationMoment.Overdue : NotificationMoment.Opened;
+            yield return With(new(node, "state", state.Name()), status.State.OpenFatal(node), moment);
         }
 
         if (state.IsRunning() && status.PanicReporting.CaptureOf(node) is { IsImpaired: true } capture)
@@ -59,26 +59,26 @@ internal sealed class NodeProblemSeries(NodeStatus status)
             );
         }
 
-        foreach (var code in AgentFaultPicture.CodesOf(AgentFaultPicture.Of(status, node)))
+        foreach (var code in AgentFaultViewBuilder.CodesOf(AgentFaultViewBuilder.Of(status, node)))
         {
             yield return new(node, "self_check", code);
         }
 
-        foreach (var record in status.Book.Conditions.ActiveOf(node))
+        foreach (var record in status.State.Conditions.ActiveOf(node))
         {
             if (record.Condition is { Severity: > ConditionSeverity.Info } condition)
             {
                 var problem = new Problem(node, "condition", "", condition.Type, condition.SeverityName);
                 yield return With(
                     problem,
-                    status.Book.Incidents.GetValueOrDefault(record.Incident),
-                    NoticeMoment.Opened
+                    status.State.Incidents.GetValueOrDefault(record.Incident),
+                    NotificationMoment.Opened
                 );
             }
         }
     }
 
-    private Problem With(Problem problem, Incident? incident, NoticeMoment moment) =>
+    private Problem With(Problem problem, Incident? incident, NotificationMoment moment) =>
         incident is null
             ? problem
             : problem with
@@ -95,17 +95,21 @@ internal sealed class NodeProblemSeries(NodeStatus status)
     private bool IsOverdue(Incident incident) => incident.IsOpen && now - incident.OpenedUnixMs > QuietMs;
 
     private IssuePaging PagingOf(Incident incident) =>
-        IsOverdue(incident) ? IssuePaging.Normal : status.Book.KnownIssues.PagingOf(incident);
+        IsOverdue(incident) ? IssuePaging.Normal : status.State.KnownIssues.PagingOf(incident);
 
     /// <summary>Lets the rules leave out what has reached Alertmanager already.</summary>
-    private string NotificationOf(Incident incident, NoticeMoment moment)
+    private string NotificationOf(Incident incident, NotificationMoment moment)
     {
         // Once the node is overdue, a lowered message no longer counts. The channel then sends a critical one.
         var starts = (
-            from notice in incident.Notices
-            where notice.Stage == NoticeStage.Sent && (notice.Moment == moment || notice.Moment == NoticeMoment.Overdue)
-            let detail = AlertIdentity.FirstDetail(incident, notice.Channel, notice.Moment) ?? ""
-            where notice.Moment == NoticeMoment.Overdue || !(IsOverdue(incident) && AlertIdentity.IsLowered(detail))
+            from notification in incident.Notifications
+            where
+                notification.Stage == NotificationStage.Sent
+                && (notification.Moment == moment || notification.Moment == NotificationMoment.Overdue)
+            let detail = AlertIdentity.FirstDetail(incident, notification.Channel, notification.Moment) ?? ""
+            where
+                notification.Moment == NotificationMoment.Overdue
+                || !(IsOverdue(incident) && AlertIdentity.IsLowered(detail))
             select detail
         ).ToList();
         if (starts.Exists(static detail => AlertIdentity.Parse(detail).Count > 0))
@@ -113,8 +117,8 @@ internal sealed class NodeProblemSeries(NodeStatus status)
             return "alertmanager";
         }
 
-        var paging = moment == NoticeMoment.Overdue ? IssuePaging.Normal : PagingOf(incident);
-        if (paging == IssuePaging.Muted || status.Book.NoticeRules.Find(incident, now) is not null)
+        var paging = moment == NotificationMoment.Overdue ? IssuePaging.Normal : PagingOf(incident);
+        if (paging == IssuePaging.Muted || status.State.NotificationRules.Find(incident, now) is not null)
         {
             return "muted";
         }

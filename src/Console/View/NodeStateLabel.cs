@@ -16,14 +16,14 @@ internal static class NodeStateLabel
             return Views.EnumNames.Text(off);
         }
 
-        if (status.Book.OpenFatal(node) is { } open)
+        if (status.State.OpenFatal(node) is { } open)
         {
-            return open.IsTold ? "told" : "silent";
+            return open.IsFailureReported ? "told" : "silent";
         }
 
         return health switch
         {
-            _ when status.Book.Group.IsStopping(node) => "stopping",
+            _ when status.State.Group.IsStopping(node) => "stopping",
             NodeHealth.Up => HasRejoined(status, node) ? "rejoined" : "up",
             NodeHealth.Degraded => "degraded",
             NodeHealth.AgentDown => "agent down",
@@ -33,10 +33,10 @@ internal static class NodeStateLabel
     }
 
     private static bool HasRejoined(NodeStatus status, NodeId node) =>
-        status.Book.Lives.TryGetValue(node, out var lives)
-        && lives.Previous is not null
-        && status.At - lives.JoinedAt <= RejoinedFor
+        status.State.NodeBoots.TryGetValue(node, out var boots)
+        && boots.Previous is not null
+        && status.At - boots.JoinedAt <= RejoinedFor
         && status
-            .Book.OutagesOf(node)
-            .Any(incident => incident.Closed == CloseReason.Rebooted && incident.ClosedAt == lives.CurrentIndex);
+            .State.OutagesOf(node)
+            .Any(incident => incident.Closed == CloseReason.Rebooted && incident.ClosedAt == boots.CurrentIndex);
 }

@@ -72,24 +72,24 @@ internal sealed class AskingOptions
     public string? NodeName(ParseResult parsed) => parsed.GetValue(node);
 
     /// <summary>The map that was named, by option, variable or default.</summary>
-    public string MapPath(ParseResult parsed, Surroundings surroundings)
+    public string TopologyPath(ParseResult parsed, Surroundings surroundings)
     {
         var variable = string.IsNullOrEmpty(surroundings.TopologyVariable) ? null : surroundings.TopologyVariable;
         var bundled = NamedCredentials(parsed, surroundings) is { } directory
             ? Path.Combine(directory, Path.GetFileName(TopologyPathDefault))
             : null;
-        return NamedMapPath(parsed) ?? variable ?? (File.Exists(bundled) ? bundled : TopologyPathDefault);
+        return NamedTopologyPath(parsed) ?? variable ?? (File.Exists(bundled) ? bundled : TopologyPathDefault);
     }
 
     /// <summary>The value of --topology; null: not given.</summary>
-    public string? NamedMapPath(ParseResult parsed) => parsed.GetValue(topology);
+    public string? NamedTopologyPath(ParseResult parsed) => parsed.GetValue(topology);
 
     /// <summary>The credentials to connect with; null: plaintext.</summary>
     /// <exception cref="RefusedException">Their files cannot be used.</exception>
     public ClientCredentials? Credentials(ParseResult parsed, Surroundings surroundings, string? cluster)
     {
         var directory = NamedCredentials(parsed, surroundings)
-            ?? ClientCredentials.DirectoryBeside(MapPath(parsed, surroundings));
+            ?? ClientCredentials.DirectoryBeside(TopologyPath(parsed, surroundings));
         try
         {
             return directory is null or NoCredentials ? null : new ClientCredentials(directory, cluster, surroundings);
@@ -159,7 +159,7 @@ internal sealed class AskingOptions
             }
 
             return HostPort.TryParse(place, out var hostPort)
-                ? new AskPlan([new Door(null, hostPort)], within, IsOneNode: true, Map: null)
+                ? new AskPlan([new NodeEndpoint(null, hostPort)], within, IsOneNode: true, Topology: null)
                 {
                     Credentials = Credentials(parsed, surroundings, cluster: null),
                     IsTimeoutGiven = isTimeoutGiven,
@@ -169,34 +169,41 @@ internal sealed class AskingOptions
                 );
         }
 
-        var path = MapPath(parsed, surroundings);
-        var map = MapFiles.LoadToAsk(
+        var path = TopologyPath(parsed, surroundings);
+        var clusterTopology = TopologyLoader.LoadToAsk(
             path,
             "name it with --topology FILE or $CLUSTERRAS_TOPOLOGY, or ask one node with --address HOST:PORT"
         );
-        if (mayNameAgent && map.Tuning[ClusterOption.AgentPort] != 0 && name is [_, ..] && map.FindHost(name) is null)
+        if (
+            mayNameAgent
+            && clusterTopology.Tuning[ClusterOption.AgentPort] != 0
+            && name is [_, ..]
+            && clusterTopology.FindHost(name) is null
+        )
         {
             name = null;
         }
 
         if (
             name is not null
-            && map.FindHost(name) is null
+            && clusterTopology.FindHost(name) is null
             && FilterFor(parsed.CommandResult.Command, name) is { } filter
         )
         {
             throw RefusedException.Usage(
-                $"--node chooses the server to ask, and {path} has no node {Spelling.Shown(name)}; it has {string.Join(", ", map.Nodes.Select(n => n.Name))}."
+                $"--node chooses the server to ask, and {path} has no node {Spelling.Shown(name)}; it has {string.Join(", ", clusterTopology.Nodes.Select(n => n.Name))}."
                     + $"\n  to select a server or agent, use: {Text.Printable.Of(filter)}"
             );
         }
 
-        var login = Credentials(parsed, surroundings, map.Cluster);
+        var login = Credentials(parsed, surroundings, clusterTopology.Cluster);
         return new AskPlan(
-            name is null ? InOrder(map, login?.Node ?? surroundings.HostName) : [.. DoorsOf(Find(map, path, name))],
+            name is null
+                ? InOrder(clusterTopology, login?.Node ?? surroundings.HostName)
+                : [.. EndpointsOf(Find(clusterTopology, path, name))],
             within,
             IsOneNode: name is not null,
-            (path, map.Digest.ToString())
+            (path, clusterTopology.Digest.ToString())
         )
         {
             Credentials = login,
@@ -206,13 +213,17 @@ internal sealed class AskingOptions
 
     /// <summary>The node of the map.</summary>
     /// <exception cref="RefusedException">The map does not have it.</exception>
-    public static TopologyNode Find(Topology map, string path, string name) =>
-        map.FindHost(name)
+    public static TopologyNode Find(Topology topology, string path, string name) =>
+        topology.FindHost(name)
         ?? throw RefusedException.Usage(
-            $"--node: {path} has no node \"{name}\"; it has {string.Join(", ", map.Nodes.Select(n => n.Name))}."
-                + (Spelling.Closest(name, map.Nodes.Select(n => n.Name)) is { } near ? $" Did you mean {near}?" : "")
+            $"--node: {path} has no node \"{name}\"; it has {string.Join(", ", topology.Nodes.Select(n => n.Name))}."
                 + (
-                    map.Tuning[ClusterOption.AgentPort] == 0
+                    Spelling.Closest(name, topology.Nodes.Select(n => n.Name)) is { } near
+                        ? $" Did you mean {near}?"
+                        : ""
+                )
+                + (
+                    topology.Tuning[ClusterOption.AgentPort] == 0
                         ? ""
                         : " Only servers answer rasctl; for an agent, see rasctl nodes."
                 )
@@ -229,12 +240,12 @@ internal sealed class AskingOptions
             _ => null,
         };
 
-    private static ImmutableArray<Door> InOrder(Topology map, string hostName)
+    private static ImmutableArray<NodeEndpoint> InOrder(Topology topology, string hostName)
     {
-        var here = map.FindHost(hostName);
-        return [.. map.Nodes.OrderBy(node => node == here ? 0 : 1).SelectMany(DoorsOf)];
+        var here = topology.FindHost(hostName);
+        return [.. topology.Nodes.OrderBy(node => node == here ? 0 : 1).SelectMany(EndpointsOf)];
     }
 
-    private static IEnumerable<Door> DoorsOf(TopologyNode node) =>
-        node.Dies.Select(die => new Door(node.Name, die.Grpc));
+    private static IEnumerable<NodeEndpoint> EndpointsOf(TopologyNode node) =>
+        node.Dies.Select(die => new NodeEndpoint(node.Name, die.Grpc));
 }

@@ -6,7 +6,7 @@ namespace ClusterRas.Ctl.Asking;
 /// <summary>What came of asking at one door: an answer, or why there is none.</summary>
 /// <param name="Reached">Null: no answer.</param>
 /// <param name="Found">Why there is none; empty with an answer.</param>
-internal sealed record Attempt(Door Door, ReachedNode? Reached, string Found)
+internal sealed record Attempt(NodeEndpoint Endpoint, ReachedNode? Reached, string Found)
 {
     /// <summary>The node answered, but one side did not accept the other's credentials.</summary>
     public bool IsDenied { get; private init; }
@@ -15,9 +15,9 @@ internal sealed record Attempt(Door Door, ReachedNode? Reached, string Found)
     public bool IsBehind { get; private init; }
 
     /// <summary>Asks for the status, which every node gives.</summary>
-    public static async Task<Attempt> MakeAsync(Door door, AskPlan plan, CancellationToken stop)
+    public static async Task<Attempt> MakeAsync(NodeEndpoint endpoint, AskPlan plan, CancellationToken stop)
     {
-        var channel = ReachedNode.Open(door, plan);
+        var channel = ReachedNode.Open(endpoint, plan);
         try
         {
             var options = new CallOptions(cancellationToken: stop);
@@ -28,7 +28,7 @@ internal sealed record Attempt(Door Door, ReachedNode? Reached, string Found)
                 // It would ignore filters and reasons that it does not know.
                 channel.Dispose();
                 return new Attempt(
-                    door,
+                    endpoint,
                     null,
                     $"it runs a release before {Protocol.FeatureLevels.LastReleaseVersion}; use that release's rasctl"
                 );
@@ -37,19 +37,19 @@ internal sealed record Attempt(Door Door, ReachedNode? Reached, string Found)
             if (status.TokenRefusal.Length > 0 && !plan.IsStatusEnough)
             {
                 channel.Dispose();
-                return new Attempt(door, null, "it has not caught up with the cluster since its start")
+                return new Attempt(endpoint, null, "it has not caught up with the cluster since its start")
                 {
                     IsBehind = true,
                 };
             }
 
-            return new Attempt(door, new ReachedNode(door, channel, status, plan), "");
+            return new Attempt(endpoint, new ReachedNode(endpoint, channel, status, plan), "");
         }
         catch (RpcException failure)
         {
             channel.Dispose();
-            var found = stop.IsCancellationRequested ? FailureWords.NoAnswer : FailureWords.Of(failure);
-            return new Attempt(door, null, found) { IsDenied = FailureWords.IsDenial(failure) };
+            var found = stop.IsCancellationRequested ? FailureText.NoAnswer : FailureText.Of(failure);
+            return new Attempt(endpoint, null, found) { IsDenied = FailureText.IsDenial(failure) };
         }
     }
 }

@@ -6,7 +6,7 @@ namespace ClusterRas.Ctl.Asking;
 internal sealed class EachServer(AskPlan plan, CancellationToken stop)
 {
     public ImmutableArray<string> Names { get; } =
-    [.. plan.Doors.Select(door => door.NodeName!).Distinct().Order(StringComparer.Ordinal)];
+    [.. plan.Endpoints.Select(endpoint => endpoint.NodeName!).Distinct().Order(StringComparer.Ordinal)];
 
     public CancellationToken Stop => stop;
 
@@ -19,18 +19,19 @@ internal sealed class EachServer(AskPlan plan, CancellationToken stop)
         var own = plan with
         {
             IsStatusEnough = true,
-            Doors = [.. plan.Doors.Where(door => door.NodeName == name)],
+            Endpoints = [.. plan.Endpoints.Where(endpoint => endpoint.NodeName == name)],
             IsOneNode = true,
         };
         var reached = await Reach.TryAsync(own, failed, stop);
         if (reached is not null && reached.Status.NodeName != name)
         {
-            var found = $"{reached.Door} calls itself {reached.Name}: the topology file and the address do not agree";
+            var found =
+                $"{reached.Endpoint} calls itself {reached.Name}: the topology file and the address do not agree";
             reached.Dispose();
             return (null, found);
         }
 
-        return (reached, string.Join("; ", failed.Select(attempt => $"{attempt.Door}: {attempt.Found}")));
+        return (reached, string.Join("; ", failed.Select(attempt => $"{attempt.Endpoint}: {attempt.Found}")));
     }
 
     /// <exception cref="RefusedException">It does not answer.</exception>

@@ -17,19 +17,19 @@ internal static class LocalNode
             .Select(unicast => unicast.Address)
             .ToHashSet();
         var name = hostName.Split('.')[0].ToLowerInvariant();
-        var local = await FilterAsync([.. plan.Doors.Where(endpoint => endpoint.NodeName == name)]);
+        var local = await FilterAsync([.. plan.Endpoints.Where(endpoint => endpoint.NodeName == name)]);
         if (local.Length == 0)
         {
-            local = await FilterAsync([.. plan.Doors]);
+            local = await FilterAsync([.. plan.Endpoints]);
         }
 
         return local.Select(endpoint => endpoint.NodeName).Distinct().ToArray() switch
         {
-            [_] => plan with { Doors = [.. local], IsOneNode = true },
+            [_] => plan with { Endpoints = [.. local], IsOneNode = true },
             [] => throw RefusedException.Usage(
                 (
                     plan.IsOneNode
-                        ? $"{plan.Doors[0]} is not on this machine"
+                        ? $"{plan.Endpoints[0]} is not on this machine"
                         : "no node of the topology has an address of this machine"
                 ) + ".\n  run this on the node that the event is about, or give the local rasd's --address"
             ),
@@ -38,7 +38,7 @@ internal static class LocalNode
             ),
         };
 
-        async Task<Door[]> FilterAsync(Door[] endpoints)
+        async Task<NodeEndpoint[]> FilterAsync(NodeEndpoint[] endpoints)
         {
             var resolved = await Task.WhenAll(
                 endpoints.Select(endpoint => ResolveAsync(endpoint.Address.Host, plan.Within, stop))

@@ -17,12 +17,12 @@ internal static class Reach
     /// <exception cref="RefusedException">Nobody answers.</exception>
     public static async Task<ReachedNode> AnyAsync(AskPlan plan, Surroundings surroundings, CancellationToken stop)
     {
-        if (plan.Credentials?.Node is { } own && plan.Doors.Any(door => door.NodeName == own))
+        if (plan.Credentials?.Node is { } own && plan.Endpoints.Any(endpoint => endpoint.NodeName == own))
         {
             // No other node accepts this certificate.
             plan = plan with
             {
-                Doors = plan.Doors.RemoveAll(door => door.NodeName != own),
+                Endpoints = plan.Endpoints.RemoveAll(endpoint => endpoint.NodeName != own),
                 Advice = plan.Advice ?? "check systemctl status rasd, or ask other nodes with --credentials",
             };
         }
@@ -34,10 +34,10 @@ internal static class Reach
             throw Nobody(plan, failed);
         }
 
-        if (reached.Door != plan.Doors[0])
+        if (reached.Endpoint != plan.Endpoints[0])
         {
-            var first = failed.Find(attempt => attempt.Door == plan.Doors[0]);
-            surroundings.Note($"asked {reached.Title}; {plan.Doors[0]}: {first?.Found}");
+            var first = failed.Find(attempt => attempt.Endpoint == plan.Endpoints[0]);
+            surroundings.Note($"asked {reached.Title}; {plan.Endpoints[0]}: {first?.Found}");
         }
 
         CheckIdentity(reached, plan, surroundings);
@@ -90,21 +90,25 @@ internal static class Reach
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stop);
         over.CancelAfter(plan.Within);
-        var nextAfter = TimeSpan.FromTicks(Math.Min(NextAfterMax.Ticks, plan.Within.Ticks / (plan.Doors.Length + 1)));
+        var nextAfter = TimeSpan.FromTicks(
+            Math.Min(NextAfterMax.Ticks, plan.Within.Ticks / (plan.Endpoints.Length + 1))
+        );
         var running = new List<Task<Attempt>>();
         ReachedNode? reached = null;
         var tried = 0;
-        while (reached is null && (running.Count > 0 || (tried < plan.Doors.Length && !over.IsCancellationRequested)))
+        while (
+            reached is null && (running.Count > 0 || (tried < plan.Endpoints.Length && !over.IsCancellationRequested))
+        )
         {
             var waits = new List<Task>(running);
-            if (tried < plan.Doors.Length && !over.IsCancellationRequested)
+            if (tried < plan.Endpoints.Length && !over.IsCancellationRequested)
             {
-                var attempt = Attempt.MakeAsync(plan.Doors[tried++], plan, over.Token);
+                var attempt = Attempt.MakeAsync(plan.Endpoints[tried++], plan, over.Token);
                 running.Add(attempt);
                 waits.Add(attempt);
             }
 
-            if (tried < plan.Doors.Length)
+            if (tried < plan.Endpoints.Length)
             {
                 waits.Add(Task.Delay(nextAfter, over.Token));
             }
@@ -138,8 +142,8 @@ internal static class Reach
 
     private static RefusedException Nobody(AskPlan plan, List<Attempt> failed)
     {
-        var lines = plan.Doors.Select(door =>
-            $"  {door}: {failed.Find(attempt => attempt.Door == door)?.Found ?? "not tried before the timeout"}"
+        var lines = plan.Endpoints.Select(endpoint =>
+            $"  {endpoint}: {failed.Find(attempt => attempt.Endpoint == endpoint)?.Found ?? "not tried before the timeout"}"
         );
         if (failed.Exists(attempt => attempt.IsDenied))
         {
@@ -163,9 +167,10 @@ internal static class Reach
     private static void CheckIdentity(ReachedNode reached, AskPlan plan, Surroundings surroundings)
     {
         var name = reached.Status.NodeName;
-        if (reached.Door.NodeName is { } meant && name.Length > 0 && name != meant)
+        if (reached.Endpoint.NodeName is { } meant && name.Length > 0 && name != meant)
         {
-            var found = $"{reached.Door} calls itself {reached.Name}: the topology file and the address do not agree.";
+            var found =
+                $"{reached.Endpoint} calls itself {reached.Name}: the topology file and the address do not agree.";
             if (plan.IsOneNode)
             {
                 reached.Dispose();
@@ -176,9 +181,9 @@ internal static class Reach
         }
 
         var digest = reached.Status.TopologyDigest;
-        if (plan.Map is { } map && digest.Length > 0 && digest != map.Digest)
+        if (plan.Topology is { } topology && digest.Length > 0 && digest != topology.Digest)
         {
-            surroundings.Note($"{reached.Title} uses a topology that differs from {map.Path}.");
+            surroundings.Note($"{reached.Title} uses a topology that differs from {topology.Path}.");
         }
     }
 }

@@ -8,7 +8,7 @@ using Status = ClusterRas.Wire.V1.Status;
 namespace ClusterRas.Ctl.Asking;
 
 /// <summary>A node that has answered, with the connection to it.</summary>
-internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status, AskPlan plan) : IDisposable
+internal sealed class ReachedNode(NodeEndpoint endpoint, GrpcChannel channel, Status status, AskPlan plan) : IDisposable
 {
     /// <summary>The advice for a call that has none of its own.</summary>
     public const string CheckCluster = "check the cluster: rasctl status";
@@ -17,7 +17,7 @@ internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status,
     private const int MessageLengthMaxBytes = 64 * 1024 * 1024;
 
     /// <summary>Where it was asked.</summary>
-    public Door Door { get; } = door;
+    public NodeEndpoint Endpoint { get; } = endpoint;
 
     /// <summary>Its first answer.</summary>
     public Status Status { get; } = status;
@@ -53,13 +53,13 @@ internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status,
     public Triage.TriageClient Triage => new(channel);
 
     /// <summary>By its own word.</summary>
-    public string Name => Status.NodeName.Length > 0 ? Printable.Of(Status.NodeName) : Door.Address.ToString();
+    public string Name => Status.NodeName.Length > 0 ? Printable.Of(Status.NodeName) : Endpoint.Address.ToString();
 
     /// <summary>As messages name it.</summary>
-    public string Title => new Door(Name, Door.Address).ToString();
+    public string Title => new NodeEndpoint(Name, Endpoint.Address).ToString();
 
     /// <summary>A channel that connects with its first call, and notices a frozen peer.</summary>
-    public static GrpcChannel Open(Door door, AskPlan plan)
+    public static GrpcChannel Open(NodeEndpoint endpoint, AskPlan plan)
     {
         var handler = Wire.DirectChannel.CreateHandler();
         handler.ConnectTimeout = plan.Within;
@@ -69,12 +69,12 @@ internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status,
         // A longer --timeout is also the patience for a server that stalls.
         handler.KeepAlivePingTimeout = TimeSpan.FromSeconds(Math.Max(3, plan.Within.TotalSeconds - 2));
         return GrpcChannel.ForAddress(
-            $"http://{door.Address}",
+            $"http://{endpoint.Address}",
             new GrpcChannelOptions
             {
                 MaxReceiveMessageSize = MessageLengthMaxBytes,
                 DisposeHttpClient = true,
-                HttpHandler = plan.Credentials?.Secure(handler, door.NodeName) ?? handler,
+                HttpHandler = plan.Credentials?.Secure(handler, endpoint.NodeName) ?? handler,
             }
         );
     }
@@ -130,7 +130,7 @@ internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status,
                     CultureInfo.InvariantCulture,
                     $"{Title} did not answer within {waited.TotalMilliseconds} ms.\n  {advice}"
                 )
-                : $"{Title} says: {FailureWords.Of(failure)}\n  {(FailureWords.IsDenial(failure) ? plan.DenialAdvice : advice)}",
+                : $"{Title} says: {FailureText.Of(failure)}\n  {(FailureText.IsDenial(failure) ? plan.DenialAdvice : advice)}",
             failure
         );
 
@@ -138,7 +138,7 @@ internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status,
 
     private RefusedException ChangeFailure(RpcException failure, TimeSpan waited, string advice)
     {
-        if (!FailureWords.IsOfConnection(failure) || FailureWords.IsDenial(failure))
+        if (!FailureText.IsOfConnection(failure) || FailureText.IsDenial(failure))
         {
             return Refusal(failure, waited, advice);
         }
@@ -146,7 +146,7 @@ internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status,
         var cause =
             failure.StatusCode == StatusCode.DeadlineExceeded
                 ? $"{Title} did not confirm it within {Spans.OfMs((ulong)waited.TotalMilliseconds)}"
-                : $"{Title}: {FailureWords.Of(failure)}";
+                : $"{Title}: {FailureText.Of(failure)}";
         var master = Status.Master is { HasNode: true }
             ? ""
             : "; it had no master, and the request can be committed when quorum returns";

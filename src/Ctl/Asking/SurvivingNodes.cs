@@ -9,14 +9,14 @@ internal sealed record SurvivingNodes(ImmutableArray<string> Survivors, Immutabl
     /// <exception cref="RefusedException">They are wrong; all mistakes are told.</exception>
     public static SurvivingNodes Read(AskPlan plan, string lostText, string? survivorsText)
     {
-        if (plan.IsOneNode || plan.Map is not { } map)
+        if (plan.IsOneNode || plan.Topology is not { } topology)
         {
             throw RefusedException.Usage("recover asks every survivor: --node and --address cannot be given.");
         }
 
         ImmutableArray<string> known =
         [
-            .. plan.Doors.Select(door => door.NodeName!).Distinct().Order(StringComparer.Ordinal),
+            .. plan.Endpoints.Select(endpoint => endpoint.NodeName!).Distinct().Order(StringComparer.Ordinal),
         ];
         var lost = Names(lostText);
         var survivors = survivorsText is null ? [.. known.Except(lost)] : Names(survivorsText);
@@ -45,7 +45,9 @@ internal sealed record SurvivingNodes(ImmutableArray<string> Survivors, Immutabl
             mistakes.AddRange(
                 names
                     .Except(known)
-                    .Select(name => $"{option}: {map.Path} has no node \"{name}\"; it has {string.Join(", ", known)}")
+                    .Select(name =>
+                        $"{option}: {topology.Path} has no node \"{name}\"; it has {string.Join(", ", known)}"
+                    )
             );
         }
 

@@ -93,10 +93,12 @@ internal sealed class ConmandProbe(HostPort server, TimeSpan timeout) : IDisposa
         {
             var lines = (rest + Encoding.Latin1.GetString(buffer, 0, count)).Split('\n');
             rest = lines[^1].Length > buffer.Length ? "" : lines[^1];
-            foreach (var notice in lines[..^1].Where(line => line.StartsWith("<ConMan> ", StringComparison.Ordinal)))
+            foreach (
+                var notification in lines[..^1].Where(line => line.StartsWith("<ConMan> ", StringComparison.Ordinal))
+            )
             {
-                var isDisconnected = notice.Contains("] is currently disconnected", StringComparison.Ordinal);
-                if (isDisconnected || notice.Contains(" replay", StringComparison.Ordinal))
+                var isDisconnected = notification.Contains("] is currently disconnected", StringComparison.Ordinal);
+                if (isDisconnected || notification.Contains(" replay", StringComparison.Ordinal))
                 {
                     return isDisconnected;
                 }
@@ -111,7 +113,7 @@ internal sealed class ConmandProbe(HostPort server, TimeSpan timeout) : IDisposa
         await handshakes.WaitAsync(stop);
         try
         {
-            return await ConmanClient.MonitorAsync(server, name, notices: true, stop);
+            return await ConmanClient.MonitorAsync(server, name, notifications: true, stop);
         }
         finally
         {

@@ -109,17 +109,18 @@ internal sealed class ConsoleCheckCommand(AskingOptions asking, Surroundings sur
 
     private IEnumerable<ConsoleFinding> Missing(ParseResult parsed, IEnumerable<string> names)
     {
-        var source = parsed.GetValue(inventory) ?? asking.MapPath(parsed, surroundings);
+        var source = parsed.GetValue(inventory) ?? asking.TopologyPath(parsed, surroundings);
         IEnumerable<string> missing = [];
         if (parsed.GetValue(inventory) is not null)
         {
             missing = ConsoleInventory.Load(source, passwords: null).Select(console => console.Name).Except(names);
         }
         else if (
-            File.Exists(source) || !string.IsNullOrEmpty(asking.NamedMapPath(parsed) ?? surroundings.TopologyVariable)
+            File.Exists(source)
+            || !string.IsNullOrEmpty(asking.NamedTopologyPath(parsed) ?? surroundings.TopologyVariable)
         )
         {
-            var topology = MapFiles.LoadToAsk(source, "correct --topology, or give --inventory");
+            var topology = TopologyLoader.LoadToAsk(source, "correct --topology, or give --inventory");
             missing = topology
                 .Nodes.Select(node => node.Name)
                 .Except(names.Select(name => topology.FindHost(name)?.Name ?? ""));

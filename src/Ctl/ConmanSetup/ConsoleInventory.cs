@@ -107,7 +107,7 @@ internal static partial class ConsoleInventory
             : consoles.Count > 0 ? consoles
             : throw NoTable();
 
-        string? Add(List<Said<string>> row)
+        string? Add(List<Located<string>> row)
         {
             if (Array.Exists(Columns, column => Cell(column).Any(char.IsControl)))
             {

@@ -191,13 +191,13 @@ internal sealed class DoctorCommand(AskingOptions asking, Surroundings surroundi
 
         var isCluster = parsed.GetValue(_cluster);
         var plan = asking.Plan(parsed, surroundings, mayNameAgent: !isCluster);
-        var first = plan.Doors[0];
+        var first = plan.Endpoints[0];
         var target = plan.IsOneNode ? first.NodeName : asking.NodeName(parsed);
-        if (plan is { Credentials.Node: { } own, Map.Path: var path } && own != first.NodeName)
+        if (plan is { Credentials.Node: { } own, Topology.Path: var path } && own != first.NodeName)
         {
             // A node's certificate logs in only to its own rasd, which can ask the others.
-            var self = AskingOptions.Find(MapFiles.LoadToAsk(path, "name it with --topology FILE"), path, own);
-            plan = plan with { Doors = [.. self.Dies.Select(die => new Door(own, die.Grpc))] };
+            var self = AskingOptions.Find(TopologyLoader.LoadToAsk(path, "name it with --topology FILE"), path, own);
+            plan = plan with { Endpoints = [.. self.Dies.Select(die => new NodeEndpoint(own, die.Grpc))] };
         }
 
         try

@@ -37,12 +37,15 @@ internal sealed class FenceAgent
         var parsed = root.Parse([
             .. shared.Where(name => parameters[name].Length > 0).Select(name => $"--{name}={parameters[name]}"),
         ]);
-        topology = MapFiles.LoadToAsk(asking.MapPath(parsed, surroundings), "name it with the topology parameter");
+        topology = TopologyLoader.LoadToAsk(
+            asking.TopologyPath(parsed, surroundings),
+            "name it with the topology parameter"
+        );
         plan = asking.Plan(parsed, surroundings);
         if (
             !parameters.IsOn("insecure")
             && plan.Credentials is null
-            && plan.Doors.Any(endpoint => !endpoint.Address.IsLoopback)
+            && plan.Endpoints.Any(endpoint => !endpoint.Address.IsLoopback)
         )
         {
             throw RefusedException.Usage(

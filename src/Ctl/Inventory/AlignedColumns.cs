@@ -7,7 +7,7 @@ namespace ClusterRas.Ctl.Inventory;
 internal static class AlignedColumns
 {
     /// <summary>The header and then the rows; null if every row has one word per heading, or the text is not aligned.</summary>
-    public static List<List<Said<string>>>? Read(List<Said<string>> header, List<List<Said<string>>> rows)
+    public static List<List<Located<string>>>? Read(List<Located<string>> header, List<List<Located<string>>> rows)
     {
         if (rows.TrueForAll(row => row.Count == header.Count))
         {
@@ -37,7 +37,7 @@ internal static class AlignedColumns
         return isAligned ? [.. rows.Prepend(header).Select(row => Cells(row, starts))] : null;
     }
 
-    private static List<Said<string>> Cells(List<Said<string>> row, List<int> starts)
+    private static List<Located<string>> Cells(List<Located<string>> row, List<int> starts)
     {
         var columns = row.Zip(Spans(row))
             .ToLookup(word => starts.FindLastIndex(start => start <= word.Second.Start), word => word.First);
@@ -53,7 +53,7 @@ internal static class AlignedColumns
         ];
     }
 
-    private static List<(int Start, int End)> Spans(List<Said<string>> row)
+    private static List<(int Start, int End)> Spans(List<Located<string>> row)
     {
         var first = row[0].At;
         var line = first.Text.Bytes[..first.Offset].LastIndexOf((byte)'\n') + 1;

@@ -111,7 +111,7 @@ internal static partial class AnsibleInventory
             return entry;
         }
 
-        Said<string> Locate(string value) => new(value, source.At(offsets.GetValueOrDefault(value)));
+        Located<string> Locate(string value) => new(value, source.At(offsets.GetValueOrDefault(value)));
     }
 
     // Inventory plugins mark the strings that they got from outside.

@@ -7,10 +7,10 @@ internal sealed class BareWords(bool isOnlyLine)
 {
     private const int SystemPortMax = 1023;
 
-    private readonly List<Said<string>> asAddresses = [];
-    private readonly List<Said<string>> asNodes = [];
-    private readonly List<Said<string>> unclear = [];
-    private readonly List<Said<string>> counted = [];
+    private readonly List<Located<string>> asAddresses = [];
+    private readonly List<Located<string>> asNodes = [];
+    private readonly List<Located<string>> unclear = [];
+    private readonly List<Located<string>> counted = [];
 
     public static bool IsSystemPort(string text) => int.TryParse(text, out var number) && number <= SystemPortMax;
 
@@ -90,7 +90,7 @@ internal sealed class BareWords(bool isOnlyLine)
         }
     }
 
-    private List<InventoryEntry> ReadNames(InventoryEntry entry, List<Said<string>> written)
+    private List<InventoryEntry> ReadNames(InventoryEntry entry, List<Located<string>> written)
     {
         var stems = written.ConvertAll(host => HostNaming.Stem(HostNaming.LabelOf(host)));
         var isList =
@@ -115,9 +115,9 @@ internal sealed class BareWords(bool isOnlyLine)
         });
     }
 
-    private static bool IsDotted(Said<string> host) => host.Value.Contains('.', StringComparison.Ordinal);
+    private static bool IsDotted(Located<string> host) => host.Value.Contains('.', StringComparison.Ordinal);
 
     /// <summary>Not plainly an address.</summary>
-    private static bool IsWord(Said<string> value) =>
+    private static bool IsWord(Located<string> value) =>
         !HostLines.IsIp(value.Value) && !value.Value.AsSpan().ContainsAny(":{/") && !HostsFile.IsBuiltIn(value.Value);
 }

@@ -6,7 +6,7 @@ namespace ClusterRas.Ctl.Inventory;
 internal static class ControlChoice
 {
     /// <summary>5 nodes, with fewer 3 or 1; null: no places are named, and the first ones will do.</summary>
-    public static DraftControl? Spread(MapDraft draft)
+    public static DraftControl? Spread(TopologyDraft draft)
     {
         var size =
             draft.Nodes.Count >= 5 ? 5

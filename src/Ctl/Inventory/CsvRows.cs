@@ -8,7 +8,7 @@ namespace ClusterRas.Ctl.Inventory;
 internal static class CsvRows
 {
     /// <summary>The rows from <paramref name="start"/> on; stops with a problem at unbalanced quotes.</summary>
-    public static IEnumerable<List<Said<string>>> Read(Place start, char separator, ProblemList problems)
+    public static IEnumerable<List<Located<string>>> Read(Place start, char separator, ProblemList problems)
     {
         var text = Encoding.UTF8.GetString(start.Text.Bytes[start.Offset..]);
         using var reader = Sep.New(separator)
@@ -17,7 +17,7 @@ internal static class CsvRows
         var offset = start.Offset;
         while (reader.MoveNext())
         {
-            var cells = new List<Said<string>>();
+            var cells = new List<Located<string>>();
             for (var column = 0; column < reader.Current.ColCount; column++)
             {
                 var raw = reader.Current[column].ToString();

@@ -58,7 +58,7 @@ internal static partial class ForeignFormats
             : null;
     }
 
-    private static bool IsSshHost((Said<string> First, Said<string> Second) lines) =>
+    private static bool IsSshHost((Located<string> First, Located<string> Second) lines) =>
         lines.First.Value.StartsWith("Host ", StringComparison.OrdinalIgnoreCase)
         && SshOption().IsMatch(lines.Second.Value);
 

@@ -11,22 +11,22 @@ internal sealed partial class GendersFile(ProblemList problems)
     private const int AssignmentCountMax = 2_000_000;
 
     private readonly OrderedDictionary<string, Host> hosts = [];
-    private readonly Dictionary<string, Said<string>> unusable = [];
+    private readonly Dictionary<string, Located<string>> unusable = [];
     private long assignments;
 
     /// <summary>Null if the lines are not clearly in this format.</summary>
     /// <param name="isNamed">The file's name says that they are.</param>
-    public static List<InventoryEntry>? Read(List<List<Said<string>>> lines, bool isNamed, ProblemList problems) =>
+    public static List<InventoryEntry>? Read(List<List<Located<string>>> lines, bool isNamed, ProblemList problems) =>
         lines.TrueForAll(HasForm) && (isNamed || HasAttributes(lines)) ? new GendersFile(problems).Read(lines) : null;
 
-    private static bool HasForm(List<Said<string>> fields) =>
+    private static bool HasForm(List<Located<string>> fields) =>
         fields.Count <= 2
         && !fields[0].At.Text.Bytes[(fields[0].At.Offset + fields[0].Value.Length)..].StartsWith(","u8)
         && InventoryEntry.Items(fields[0]).All(host => Name().IsMatch(host.Value) && !HostLines.IsIp(host.Value))
         && fields.Skip(1).SelectMany(SettingValues.Parts).All(part => Attribute().IsMatch(part.Value));
 
     /// <summary>Whether some second field cannot be an address, a further host or one of our settings.</summary>
-    private static bool HasAttributes(List<List<Said<string>>> lines)
+    private static bool HasAttributes(List<List<Located<string>>> lines)
     {
         var (words, names) = (new HashSet<string>(), new HashSet<string>());
         foreach (var fields in lines.Where(fields => fields.Count == 2))
@@ -64,11 +64,11 @@ internal sealed partial class GendersFile(ProblemList problems)
             || HostNaming.Stem(host) == HostNaming.Stem(word);
     }
 
-    private List<InventoryEntry> Read(List<List<Said<string>>> lines)
+    private List<InventoryEntry> Read(List<List<Located<string>>> lines)
     {
         foreach (var fields in lines)
         {
-            List<Said<string>> attributes = [.. fields.Skip(1).SelectMany(SettingValues.Parts)];
+            List<Located<string>> attributes = [.. fields.Skip(1).SelectMany(SettingValues.Parts)];
             if (!InventoryEntry.Items(fields[0]).All(range => TryAdd(range, attributes)))
             {
                 return [];
@@ -90,7 +90,7 @@ internal sealed partial class GendersFile(ProblemList problems)
         return [.. hosts.Values.Select(EntryOf)];
     }
 
-    private bool TryAdd(Said<string> range, List<Said<string>> attributes)
+    private bool TryAdd(Located<string> range, List<Located<string>> attributes)
     {
         try
         {
@@ -117,7 +117,7 @@ internal sealed partial class GendersFile(ProblemList problems)
         }
     }
 
-    private void AddLabel(Host host, Said<string> attribute)
+    private void AddLabel(Host host, Located<string> attribute)
     {
         var parts = attribute.Value.Split('=', 2);
         var key = attribute with { Value = parts[0] };
@@ -171,5 +171,5 @@ internal sealed partial class GendersFile(ProblemList problems)
     [GeneratedRegex("pass|pwd?$|secret|token|key$|community")]
     private static partial Regex Secret();
 
-    private sealed record Host(Said<string> Name, Dictionary<string, (Said<string> Key, string Value)> Labels);
+    private sealed record Host(Located<string> Name, Dictionary<string, (Located<string> Key, string Value)> Labels);
 }

@@ -8,7 +8,7 @@ namespace ClusterRas.Ctl.Inventory;
 /// <param name="Number">The digits of a heading such as eid1, which order the columns of one kind.</param>
 internal sealed partial record HostColumn(int Index, string? Kind, string Number)
 {
-    public static HostColumn Of(Said<string> heading, int index)
+    public static HostColumn Of(Located<string> heading, int index)
     {
         var text = heading
             .Value.Trim()

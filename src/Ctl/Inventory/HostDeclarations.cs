@@ -15,7 +15,7 @@ internal sealed class HostDeclarations(bool keepsLabels)
     public List<DeclaredNode> Nodes { get; } = [];
 
     /// <param name="labels">The host's setting <c>labels</c>, if it has one.</param>
-    public void Add(DraftNode host, Said<string>? labels, ProblemList problems)
+    public void Add(DraftNode host, Located<string>? labels, ProblemList problems)
     {
         if (!keepsLabels)
         {
@@ -52,7 +52,7 @@ internal sealed class HostDeclarations(bool keepsLabels)
         }
     }
 
-    private void NoteIgnored(Said<string>? labels, ProblemList problems)
+    private void NoteIgnored(Located<string>? labels, ProblemList problems)
     {
         if (labels is not null && !hasNotedLabels)
         {

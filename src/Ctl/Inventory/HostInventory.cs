@@ -8,12 +8,12 @@ namespace ClusterRas.Ctl.Inventory;
 /// <param name="Cluster">Null: as the inventory says.</param>
 /// <param name="Control">Empty: as the inventory says.</param>
 /// <param name="Grpc">Null: as the inventory says.</param>
-internal sealed record InventoryOptions(string? Cluster, IReadOnlyList<Said<string>> Control, Said<string>? Grpc);
+internal sealed record InventoryOptions(string? Cluster, IReadOnlyList<Located<string>> Control, Located<string>? Grpc);
 
 /// <summary>Validates the entries of host lists and spreadsheets and builds a topology from them.</summary>
 /// <param name="draft">Empty, or an existing topology to which hosts are added.</param>
 /// <param name="servers">Null: every host is a node of the topology.</param>
-internal sealed class HostInventory(MapDraft draft, InventoryOptions options, ServerChoice? servers = null)
+internal sealed class HostInventory(TopologyDraft draft, InventoryOptions options, ServerChoice? servers = null)
 {
     public static readonly string[] CommonKeys =
     [
@@ -44,7 +44,7 @@ internal sealed class HostInventory(MapDraft draft, InventoryOptions options, Se
     private readonly HashSet<string> saidOfAll = new(StringComparer.Ordinal);
     private readonly ProblemList problems = new();
     private readonly List<InventoryEntry> entries = [];
-    private Said<string>? grpcPattern = options.Grpc;
+    private Located<string>? grpcPattern = options.Grpc;
 
     /// <summary>After <see cref="Build"/> or <see cref="ReadAgents"/>: the hosts' addresses and labels.</summary>
     public HostDeclarations Declarations { get; } = new(keepsLabels: servers is not null);
@@ -57,7 +57,7 @@ internal sealed class HostInventory(MapDraft draft, InventoryOptions options, Se
     /// <summary>The map of an inventory.</summary>
     public static TopologyReading Read(SourceText source, InventoryOptions options, int? nodeCountMax)
     {
-        var inventory = new HostInventory(new MapDraft(source.At(0)), options);
+        var inventory = new HostInventory(new TopologyDraft(source.At(0)), options);
         inventory.AddFile(source, ipv6IsEid: true);
         return inventory.Build(nodeCountMax);
     }
@@ -77,7 +77,7 @@ internal sealed class HostInventory(MapDraft draft, InventoryOptions options, Se
         }
     }
 
-    public static void RefuseRange(Said<string> name, FormatException error, ProblemList problems) =>
+    public static void RefuseRange(Located<string> name, FormatException error, ProblemList problems) =>
         problems.Add(
             name.At,
             TopologyProblemCode.Name,
@@ -154,7 +154,7 @@ internal sealed class HostInventory(MapDraft draft, InventoryOptions options, Se
         draft.Cluster = options.Cluster ?? draft.Cluster ?? "cluster";
         draft.Control ??= ControlChoice.Spread(draft);
         CheckLoopback();
-        return MapBuilder.Build(draft, problems, nodeCountMax);
+        return TopologyBuilder.Build(draft, problems, nodeCountMax);
     }
 
     private List<DraftNode> ReadDistinct(List<InventoryEntry> hosts)
@@ -200,7 +200,7 @@ internal sealed class HostInventory(MapDraft draft, InventoryOptions options, Se
         return true;
     }
 
-    private static DraftControl ControlOf(Place at, IReadOnlyList<Said<string>> names) =>
+    private static DraftControl ControlOf(Place at, IReadOnlyList<Located<string>> names) =>
         new(at, names.Count, [.. names.Select(name => name with { Value = HostName.FirstLabel(name.Value) })]);
 
     private DraftNode ReadNode(InventoryEntry entry)
@@ -214,7 +214,7 @@ internal sealed class HostInventory(MapDraft draft, InventoryOptions options, Se
         var name = isHost ? written with { Value = HostName.FirstLabel(host.Host) } : written;
         var node = new DraftNode($"node {Spelling.Shown(name.Value)}", name.At)
         {
-            Id = new Said<int>(IdFor(name.Value), name.At),
+            Id = new Located<int>(IdFor(name.Value), name.At),
             Name = name,
             DiesAt = name.At,
         };
@@ -263,9 +263,9 @@ internal sealed class HostInventory(MapDraft draft, InventoryOptions options, Se
             );
     }
 
-    private void AddDies(DraftNode node, InventoryEntry entry, Dictionary<string, Said<string>> settings)
+    private void AddDies(DraftNode node, InventoryEntry entry, Dictionary<string, Located<string>> settings)
     {
-        List<Said<string>> addresses =
+        List<Located<string>> addresses =
         [
             .. entry.Addresses,
             .. settings.TryGetValue("grpc", out var grpc) ? SettingValues.Parts(grpc) : [],
@@ -321,7 +321,7 @@ internal sealed class HostInventory(MapDraft draft, InventoryOptions options, Se
         }
     }
 
-    private void ReadCommon(Said<string> name, Said<string> value)
+    private void ReadCommon(Located<string> name, Located<string> value)
     {
         var key = Values.IsNewKey(name, CommonKeys, "the cluster", saidOfAll) ? name.Value : null;
         switch (key)

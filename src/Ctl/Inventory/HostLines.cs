@@ -12,13 +12,13 @@ internal sealed class HostLines(bool ipv6IsEid, ProblemList problems)
     private readonly HashSet<InventoryEntry> explicitLines = [];
 
     /// <summary>The fields of each line, without comments and blank lines.</summary>
-    public static IEnumerable<List<Said<string>>> Lines(SourceText source) =>
+    public static IEnumerable<List<Located<string>>> Lines(SourceText source) =>
         InventoryEntry
             .Split(new(Encoding.UTF8.GetString(source.Bytes), source.At(0)), letter => letter == '\n')
             .Select(Fields)
             .Where(fields => fields.Count > 0);
 
-    public static List<Said<string>> Fields(Said<string> line) =>
+    public static List<Located<string>> Fields(Located<string> line) =>
         [
             .. InventoryEntry
                 .Split(line, char.IsWhiteSpace)
@@ -28,12 +28,12 @@ internal sealed class HostLines(bool ipv6IsEid, ProblemList problems)
         ];
 
     /// <summary><c>NAME=ADDRESS[,ADDRESS]</c>, or host names separated by commas.</summary>
-    public static IEnumerable<InventoryEntry> ReadArguments(Said<string> argument) =>
+    public static IEnumerable<InventoryEntry> ReadArguments(Located<string> argument) =>
         IsPair(argument)
             ? [ReadArgument(argument)]
             : InventoryEntry.Items(argument).DefaultIfEmpty(argument).Select(ReadArgument);
 
-    private static InventoryEntry ReadArgument(Said<string> argument)
+    private static InventoryEntry ReadArgument(Located<string> argument)
     {
         var (name, addresses) = Pair(argument);
         var entry = new InventoryEntry(name);
@@ -60,7 +60,7 @@ internal sealed class HostLines(bool ipv6IsEid, ProblemList problems)
         return hosts;
     }
 
-    public InventoryEntry? ReadLine(List<Said<string>> fields)
+    public InventoryEntry? ReadLine(List<Located<string>> fields)
     {
         if (IsPair(fields[0]) && IsClusterSetting(fields[0]))
         {
@@ -117,7 +117,7 @@ internal sealed class HostLines(bool ipv6IsEid, ProblemList problems)
 
     private static bool IsLocal(string address) => address is "127.0.0.1" or "::1";
 
-    private void ReadValues(InventoryEntry entry, List<Said<string>> values)
+    private void ReadValues(InventoryEntry entry, List<Located<string>> values)
     {
         entry.Eids.AddRange(values.Where(IsEid));
         foreach (var value in values.Where(value => !IsEid(value)))
@@ -143,11 +143,11 @@ internal sealed class HostLines(bool ipv6IsEid, ProblemList problems)
         }
     }
 
-    private bool IsEid(Said<string> value) =>
+    private bool IsEid(Located<string> value) =>
         ipv6IsEid && value.Value.AsSpan().Count(':') > 1 && !HostRange.First(value.Value).AsSpan().ContainsAny("[%/");
 
     // A misspelt setting must not become a host.
-    private static bool IsClusterSetting(Said<string> field)
+    private static bool IsClusterSetting(Located<string> field)
     {
         var (key, value) = Pair(field);
         return HostInventory.CommonKeys.Contains(key.Value)
@@ -163,9 +163,9 @@ internal sealed class HostLines(bool ipv6IsEid, ProblemList problems)
     public static bool IsIp(string text) =>
         text.AsSpan().ContainsAny('.', ':') && IPEndPoint.TryParse(HostRange.First(text), out _);
 
-    private static bool IsPair(Said<string> field) => field.Value.Contains('=', StringComparison.Ordinal);
+    private static bool IsPair(Located<string> field) => field.Value.Contains('=', StringComparison.Ordinal);
 
-    private static (Said<string> Key, Said<string> Value) Pair(Said<string> field)
+    private static (Located<string> Key, Located<string> Value) Pair(Located<string> field)
     {
         var parts = InventoryEntry.Split(field, letter => letter == '=').Take(2).ToList();
         return (

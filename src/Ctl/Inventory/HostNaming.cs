@@ -41,7 +41,7 @@ internal static partial class HostNaming
     /// <summary>Names that the reader keeps, although they are probably no machines of their own.</summary>
     public static void NoteDoubtful(List<InventoryEntry> entries, ProblemList problems)
     {
-        var names = entries.Select(entry => entry.Name).OfType<Said<string>>().ToList();
+        var names = entries.Select(entry => entry.Name).OfType<Located<string>>().ToList();
         var listed = names.Select(LabelOf).ToHashSet();
         var prefixed = NamedByPrefix(entries).ToHashSet();
         problems.Assumed(
@@ -63,10 +63,10 @@ internal static partial class HostNaming
             || OwnerOfSuffix(name, listed.Contains) is not null;
     }
 
-    public static string LabelOf(Said<string> host) => HostName.FirstLabel(HostRange.First(host.Value));
+    public static string LabelOf(Located<string> host) => HostName.FirstLabel(HostRange.First(host.Value));
 
     /// <summary>Such as en2 at 10.1.0.2 beside n2 at 10.0.0.2: a short prefix, and the same host number.</summary>
-    private static IEnumerable<Said<string>> NamedByPrefix(List<InventoryEntry> entries)
+    private static IEnumerable<Located<string>> NamedByPrefix(List<InventoryEntry> entries)
     {
         const int prefixLengthMax = 3;
         var hosts = entries

@@ -10,7 +10,7 @@ internal static class HostNotes
     public static void Ignored(
         this ProblemList problems,
         string what,
-        IEnumerable<Said<string>> values,
+        IEnumerable<Located<string>> values,
         string expected,
         string advice
     ) => Add(problems, TopologyProblemCode.Ignored, $"ignored {what}", values, expected, advice);
@@ -18,7 +18,7 @@ internal static class HostNotes
     public static void Assumed(
         this ProblemList problems,
         string what,
-        IEnumerable<Said<string>> values,
+        IEnumerable<Located<string>> values,
         string expected,
         string advice
     ) => Add(problems, TopologyProblemCode.Assumed, what, values, expected, advice);
@@ -28,7 +28,7 @@ internal static class HostNotes
         ProblemList problems,
         TopologyProblemCode code,
         string what,
-        IEnumerable<Said<string>> values,
+        IEnumerable<Located<string>> values,
         string expected,
         string advice
     )

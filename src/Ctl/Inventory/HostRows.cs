@@ -25,12 +25,12 @@ internal sealed class HostRows
         }
     }
 
-    public List<Said<string>> Header { get; }
+    public List<Located<string>> Header { get; }
 
-    public List<List<Said<string>>> Rows { get; }
+    public List<List<Located<string>>> Rows { get; }
 
     /// <summary>The row's cell under the first of these headings; null if there is none, or it is empty.</summary>
-    public Said<string>? Cell(List<Said<string>> row, params string[] headings)
+    public Located<string>? Cell(List<Located<string>> row, params string[] headings)
     {
         var index = IndexOf(headings);
         consulted.Add(index);
@@ -40,7 +40,7 @@ internal sealed class HostRows
     public bool Has(params string[] headings) => IndexOf(headings) >= 0;
 
     /// <summary>Removes rows, and reports them by their names.</summary>
-    public void Skip(string what, Predicate<List<Said<string>>> isSkipped, string advice)
+    public void Skip(string what, Predicate<List<Located<string>>> isSkipped, string advice)
     {
         var names = Rows.FindAll(isSkipped)
             .Select(row => Cell(row, "name", "node") ?? row.First(cell => cell.Value.Length > 0));
@@ -59,7 +59,7 @@ internal sealed class HostRows
             columns
                 .Where(column => column.Kind == "port")
                 .SelectMany(column => Rows.Select(row => CellAt(row, column.Index)))
-                .OfType<Said<string>>()
+                .OfType<Located<string>>()
                 .Where(cell => BareWords.IsSystemPort(cell.Value)),
             "rasd's port, such as 7400",
             "rename the column; if they are rasd's, write ADDRESS:PORT"
@@ -71,12 +71,12 @@ internal sealed class HostRows
     private int IndexOf(string[] headings) =>
         Header.FindIndex(cell => headings.Contains(cell.Value.Trim(), StringComparer.OrdinalIgnoreCase));
 
-    private static Said<string>? CellAt(List<Said<string>> row, int index) =>
+    private static Located<string>? CellAt(List<Located<string>> row, int index) =>
         row.ElementAtOrDefault(index) is { Value: not ("" or "-" or "--" or "—" or "<none>" or "N/A") } cell
             ? cell
             : null;
 
-    private InventoryEntry? ReadRow(List<Said<string>> row, List<HostColumn> columns, bool needsAddress)
+    private InventoryEntry? ReadRow(List<Located<string>> row, List<HostColumn> columns, bool needsAddress)
     {
         var cells = columns
             .Where(column => CellAt(row, column.Index) is not null)
@@ -136,7 +136,7 @@ internal sealed class HostRows
     }
 
     /// <summary>10.0.0.1/24 is a host's address. 10.0.0.0/24 is a network, and stays to be refused.</summary>
-    private static Said<string> WithoutPrefixLength(Said<string> address)
+    private static Located<string> WithoutPrefixLength(Located<string> address)
     {
         if (
             address.Value.Split('/') is not [var host, var text]
@@ -234,6 +234,6 @@ internal sealed class HostRows
                     < Limits.NodeCountMax
             );
 
-    private IEnumerable<Said<string>> Headings(IEnumerable<HostColumn> columns) =>
+    private IEnumerable<Located<string>> Headings(IEnumerable<HostColumn> columns) =>
         columns.Select(column => Header[column.Index]).Where(cell => cell.Value.Length > 0);
 }

@@ -90,7 +90,7 @@ internal static class HostTable
             && (known > 0 || rows.TrueForAll(row => row.Count == line.Cells.Count && row.Exists(HasDigit)))
             && (known > 0 || line.Separator != ' ');
 
-        static bool HasDigit(Said<string> cell) => cell.Value.Any(char.IsAsciiDigit);
+        static bool HasDigit(Located<string> cell) => cell.Value.Any(char.IsAsciiDigit);
     }
 
     private static bool IsHeader(TableHeader line, bool isOnlyCandidate)
@@ -116,7 +116,7 @@ internal static class HostTable
     }
 
     private static IEnumerable<InventoryEntry> ReadPreamble(
-        IEnumerable<Said<string>> lines,
+        IEnumerable<Located<string>> lines,
         HostLines list,
         ProblemList problems
     )

@@ -31,7 +31,7 @@ internal static class HostTopology
     ) =>
         cluster is null || DnsLabel.IsValid(cluster)
             ? Build(
-                new MapDraft(new SourceText(hostsFile ?? "hosts", default).At(0)),
+                new TopologyDraft(new SourceText(hostsFile ?? "hosts", default).At(0)),
                 cluster,
                 hosts,
                 hostsFile,
@@ -66,7 +66,7 @@ internal static class HostTopology
     /// <exception cref="RefusedException">The input is invalid; the message lists the problems.</exception>
     public static List<DeclaredNode> ReadAgents(IReadOnlyList<string> hosts, string? hostsFile, Action<string> warn)
     {
-        var draft = new MapDraft(new SourceText(hostsFile ?? "hosts", default).At(0));
+        var draft = new TopologyDraft(new SourceText(hostsFile ?? "hosts", default).At(0));
         var inventory = Read(draft, null, hosts, hostsFile, new ServerChoice(wanted: null));
         var problems = inventory.ReadAgents();
         if (problems.HasErrors)
@@ -93,13 +93,13 @@ internal static class HostTopology
             topology.Ub,
             new Tuning(
                 topology
-                    .Tuning.Said.Select(static said => KeyValuePair.Create(said.Option, said.Value))
+                    .Tuning.Overrides.Select(static said => KeyValuePair.Create(said.Option, said.Value))
                     .Append(new(option, value))
             )
         );
 
     private static (TopologyReading.Accepted Servers, List<DeclaredNode> Hosts) Build(
-        MapDraft draft,
+        TopologyDraft draft,
         string? cluster,
         IReadOnlyList<string> hosts,
         string? hostsFile,
@@ -129,7 +129,7 @@ internal static class HostTopology
     }
 
     private static HostInventory Read(
-        MapDraft draft,
+        TopologyDraft draft,
         string? cluster,
         IReadOnlyList<string> hosts,
         string? hostsFile,

@@ -5,19 +5,19 @@ namespace ClusterRas.Ctl.Inventory;
 
 /// <summary>One line of a host list or row of a spreadsheet, before validation.</summary>
 /// <param name="Name">The host as written; null for a line of cluster-wide settings.</param>
-internal sealed record InventoryEntry(Said<string>? Name)
+internal sealed record InventoryEntry(Located<string>? Name)
 {
-    public List<Said<string>> Eids { get; } = [];
+    public List<Located<string>> Eids { get; } = [];
 
-    public List<Said<string>> Addresses { get; } = [];
+    public List<Located<string>> Addresses { get; } = [];
 
     /// <summary>The host's other names, which are only reported.</summary>
-    public List<Said<string>> Aliases { get; } = [];
+    public List<Located<string>> Aliases { get; } = [];
 
-    public List<(Said<string> Key, Said<string> Value)> Settings { get; } = [];
+    public List<(Located<string> Key, Located<string> Value)> Settings { get; } = [];
 
     /// <summary>Splits a value, keeping each part's position and any empty parts.</summary>
-    public static IEnumerable<Said<string>> Split(Said<string> text, Func<char, bool> isSeparator)
+    public static IEnumerable<Located<string>> Split(Located<string> text, Func<char, bool> isSeparator)
     {
         var (start, at) = (0, text.At);
         for (var end = 0; end < text.Value.Length; end++)
@@ -34,7 +34,7 @@ internal sealed record InventoryEntry(Said<string>? Name)
     }
 
     /// <summary>The items of a list separated by commas, semicolons or white space. A comma in brackets is part of a range.</summary>
-    public static IEnumerable<Said<string>> Items(Said<string> text)
+    public static IEnumerable<Located<string>> Items(Located<string> text)
     {
         var isInRange = false;
         return [.. Split(text, IsSeparator).Where(item => item.Value.Length > 0)];
@@ -55,7 +55,7 @@ internal sealed record InventoryEntry(Said<string>? Name)
             return [this];
         }
 
-        List<Said<string>> written = [Name, .. Eids, .. Addresses];
+        List<Located<string>> written = [Name, .. Eids, .. Addresses];
         return HostRange
             .ExpandRow(written.ConvertAll(value => value.Value), countMax)
             .Select(row =>

@@ -29,7 +29,7 @@ internal static partial class NetBoxExport
             row => table.Cell(row, Role) is { } role && Equipment().IsMatch(role.Value),
             "to use one, change its role"
         );
-        var roles = table.Rows.Select(row => table.Cell(row, Role)).OfType<Said<string>>().ToList();
+        var roles = table.Rows.Select(row => table.Cell(row, Role)).OfType<Located<string>>().ToList();
         if (roles.Exists(role => role.Value != roles[0].Value))
         {
             problems.Assumed(

@@ -7,7 +7,7 @@ namespace ClusterRas.Ctl.Inventory;
 /// <summary>Reads the KEY=VALUE settings of an inventory. What is wrong with one is added to the problems.</summary>
 internal sealed class SettingValues(ProblemList problems)
 {
-    public void ReadKey(DraftNode node, string key, Said<string> value)
+    public void ReadKey(DraftNode node, string key, Located<string> value)
     {
         switch (key)
         {
@@ -37,7 +37,7 @@ internal sealed class SettingValues(ProblemList problems)
         }
     }
 
-    public bool IsNewKey(Said<string> key, string[] known, string owner, HashSet<string> said)
+    public bool IsNewKey(Located<string> key, string[] known, string owner, HashSet<string> said)
     {
         if (!known.Contains(key.Value))
         {
@@ -78,7 +78,7 @@ internal sealed class SettingValues(ProblemList problems)
                 out value
             );
 
-    private void ReadCna(DraftNode node, Said<string> word)
+    private void ReadCna(DraftNode node, Located<string> word)
     {
         var isNumber = TryParseNumber(word.Value, out var value);
         node.Cna = AddressReader.ReadCna(
@@ -92,18 +92,18 @@ internal sealed class SettingValues(ProblemList problems)
         ) ?? node.Cna;
     }
 
-    public Said<int>? NumberOf(string name, Said<string> word, TopologyProblemCode code)
+    public Located<int>? NumberOf(string name, Located<string> word, TopologyProblemCode code)
     {
         if (TryParseNumber(word.Value, out var value) && value <= int.MaxValue)
         {
-            return new Said<int>((int)value, word.At);
+            return new Located<int>((int)value, word.At);
         }
 
         problems.Add(word.At, code, $"{name} is {Spelling.Shown(word.Value)}", "a whole number", "use digits only");
         return null;
     }
 
-    private Said<string>? SiteOf(string owner, string kind, Said<string> word)
+    private Located<string>? SiteOf(string owner, string kind, Located<string> word)
     {
         // Spreadsheets have "Rack 1".
         word = word with { Value = word.Value.Trim().Replace(' ', '-') };
@@ -123,7 +123,7 @@ internal sealed class SettingValues(ProblemList problems)
     }
 
     /// <summary>One part for each DIE; a part without a DIE would be dropped in silence, and is a mistake.</summary>
-    private List<(int Die, Said<string> Part)> PartsOfDies(DraftNode node, string key, Said<string> word)
+    private List<(int Die, Located<string> Part)> PartsOfDies(DraftNode node, string key, Located<string> word)
     {
         var parts = Parts(word).Index().ToList();
         if (parts.Count > node.Dies.Count)
@@ -140,6 +140,6 @@ internal sealed class SettingValues(ProblemList problems)
         return parts[..Math.Min(parts.Count, node.Dies.Count)];
     }
 
-    public static IEnumerable<Said<string>> Parts(Said<string> word) =>
+    public static IEnumerable<Located<string>> Parts(Located<string> word) =>
         InventoryEntry.Split(word, letter => letter == ',');
 }

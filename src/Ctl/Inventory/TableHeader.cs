@@ -5,7 +5,7 @@ namespace ClusterRas.Ctl.Inventory;
 
 /// <summary>The header of a table, which may follow title lines.</summary>
 /// <param name="Above">The lines before it, without comments and blank lines.</param>
-internal sealed record TableHeader(List<Said<string>> Cells, List<Said<string>> Above, Place At, char Separator)
+internal sealed record TableHeader(List<Located<string>> Cells, List<Located<string>> Above, Place At, char Separator)
 {
     public const int LineMax = 20;
 
@@ -45,7 +45,7 @@ internal sealed record TableHeader(List<Said<string>> Cells, List<Said<string>> 
         line.AsSpan().TrimStart() is ['#', ..] and not ['#', ',' or ';' or '\t', ..];
 
     /// <summary>The rows below it, without comments, rules and empty rows. Blanks inside quotes are kept.</summary>
-    public IEnumerable<List<Said<string>>> Rows(ProblemList problems) =>
+    public IEnumerable<List<Located<string>>> Rows(ProblemList problems) =>
         Read(At, Separator, problems)
             .Skip(1)
             .Where(row => row.Exists(cell => cell.Value.Any(char.IsLetterOrDigit)) && !IsCommentedOut(row[0].Value));
@@ -55,7 +55,7 @@ internal sealed record TableHeader(List<Said<string>> Cells, List<Said<string>> 
         cell is ['#', ..] and not ("#N/A" or "#NV")
         && !(cell[^1] is '!' or '?' && !cell.Any(letter => char.IsLower(letter) || letter == ' '));
 
-    private static IEnumerable<List<Said<string>>> Read(Place start, char separator, ProblemList problems) =>
+    private static IEnumerable<List<Located<string>>> Read(Place start, char separator, ProblemList problems) =>
         separator == ' '
             ? HostLines.Lines(start.Text).Where(fields => fields[0].At.Offset >= start.Offset)
             : CsvRows.Read(start, separator, problems);

@@ -5,7 +5,7 @@ namespace ClusterRas.Ctl.Inventory;
 /// <summary>Reads the output of xCAT's <c>tabdump hosts</c> and <c>tabdump nodelist</c>.</summary>
 internal static class XcatTable
 {
-    public static bool Is(List<Said<string>> header) =>
+    public static bool Is(List<Located<string>> header) =>
         header is [{ Value: "node" }, .., { Value: "comments" }, { Value: "disable" }];
 
     public static List<InventoryEntry> Read(HostRows table, ProblemList problems)
@@ -41,5 +41,5 @@ internal static class XcatTable
         return hosts.FindAll(host => !further.Contains(host));
     }
 
-    private static bool IsPattern(Said<string>? address) => address?.Value is ['|' or '/', ..];
+    private static bool IsPattern(Located<string>? address) => address?.Value is ['|' or '/', ..];
 }

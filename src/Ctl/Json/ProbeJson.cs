@@ -10,7 +10,7 @@ internal static class ProbeJson
     public static void Write(Utf8JsonWriter json, Probe probe)
     {
         json.WriteBoolean("as_planned", probe.IsAsPlanned);
-        json.WriteString("topology_digest", probe.Map.Digest.ToString());
+        json.WriteString("topology_digest", probe.Topology.Digest.ToString());
         json.List("nodes", probe.Nodes, static (to, node) =>
         {
             to.WriteString("name", node.Node.Name);
@@ -25,7 +25,7 @@ internal static class ProbeJson
         });
         json.List("links", probe.Links, (to, link) =>
         {
-            to.WordList("nodes", [probe.Map[link.Link.Lower].Name, probe.Map[link.Link.Higher].Name]);
+            to.WordList("nodes", [probe.Topology[link.Link.Lower].Name, probe.Topology[link.Link.Higher].Name]);
             DiffJson.WriteWay(to, link.Link.Die, link.Link.Transport);
             to.WriteString("finding", WordOf(link.Finding));
             to.Number("rtt_us", link.RttUs);

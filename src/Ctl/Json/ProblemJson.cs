@@ -8,15 +8,15 @@ namespace ClusterRas.Ctl.Json;
 /// <summary>What is wrong with maps, for programs.</summary>
 internal static class ProblemJson
 {
-    public static void Write(Utf8JsonWriter json, IReadOnlyList<ReadMap> maps)
+    public static void Write(Utf8JsonWriter json, IReadOnlyList<LoadedTopology> topologies)
     {
-        var all = maps.SelectMany(map => map.Reading.All).ToList();
+        var all = topologies.SelectMany(topology => topology.Reading.All).ToList();
         json.WriteString("verdict", VerdictOf(all.Count == 0 ? null : all.Max(problem => problem.Severity)));
-        json.List("maps", maps, static (to, map) =>
+        json.List("maps", topologies, static (to, clusterTopology) =>
         {
-            to.WordList("files", map.Paths);
-            to.WriteString("verdict", VerdictOf(ProblemText.WorstOf(map.Reading)));
-            var topology = (map.Reading as TopologyReading.Accepted)?.Topology;
+            to.WordList("files", clusterTopology.Paths);
+            to.WriteString("verdict", VerdictOf(ProblemText.WorstOf(clusterTopology.Reading)));
+            var topology = (clusterTopology.Reading as TopologyReading.Accepted)?.Topology;
             to.Word("cluster", topology?.Cluster);
             to.Number("node_count", (ulong?)topology?.Nodes.Length);
             to.Number("die_count", (ulong?)topology?.DieCount);

@@ -24,8 +24,8 @@ internal static class AgentHealth
     /// <summary>The state, explained, with the agent's own details.</summary>
     public static PanicReportingView PanicReporting(V1.AgentSelfStatus status)
     {
-        var module = PanicReportingPicture.OfAgents(CaptureOf(status) with { Paths = CapturePaths.None });
-        var view = PanicReportingPicture.OfAgents(CaptureOf(status));
+        var module = PanicReportingViewBuilder.OfAgents(CaptureOf(status) with { Paths = CapturePaths.None });
+        var view = PanicReportingViewBuilder.OfAgents(CaptureOf(status));
         return
             status.PanicReportingDetail is { Length: > 0 } detail
             && view.Reason.Contains(module.Reason, StringComparison.Ordinal)
@@ -87,7 +87,7 @@ internal static class AgentHealth
     {
         // The call that was just made is better evidence than the heartbeats' flag.
         var faults = (AgentFaults)status.Faults & ~AgentFaults.CallsFail;
-        foreach (var (fault, code, text, fix) in AgentFaultPicture.All.Where(known => faults.HasFlag(known.Fault)))
+        foreach (var (fault, code, text, fix) in AgentFaultViewBuilder.All.Where(known => faults.HasFlag(known.Fault)))
         {
             var detail = fault switch
             {
@@ -102,7 +102,7 @@ internal static class AgentHealth
     }
 
     private static IEnumerable<HealthProblem> Reload(string name, V1.AgentSelfStatus status) =>
-        ConfigurationPicture.Problems([
+        ConfigurationViewBuilder.Problems([
             new(name, false, new() { ReloadProblem = status.ReloadProblem, NeedsRestart = { status.NeedsRestart } }),
         ]);
 

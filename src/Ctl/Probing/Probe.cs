@@ -9,40 +9,40 @@ using Status = ClusterRas.Wire.V1.Status;
 namespace ClusterRas.Ctl.Probing;
 
 /// <summary>A running cluster held against a map: every node asked at every DIE, all at once.</summary>
-/// <param name="Map">Of the file.</param>
+/// <param name="Topology">Of the file.</param>
 /// <param name="Nodes">By id, as in the map.</param>
 /// <param name="Links">All that the map plans.</param>
-internal sealed record Probe(Topology Map, ImmutableArray<ProbedNode> Nodes, ImmutableArray<ProbedLink> Links)
+internal sealed record Probe(Topology Topology, ImmutableArray<ProbedNode> Nodes, ImmutableArray<ProbedLink> Links)
 {
     /// <summary>True: every node answers on every DIE and runs with this map, and every link that can be is up.</summary>
     public bool IsAsPlanned =>
-        Nodes.All(node => node.HasMapOf(Map) && node.Dies.All(found => found.Length == 0))
+        Nodes.All(node => node.HasTopologyOf(Topology) && node.Dies.All(found => found.Length == 0))
         && Links.All(link => link.Finding is LinkFinding.Up or LinkFinding.NotBuilt)
-        && Links.Any(link => link.Finding == LinkFinding.Up) == (Map.Nodes.Length > 1);
+        && Links.Any(link => link.Finding == LinkFinding.Up) == (Topology.Nodes.Length > 1);
 
     /// <summary>Asks. Nodes that do not answer are a finding, not a failure.</summary>
     public static async Task<Probe> RunAsync(
-        Topology map,
+        Topology topology,
         string path,
         TimeSpan within,
         ClientCredentials? credentials,
         CancellationToken stop
     )
     {
-        var asked = map.Nodes.Select(node => AskAsync(node, map, path, within, credentials, stop)).ToList();
+        var asked = topology.Nodes.Select(node => AskAsync(node, topology, path, within, credentials, stop)).ToList();
         var nodes = await Task.WhenAll(asked);
         stop.ThrowIfCancellationRequested();
         var byId = nodes.ToDictionary(node => node.Node.Id);
         return new Probe(
-            map,
+            topology,
             [.. nodes],
-            [.. PlannedLink.AllOf(map).Select(link => ProbedLink.Of(link, byId[link.Lower], byId[link.Higher]))]
+            [.. PlannedLink.AllOf(topology).Select(link => ProbedLink.Of(link, byId[link.Lower], byId[link.Higher]))]
         );
     }
 
     private static async Task<ProbedNode> AskAsync(
         TopologyNode node,
-        Topology map,
+        Topology topology,
         string path,
         TimeSpan within,
         ClientCredentials? credentials,
@@ -51,20 +51,20 @@ internal sealed record Probe(Topology Map, ImmutableArray<ProbedNode> Nodes, Imm
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stop);
         over.CancelAfter(within);
-        var doors = node.Dies.Select(die => new Door(node.Name, die.Grpc)).ToImmutableArray();
-        var plan = new AskPlan(doors, within, IsOneNode: true, (path, map.Digest.ToString()))
+        var endpoints = node.Dies.Select(die => new NodeEndpoint(node.Name, die.Grpc)).ToImmutableArray();
+        var plan = new AskPlan(endpoints, within, IsOneNode: true, (path, topology.Digest.ToString()))
         {
             Credentials = credentials,
             IsStatusEnough = true,
         };
-        var attempts = await Task.WhenAll(doors.Select(door => Attempt.MakeAsync(door, plan, over.Token)));
+        var attempts = await Task.WhenAll(endpoints.Select(endpoint => Attempt.MakeAsync(endpoint, plan, over.Token)));
         try
         {
             var reached = attempts.FirstOrDefault(attempt => FoundAt(attempt, node).Length == 0)?.Reached;
             var live =
-                reached is null || reached.Status.TopologyDigest == map.Digest.ToString()
+                reached is null || reached.Status.TopologyDigest == topology.Digest.ToString()
                     ? null
-                    : await LiveMapAsync(reached, over.Token);
+                    : await LiveTopologyAsync(reached, over.Token);
             return new ProbedNode(node, [.. attempts.Select(a => FoundAt(a, node))], reached?.Status, live);
         }
         finally
@@ -89,11 +89,11 @@ internal sealed record Probe(Topology Map, ImmutableArray<ProbedNode> Nodes, Imm
             : $"somebody else answers: {Text.Printable.Of(status.NodeName)}";
     }
 
-    private static async Task<Topology?> LiveMapAsync(ReachedNode reached, CancellationToken stop)
+    private static async Task<Topology?> LiveTopologyAsync(ReachedNode reached, CancellationToken stop)
     {
         try
         {
-            return (await LiveMap.OfAsync(reached, stop)).Map;
+            return (await LiveTopology.OfAsync(reached, stop)).Topology;
         }
         catch (Exception error) when (error is RefusedException or RpcException)
         {

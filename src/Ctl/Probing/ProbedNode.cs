@@ -13,7 +13,7 @@ namespace ClusterRas.Ctl.Probing;
 internal sealed record ProbedNode(TopologyNode Node, ImmutableArray<string> Dies, Status? Status, Topology? Live)
 {
     /// <summary>True: it runs with the map of the file.</summary>
-    public bool HasMapOf(Topology map) => Status?.TopologyDigest == map.Digest.ToString();
+    public bool HasTopologyOf(Topology topology) => Status?.TopologyDigest == topology.Digest.ToString();
 
     /// <summary>What it says about a link to a peer; null: it has no such link, or did not answer.</summary>
     public LinkView? LinkTo(NodeId peer, Die die, TransportKind transport) =>
@@ -21,14 +21,14 @@ internal sealed record ProbedNode(TopologyNode Node, ImmutableArray<string> Dies
             link.HasPeer
             && link.Peer == (uint)peer.Value
             && link.Die == (uint)die.Value
-            && link.Transport == WireOf(transport)
+            && link.Transport == TransportOf(transport)
         );
 
     /// <summary>True: it answers, and has links of this transport to somebody.</summary>
     public bool HasLinksOf(TransportKind transport) =>
-        Status is { } status && status.Links.Any(link => link.Transport == WireOf(transport));
+        Status is { } status && status.Links.Any(link => link.Transport == TransportOf(transport));
 
-    private static Wire.V1.TransportKind WireOf(TransportKind transport) =>
+    private static Wire.V1.TransportKind TransportOf(TransportKind transport) =>
         transport switch
         {
             TransportKind.Urma => Wire.V1.TransportKind.Urma,

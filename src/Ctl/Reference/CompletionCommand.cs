@@ -134,7 +134,9 @@ internal static class CompletionCommand
     {
         try
         {
-            return MapFiles.LoadToAsk(asking.MapPath(parsed, surroundings), "").Nodes.Select(node => node.Name);
+            return TopologyLoader
+                .LoadToAsk(asking.TopologyPath(parsed, surroundings), "")
+                .Nodes.Select(node => node.Name);
         }
         catch (Exception error) when (error is RefusedException or InvalidOperationException)
         {

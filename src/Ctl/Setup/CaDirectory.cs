@@ -56,7 +56,7 @@ internal sealed class CaDirectory : IDisposable
             );
         }
 
-        SavedTopology = Topology = MapFiles.LoadToAsk(In(TopologyName), "restore it with rasctl topology get");
+        SavedTopology = Topology = TopologyLoader.LoadToAsk(In(TopologyName), "restore it with rasctl topology get");
         Removed = File.Exists(In(RemovedName)) ? [.. RemovedMembers.Parse(File.ReadAllLines(In(RemovedName)))] : [];
         held = new FileStream(In(".lock"), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
     }

@@ -142,7 +142,10 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
             topology = AgentSetup.Enable(topology);
         }
 
-        if (parsed.GetValue(maySleep) && !topology.Tuning.Said.Any(said => said.Option == ClusterOption.NodesMaySleep))
+        if (
+            parsed.GetValue(maySleep)
+            && !topology.Tuning.Overrides.Any(said => said.Option == ClusterOption.NodesMaySleep)
+        )
         {
             topology = HostTopology.With(topology, ClusterOption.NodesMaySleep, 1);
         }
@@ -243,7 +246,7 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
         }
 
         using var ca = new CaDirectory(Path.Combine(directory, Bundles.CaName));
-        SetupOptions.UseNewestTopology(ca, asking.NamedMapPath(parsed), surroundings);
+        SetupOptions.UseNewestTopology(ca, asking.NamedTopologyPath(parsed), surroundings);
         if (parsed.GetValue(kubernetes))
         {
             return AddKubernetes(parsed, ca, directory);
@@ -305,7 +308,7 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
 
     private KubernetesSetup ReadKubernetes(ParseResult parsed, CaDirectory? ca)
     {
-        if (ca is null && asking.NamedMapPath(parsed) is not null)
+        if (ca is null && asking.NamedTopologyPath(parsed) is not null)
         {
             throw RefusedException.Usage(
                 "--kubernetes starts from no --topology; run rasctl init --topology FILE, and then rasctl init --add --kubernetes."
@@ -331,7 +334,7 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
         var before = ca.Topology;
         var admin = Path.Combine(directory, Bundles.AdminName);
         var adminFile = Path.Combine(admin, CaDirectory.TopologyName);
-        var bases = TopologyBase.Read(asking.NamedMapPath(parsed) ?? adminFile).Digests;
+        var bases = TopologyBase.Read(asking.NamedTopologyPath(parsed) ?? adminFile).Digests;
         var bundles = new Bundles(ca);
         var certified = ca.ValidNodeCertificates();
         var added = topology
@@ -415,7 +418,7 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
     {
         var existing = ca?.Topology;
         var (given, file, name) = (parsed.GetValue(nodes) ?? [], parsed.GetValue(hosts), parsed.GetValue(cluster));
-        var named = asking.NamedMapPath(parsed) is { } path ? MapFiles.Load(path, surroundings) : null;
+        var named = asking.NamedTopologyPath(parsed) is { } path ? TopologyLoader.Load(path, surroundings) : null;
         RequireSameCluster(parsed, existing, named);
         var start = named ?? existing;
         if (given.Length == 0 && file is null)

@@ -342,7 +342,7 @@ internal sealed class PkiCommands(AskingOptions asking, Surroundings surrounding
             SetupFiles.Run(() =>
             {
                 using var ca = shared.OpenCa(parsed);
-                SetupOptions.UseNewestTopology(ca, asking.NamedMapPath(parsed), surroundings);
+                SetupOptions.UseNewestTopology(ca, asking.NamedTopologyPath(parsed), surroundings);
                 run(parsed, ca);
             })
         );

@@ -68,7 +68,7 @@ internal sealed class SetupOptions
             return;
         }
 
-        var topology = MapFiles.LoadToAsk(path, "save the cluster's topology with rasctl topology get -o FILE");
+        var topology = TopologyLoader.LoadToAsk(path, "save the cluster's topology with rasctl topology get -o FILE");
         if (named is null && !topology.Equals(ca.Topology))
         {
             surroundings.Note($"using {path}, which is newer than the topology in {ca.Path}");

@@ -72,7 +72,7 @@ internal sealed class IncidentText(Page page, NodeNames names)
         var opened = incident.HasOpenedUnixMs ? Spans.Time(incident.OpenedUnixMs) : "time not recorded";
         Step(
             "opened",
-            IsDetailed ? $"{opened}, in term {incident.OpenedTerm}; boot {LifeOf(incident)}" : opened,
+            IsDetailed ? $"{opened}, in term {incident.OpenedTerm}; boot {BootOf(incident)}" : opened,
             incident.Id
         );
         WriteTimeline(account);
@@ -85,7 +85,7 @@ internal sealed class IncidentText(Page page, NodeNames names)
         List<(string What, string Text)> rows =
         [
             .. Handlers(incident).Select(text => ("handler", text)),
-            .. incident.Notices.Select(notice => ("notify", Notice(notice))),
+            .. incident.Notices.Select(notification => ("notify", Notification(notification))),
             .. incident.Missing.Select(missing => ("missing", $"{missing.Type.Replace('-', ' ')}: {missing.Hint}")),
         ];
         if (rows.Count > 0)
@@ -148,9 +148,9 @@ internal sealed class IncidentText(Page page, NodeNames names)
 
             if (IsDetailed && step.Label == "contact" && incident.Silence is { } silence)
             {
-                foreach (var observer in silence.Sights.GroupBy(sight => names.Of(sight.By, sight.ByNodeName)))
+                foreach (var observer in silence.Sights.GroupBy(contact => names.Of(contact.By, contact.ByNodeName)))
                 {
-                    Step("", $"{observer.Key}: {string.Join("; ", observer.Select(Sight))}");
+                    Step("", $"{observer.Key}: {string.Join("; ", observer.Select(Contact))}");
                 }
             }
         }
@@ -171,24 +171,26 @@ internal sealed class IncidentText(Page page, NodeNames names)
     }
 
     /// <summary><c>rail 0 1.1 s before</c>, or <c>rail 1 never</c>.</summary>
-    private static string Sight(SightView sight)
+    private static string Contact(SightView contact)
     {
-        var when = sight.HasAgoMs ? $"{Spans.OfMs(sight.AgoMs)} before" : "never";
-        return $"rail {sight.Die} {when}{(sight.Refused ? ", connection refused" : "")}";
+        var when = contact.HasAgoMs ? $"{Spans.OfMs(contact.AgoMs)} before" : "never";
+        return $"rail {contact.Die} {when}{(contact.Refused ? ", connection refused" : "")}";
     }
 
     /// <summary><c>pager, opened: sent by n02, HTTP 200, 1 try</c>.</summary>
-    private static string Notice(NoticeView notice)
+    private static string Notification(NoticeView notification)
     {
-        var by = notice.ByNodeName.Length > 0 ? $" by {notice.ByNodeName}" : "";
-        var attempt = notice.Attempt > 1 ? $", attempt {notice.Attempt}" : "";
-        var detail = notice.Detail.Length > 0 ? $", {notice.Detail}" : "";
-        return $"{notice.Channel}, {EnumNames.Text(notice.Moment)}: {EnumNames.Text(notice.Stage)}{by}{attempt}{detail}";
+        var by = notification.ByNodeName.Length > 0 ? $" by {notification.ByNodeName}" : "";
+        var attempt = notification.Attempt > 1 ? $", attempt {notification.Attempt}" : "";
+        var detail = notification.Detail.Length > 0 ? $", {notification.Detail}" : "";
+        return $"{notification.Channel}, {EnumNames.Text(notification.Moment)}: {EnumNames.Text(notification.Stage)}{by}{attempt}{detail}";
     }
 
-    private static string LifeOf(Incident incident)
+    private static string BootOf(Incident incident)
     {
-        var boot = incident.Life is { Boot.Length: > 0 } life ? $"ID {Printable.Of(life.Boot)}" : "ID unknown";
+        var boot = incident.Life is { Boot.Length: > 0 } bootIdentity
+            ? $"ID {Printable.Of(bootIdentity.Boot)}"
+            : "ID unknown";
         var tag = incident.Life is { Tag: > 0 } tagged ? $", counter {tagged.Tag}" : "";
         return $"{boot}{tag}{(incident.Claim > 0 ? $"; earlier incidents in this boot: {incident.Claim}" : "")}";
     }

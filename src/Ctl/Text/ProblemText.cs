@@ -6,20 +6,23 @@ namespace ClusterRas.Ctl.Text;
 /// <summary>What is wrong with maps, for people: the first line of each problem is enough to mend it.</summary>
 internal static class ProblemText
 {
-    public static void Write(Page page, IReadOnlyList<ReadMap> maps)
+    public static void Write(Page page, IReadOnlyList<LoadedTopology> topologies)
     {
-        foreach (var map in maps)
+        foreach (var topology in topologies)
         {
-            foreach (var problem in map.Reading.All)
+            foreach (var problem in topology.Reading.All)
             {
                 Write(page, problem);
             }
         }
 
-        foreach (var map in maps)
+        foreach (var topology in topologies)
         {
-            var files = map.Paths.Length == 1 ? map.Paths[0] : $"{map.Paths[0]} and {map.Paths.Length - 1} more";
-            page.Line($"{Printable.Of(files)}: {Verdict(map.Reading)}", ToneOf(WorstOf(map.Reading)));
+            var files =
+                topology.Paths.Length == 1
+                    ? topology.Paths[0]
+                    : $"{topology.Paths[0]} and {topology.Paths.Length - 1} more";
+            page.Line($"{Printable.Of(files)}: {Verdict(topology.Reading)}", ToneOf(WorstOf(topology.Reading)));
         }
     }
 
@@ -46,19 +49,19 @@ internal static class ProblemText
 
     private static string Verdict(TopologyReading reading)
     {
-        var told = Counted(reading.All);
-        if (reading is TopologyReading.Accepted { Topology: var map })
+        var text = Counted(reading.All);
+        if (reading is TopologyReading.Accepted { Topology: var topology })
         {
-            var what = $"cluster {map.Cluster}, {map.Size}, digest {map.Digest.ToString()[..12]}";
+            var what = $"cluster {topology.Cluster}, {topology.Size}, digest {topology.Digest.ToString()[..12]}";
             return WorstOf(reading) switch
             {
                 null => $"clean ({what})",
-                TopologySeverity.Note => $"clean, {told} ({what})",
-                _ => $"{told} ({what})",
+                TopologySeverity.Note => $"clean, {text} ({what})",
+                _ => $"{text} ({what})",
             };
         }
 
-        return WorstOf(reading) == TopologySeverity.Unusable ? "unusable" : told;
+        return WorstOf(reading) == TopologySeverity.Unusable ? "unusable" : text;
     }
 
     private static string Counted(int count, string word) => $"{count} {word}{(count == 1 ? "" : "s")}";

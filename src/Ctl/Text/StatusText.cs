@@ -29,7 +29,7 @@ internal static class StatusText
         );
         if (status.TopologyDigest.Length > 0)
         {
-            WriteMap(page, status);
+            WriteTopology(page, status);
         }
 
         WriteVersions(page, status);
@@ -107,7 +107,7 @@ internal static class StatusText
         }
     }
 
-    private static void WriteMap(Page page, Status status)
+    private static void WriteTopology(Page page, Status status)
     {
         var digest = Printable.Of(status.TopologyDigest);
         var others = status.Members.Where(member =>
@@ -197,11 +197,11 @@ internal static class StatusText
 
     private static string SelfOf(Status status)
     {
-        var life = status.Life is { Tag: > 0 } known ? $", boot {known.Tag}" : "";
+        var boot = status.Life is { Tag: > 0 } known ? $", boot {known.Tag}" : "";
         var storage = EnumNames.Text(status.Storage);
         var role = EnumNames.Text(status.Role);
         var version = Printable.Of(status.Version);
-        return $"{role}{life}, commit index {status.CommitIndex}, storage {storage}, rasd {version}";
+        return $"{role}{boot}, commit index {status.CommitIndex}, storage {storage}, rasd {version}";
     }
 
     private static Sheet MembersOf(Status status, NodeNames names)
@@ -215,8 +215,8 @@ internal static class StatusText
                     ? new Cell(EnumNames.Text(member.State), Tone.Quiet)
                     : new Cell(EnumNames.Text(member.Health), ToneOf(member.Health)),
                 string.Join(", ", member.Rails.Select(RailOf)),
-                member.Life is { Tag: > 0 } life ? $"{life.Tag}" : "",
-                SeatOf(member),
+                member.Life is { Tag: > 0 } boot ? $"{boot.Tag}" : "",
+                VoterOf(member),
                 member.HasOpenIncident ? new Cell($"{member.OpenIncident}", Tone.Bad) : ""
             );
         }
@@ -224,7 +224,7 @@ internal static class StatusText
         return sheet;
     }
 
-    private static Cell SeatOf(MemberView member) =>
+    private static Cell VoterOf(MemberView member) =>
         (member.Voter, member.Draining) switch
         {
             (true, true) => new Cell("draining", Tone.Uneasy),

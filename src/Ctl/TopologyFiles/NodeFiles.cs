@@ -33,20 +33,24 @@ internal static class NodeFiles
         var isAgent = isChannels[false]
             .ToLookup(file => file.Problem is null && NodeFileReader.IsAgentFile(file.Bytes));
         var isNode = isAgent[false].ToLookup(file => file.Problem is null && NodeFileReader.IsNodeFile(file.Bytes));
-        var read = MapFiles.Read([.. isNode[false]], nodeCountMax);
-        var given = read.Select(map => map.Reading).OfType<TopologyReading.Accepted>().ToList();
-        var mapPath = read.Count == 1 && given.Count == 1 ? read[0].Paths[0] : null;
+        var read = TopologyLoader.Read([.. isNode[false]], nodeCountMax);
+        var given = read.Select(topology => topology.Reading).OfType<TopologyReading.Accepted>().ToList();
+        var topologyPath = read.Count == 1 && given.Count == 1 ? read[0].Paths[0] : null;
         return
         [
-            .. read.Select(map => new CheckedFile(string.Join(' ', map.Paths), Words(map.Reading), map.Reading.All)
+            .. read.Select(clusterTopology => new CheckedFile(
+                string.Join(' ', clusterTopology.Paths),
+                Words(clusterTopology.Reading),
+                clusterTopology.Reading.All
+            )
             {
-                Description = map.Reading is TopologyReading.Accepted { Topology: var topology }
+                Description = clusterTopology.Reading is TopologyReading.Accepted { Topology: var topology }
                     ? $"topology {topology}"
                     : "not loaded",
             }),
             .. isNode[true]
                 .Select(node =>
-                    Check(node.Path, node.Bytes, mapPath, mapPath is null ? null : given[0].Topology, paths)
+                    Check(node.Path, node.Bytes, topologyPath, topologyPath is null ? null : given[0].Topology, paths)
                 ),
             .. isAgent[true].Select(agent => CheckAgent(agent.Path, agent.Bytes, paths)),
             .. isChannels[true].Select(channels => Check(channels.Path, channels.Bytes)),
@@ -80,30 +84,32 @@ internal static class NodeFiles
     private static CheckedFile Check(
         string path,
         byte[] bytes,
-        string? mapPath,
-        Topology? map,
+        string? topologyPath,
+        Topology? topology,
         IReadOnlyList<string> given
     )
     {
         var input = new OptionInput(IsAgent: false, path) { Content = bytes };
-        var settings = RasdSettings.Read(map is null ? input : input with { Topology = (map, mapPath!) });
+        var settings = RasdSettings.Read(
+            topology is null ? input : input with { Topology = (topology, topologyPath!) }
+        );
         var description = "node file, not checked against a topology";
         var what = "a node's file, held against no map";
-        mapPath = settings.TopologyPath;
+        topologyPath = settings.TopologyPath;
         if (settings.Topology is not null)
         {
-            what = $"a node's file, held against {mapPath}";
-            description = $"node file, checked against {mapPath}";
+            what = $"a node's file, held against {topologyPath}";
+            description = $"node file, checked against {topologyPath}";
         }
-        else if (mapPath is not null && !Path.Exists(mapPath))
+        else if (topologyPath is not null && !Path.Exists(topologyPath))
         {
-            what += $": {Printable.Of(mapPath)} is not here";
-            description += $": {mapPath} not found";
+            what += $": {Printable.Of(topologyPath)} is not here";
+            description += $": {topologyPath} not found";
         }
-        else if (mapPath is not null && !IsAmong(given, mapPath))
+        else if (topologyPath is not null && !IsAmong(given, topologyPath))
         {
             settings.Values.Problems.Add(
-                OfWrongMap(settings.Values.PlaceOf(CoreOptions.Topology), mapPath, settings.TopologyProblems)
+                OfWrongTopology(settings.Values.PlaceOf(CoreOptions.Topology), topologyPath, settings.TopologyProblems)
             );
         }
 
@@ -137,17 +143,21 @@ internal static class NodeFiles
         paths.Any(other => Path.Exists(other) && Path.GetFullPath(other) == Path.GetFullPath(path));
 
     // Its own problems are told by a check of it: here it is one.
-    private static TopologyProblem OfWrongMap(Place at, string mapPath, ImmutableArray<TopologyProblem> problems) =>
+    private static TopologyProblem OfWrongTopology(
+        Place at,
+        string topologyPath,
+        ImmutableArray<TopologyProblem> problems
+    ) =>
         at.Text.Problem(
             at.Offset,
             problems[0].Code == TopologyProblemCode.Unreadable
                 ? TopologyProblemCode.Unreadable
                 : TopologyProblemCode.Option,
-            $"topology {Spelling.Shown(Path.GetFileName(mapPath))}: {ProblemText.Counted(problems)}, the first: {problems[0].Found}",
+            $"topology {Spelling.Shown(Path.GetFileName(topologyPath))}: {ProblemText.Counted(problems)}, the first: {problems[0].Found}",
             "a valid topology",
-            $"for details run: rasctl topology check {mapPath}"
+            $"for details run: rasctl topology check {topologyPath}"
         );
 
     private static string Words(TopologyReading reading) =>
-        reading is TopologyReading.Accepted { Topology: var map } ? $"the map {map}" : "no map";
+        reading is TopologyReading.Accepted { Topology: var topology } ? $"the map {topology}" : "no map";
 }

@@ -35,7 +35,7 @@ internal static class ProcTree
             return nodes;
         }
 
-        if (!nodes.Exists(node => node.IsTold))
+        if (!nodes.Exists(node => node.IsMentioned))
         {
             Refuse(
                 TopologyProblemCode.NoSettings,
@@ -86,7 +86,7 @@ internal static class ProcTree
                 continue;
             }
 
-            if (MapFiles.TryReadBytes(file, out var bytes, out var problem))
+            if (TopologyLoader.TryReadBytes(file, out var bytes, out var problem))
             {
                 files.Take(path, new SourceText(file, bytes));
             }

@@ -15,10 +15,10 @@ namespace ClusterRas.Ctl.TopologyFiles;
 internal sealed record StaleTopology(string Reason, ulong Since, Topology? Earlier)
 {
     /// <returns>Null if nothing shows that the file is outdated.</returns>
-    public static StaleTopology? Check(string path, Topology file, LiveMap live)
+    public static StaleTopology? Check(string path, Topology file, LiveTopology live)
     {
         var bases = TopologyBase.Read(path).Digests;
-        if (file.Digest == live.Map.Digest || bases.Contains(live.Map.Digest.ToString()))
+        if (file.Digest == live.Topology.Digest || bases.Contains(live.Topology.Digest.ToString()))
         {
             return null;
         }
@@ -30,7 +30,7 @@ internal sealed record StaleTopology(string Reason, ulong Since, Topology? Earli
             return new(
                 $"{path} was made from {origin}, but version {live.Version} is active, so it would undo a later change",
                 known is null ? 0 : live.VersionOf(known),
-                known is null ? null : EarlierTopologies.Find(live.Map, file, [known]).FirstOrDefault()
+                known is null ? null : EarlierTopologies.Find(live.Topology, file, [known]).FirstOrDefault()
             );
         }
 
@@ -39,7 +39,7 @@ internal sealed record StaleTopology(string Reason, ulong Since, Topology? Earli
             return null;
         }
 
-        var found = EarlierTopologies.Find(live.Map, file, live.EarlierDigests);
+        var found = EarlierTopologies.Find(live.Topology, file, live.EarlierDigests);
         if (found.MinBy(topology => live.VersionOf(topology.Digest.ToString())) is { } earlier)
         {
             var version = live.VersionOf(earlier.Digest.ToString());
@@ -49,7 +49,7 @@ internal sealed record StaleTopology(string Reason, ulong Since, Topology? Earli
         // The content proves nothing if the author edited a setting that has changed since. Never lose a member to that.
         var removed = string.Join(
             ", ",
-            live.Map.Nodes.Select(node => node.Name).Where(name => file.FindNode(name) is null)
+            live.Topology.Nodes.Select(node => node.Name).Where(name => file.FindNode(name) is null)
         );
         return removed.Length > 0
             ? new(
@@ -61,7 +61,7 @@ internal sealed record StaleTopology(string Reason, ulong Since, Topology? Earli
     }
 
     /// <summary>Indented lines that say who changed what since.</summary>
-    public async Task<string> DescribeChangesAsync(LiveMap live, ReachedNode asked, CancellationToken stop)
+    public async Task<string> DescribeChangesAsync(LiveTopology live, ReachedNode asked, CancellationToken stop)
     {
         var audit = await asked.ReadAsync(
             asked.Cluster.ListActsAsync,
@@ -69,26 +69,26 @@ internal sealed record StaleTopology(string Reason, ulong Since, Topology? Earli
             ReachedNode.CheckCluster,
             stop
         );
-        var acts = audit.Acts.Where(act => act.Kind == ActKind.Map && act.MapVersion > Since).ToList();
-        var lines = acts.OrderBy(act => act.MapVersion).Select(Describe).ToList();
-        if ((ulong)acts.Count < live.Version - Since)
+        var entries = audit.Acts.Where(entry => entry.Kind == ActKind.Map && entry.MapVersion > Since).ToList();
+        var lines = entries.OrderBy(entry => entry.MapVersion).Select(Describe).ToList();
+        if ((ulong)entries.Count < live.Version - Since)
         {
             lines.Insert(0, "for older changes, see rasctl audit");
         }
 
         if (Earlier is not null)
         {
-            lines.Add($"changed since version {Since}: {string.Join("; ", Changes(Earlier, live.Map))}");
+            lines.Add($"changed since version {Since}: {string.Join("; ", Changes(Earlier, live.Topology))}");
         }
 
         return string.Concat(lines.Select(line => $"\n  {Printable.Of(line)}"));
     }
 
-    private static string Describe(Act act)
+    private static string Describe(Act entry)
     {
-        var by = act.By.Length > 0 ? act.By : "an unnamed operator";
-        var why = act.Why.Length > 0 ? $": {act.Why}" : "";
-        return $"version {act.MapVersion} was applied by {by}{why}";
+        var by = entry.By.Length > 0 ? entry.By : "an unnamed operator";
+        var why = entry.Why.Length > 0 ? $": {entry.Why}" : "";
+        return $"version {entry.MapVersion} was applied by {by}{why}";
     }
 
     private static IEnumerable<string> Changes(Topology before, Topology after)

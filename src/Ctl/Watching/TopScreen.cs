@@ -62,7 +62,7 @@ internal sealed class TopScreen(AskPlan plan, Surroundings surroundings, ITopSce
         catch (RefusedException) when (picture.Length > 0)
         {
             // It died between its two answers: the next round asks another one first.
-            plan = plan.IsOneNode ? plan : plan.Last(asked.Door);
+            plan = plan.IsOneNode ? plan : plan.Last(asked.Endpoint);
         }
     }
 

@@ -51,7 +51,7 @@ internal sealed class Watch
                 }
 
                 surroundings.Note($"{asked.Title} ended the watch: {ending}; asking another node");
-                plan = plan.Last(asked.Door);
+                plan = plan.Last(asked.Endpoint);
             }
 
             asked = await AgainAsync(stop);
@@ -81,9 +81,9 @@ internal sealed class Watch
 
             return "it is stopping";
         }
-        catch (RpcException failure) when (!stop.IsCancellationRequested && FailureWords.IsOfConnection(failure))
+        catch (RpcException failure) when (!stop.IsCancellationRequested && FailureText.IsOfConnection(failure))
         {
-            return FailureWords.Of(failure);
+            return FailureText.Of(failure);
         }
         catch (RpcException failure) when (!stop.IsCancellationRequested)
         {

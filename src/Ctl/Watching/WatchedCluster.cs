@@ -7,7 +7,7 @@ namespace ClusterRas.Ctl.Watching;
 /// <summary>What a watch has told so far: each change is told once, also when another node is asked.</summary>
 internal sealed class WatchedCluster
 {
-    private readonly Dictionary<string, (Health Health, uint Tag)> members = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (Health Health, uint BootCounter)> members = new(StringComparer.Ordinal);
     private readonly Dictionary<(string Peer, uint Die, TransportKind), LinkCondition> links = [];
     private readonly Dictionary<string, string> handlers = new(StringComparer.Ordinal);
     private readonly Dictionary<ulong, Incident> incidents = [];
@@ -131,7 +131,7 @@ internal sealed class WatchedCluster
         var now = (member.Health, member.Life?.Tag ?? 0);
         var isKnown = members.TryGetValue(key, out var was);
         members[key] = now;
-        if (isKnown && was.Tag != now.Item2 && now.Item2 != 0)
+        if (isKnown && was.BootCounter != now.Item2 && now.Item2 != 0)
         {
             lines.Add(new WatchLine($"{name} booted (boot counter {now.Item2})", Tone.Good));
         }
@@ -154,11 +154,11 @@ internal sealed class WatchedCluster
         if (isKnown ? was != link.Condition : link.Condition is not LinkCondition.Up)
         {
             var reason = link.Reason.Length > 0 ? $": {Printable.Of(link.Reason)}" : "";
-            var road = $"rail {link.Die} {EnumNames.Text(link.Transport)}";
+            var route = $"rail {link.Die} {EnumNames.Text(link.Transport)}";
             var condition = EnumNames.Text(link.Condition);
             lines.Add(
                 new WatchLine(
-                    $"link {askedNode} - {Printable.Of(peer)}, {road}, is {condition}{reason}",
+                    $"link {askedNode} - {Printable.Of(peer)}, {route}, is {condition}{reason}",
                     StatusText.ToneOf(link.Condition)
                 )
             );

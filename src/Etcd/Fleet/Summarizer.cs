@@ -11,12 +11,12 @@ public sealed class Summarizer(string release)
     /// <summary>The summary of this state.</summary>
     public ClusterSummary Of(NodeStatus status)
     {
-        var (incidents, topology) = (status.Book.Incidents, status.Map.Topology);
+        var (incidents, topology) = (status.State.Incidents, status.TopologyStatus.Topology);
         string Name(Fabric.NodeId node) => status.Nodes.NameOf(node);
         if (!ReferenceEquals(source.Incidents, incidents) || !ReferenceEquals(source.Topology, topology))
         {
             source = (incidents, topology);
-            summary = WithIncidents(summary, [.. incidents.Values.Reverse()], status.Book.KnownIssues, Name);
+            summary = WithIncidents(summary, [.. incidents.Values.Reverse()], status.State.KnownIssues, Name);
         }
 
         return summary with
@@ -69,7 +69,7 @@ public sealed class Summarizer(string release)
 
     private static NodeSummary Of(NodeStatus status, Fabric.TopologyNode node, NodeHealth health)
     {
-        var failure = status.Book.OpenFatal(node.Id);
+        var failure = status.State.OpenFatal(node.Id);
         var problem = health switch
         {
             _ when failure is not null && Shutdowns.StaysDown(failure) => "off",

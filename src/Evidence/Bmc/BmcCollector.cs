@@ -28,24 +28,24 @@ public sealed class BmcCollector(IEvidenceSink sink, BmcMonitor monitor, PowerAg
     /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        var book = IncidentBook.Empty;
+        var state = ClusterState.Empty;
         var jobs = new NodeJobs(JobsMax);
         pending.Clear();
         while (true)
         {
             var view = await sink.ViewAsync(stop);
-            foreach (var incident in view.Book.ChangedSince(book))
+            foreach (var incident in view.State.ChangedSince(state))
             {
                 if (
                     incident is { Kind: EventKind.Silent or EventKind.Panic, IsDrill: false }
-                    && book.Incidents.GetValueOrDefault(incident.Id) is null or { IsOpen: true }
+                    && state.Incidents.GetValueOrDefault(incident.Id) is null or { IsOpen: true }
                 )
                 {
                     pending.TryAdd(incident.Id, default);
                 }
             }
 
-            book = view.Book;
+            state = view.State;
             foreach (
                 var id in pending.OrderBy(static pair => pair.Value.Reads).Select(static pair => pair.Key).ToList()
             )
@@ -76,7 +76,7 @@ public sealed class BmcCollector(IEvidenceSink sink, BmcMonitor monitor, PowerAg
     private void Consider(NodeJobs jobs, ClusterView view, IncidentId id, CancellationToken stop)
     {
         if (
-            !view.Book.Incidents.TryGetValue(id, out var incident)
+            !view.State.Incidents.TryGetValue(id, out var incident)
             || view.Nodes.FindNode(incident.Victim) is not { } node
             || !(incident.IsOpen || (incident.Closed == CloseReason.Rebooted && monitor.Before(incident) is not null))
         )
@@ -137,7 +137,7 @@ public sealed class BmcCollector(IEvidenceSink sink, BmcMonitor monitor, PowerAg
         var isOn = await agent.IsOnAsync(bmc, stop);
         var view = await sink.ViewAsync(stop);
         if (
-            view.Book.Incidents.GetValueOrDefault(id) is { IsOpen: true } incident
+            view.State.Incidents.GetValueOrDefault(id) is { IsOpen: true } incident
             && HangRules.Step(incident, RecoveryRules.Cycle) is null
         )
         {
@@ -167,10 +167,10 @@ public sealed class BmcCollector(IEvidenceSink sink, BmcMonitor monitor, PowerAg
         var now = (await sink.ViewAsync(stop)).At;
         var added = records is []
             ? []
-            : before?.Position?.NewOf(records, position.Clock, now - before.At, now - incident.ClaimedAt);
+            : before?.Position?.NewOf(records, position.Clock, now - before.At, now - incident.OccurredAt);
 
         // Another node may have attached meanwhile. A log that has been cleared since must not erase what was found.
-        incident = (await sink.ViewAsync(stop)).Book.Incidents.GetValueOrDefault(incident.Id, incident);
+        incident = (await sink.ViewAsync(stop)).State.Incidents.GetValueOrDefault(incident.Id, incident);
         var earlier = Find(incident, New);
         var cause = SelCauses.Of(added ?? [], wasDark, hadPower: earlier is { Cause: "" } && Has(incident, On));
         if (earlier is not null && (added is null or [] || (earlier.Cause != "" && cause == "")))

@@ -20,9 +20,9 @@ public sealed record BmcFindings(List<NodeFinding> Wrong, List<NodeFinding> Unve
                 continue;
             }
 
-            if (ProofRules.Doubt(view.Book, node.Id, bmc) is { } doubt)
+            if (ProofRules.Doubt(view.State, node.Id, bmc) is { } doubt)
             {
-                var isWrong = ProofRules.Find(view.Book, node.Id, bmc)?.Proof.State == ProofState.Wrong;
+                var isWrong = ProofRules.Find(view.State, node.Id, bmc)?.Proof.State == ProofState.Wrong;
                 (isWrong ? findings.Wrong : findings.Unverified).Add(
                     new(node.Name, $"{bmc}: {doubt}")
                     {

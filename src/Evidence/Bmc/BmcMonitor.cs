@@ -89,7 +89,7 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
     internal BmcReading? Before(Incident incident, BmcTarget? bmc = null) =>
         watched.TryGetValue(incident.Victim, out var one)
             ? Array.Find([one.Confirmed, one.OfPreviousBoot], reading =>
-                reading?.Boot == incident.Life.Boot && (bmc is null || reading.Bmc.IsSame(bmc))
+                reading?.Boot == incident.Boot.Id && (bmc is null || reading.Bmc.IsSame(bmc))
             )
             : null;
 
@@ -99,7 +99,7 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
         && one.Judged == reading
         && reading.Bmc.IsSame(bmc)
         && reading.Boot == view.HealthyBoot(node)
-        && ProofRules.Doubt(view.Book, node, bmc) is not null
+        && ProofRules.Doubt(view.State, node, bmc) is not null
             ? reading
             : null;
 
@@ -115,7 +115,7 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
             BmcGuid = reading.Guid,
         };
         var view = await sink.ViewAsync(stop);
-        return await RecordAsync(node, proof, ProofRules.Find(view.Book, node.Id, reading.Bmc), stop);
+        return await RecordAsync(node, proof, ProofRules.Find(view.State, node.Id, reading.Bmc), stop);
     }
 
     /// <summary>The node's BMC for reading, and why it is not verified, if it is not.</summary>
@@ -123,18 +123,18 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
     internal async Task<(BmcTarget Bmc, string? Doubt)> FindAsync(TopologyNode node, CancellationToken stop)
     {
         var bmc = (await files.ReadAsync(stop)).Get(node);
-        var book = (await sink.ViewAsync(stop)).Book;
-        return ProofRules.Find(book, node.Id, bmc)?.Proof is { State: ProofState.Wrong } wrong
+        var state = (await sink.ViewAsync(stop)).State;
+        return ProofRules.Find(state, node.Id, bmc)?.Proof is { State: ProofState.Wrong } wrong
             ? throw new IOException($"{bmc}: {wrong.Reason}")
-            : (bmc, ProofRules.Doubt(book, node.Id, bmc));
+            : (bmc, ProofRules.Doubt(state, node.Id, bmc));
     }
 
     /// <summary>Why an action must not rest on this BMC; null: it is verified, and still the one that was tested.</summary>
     /// <exception cref="IOException">It does not answer.</exception>
     internal async Task<string?> ConfirmAsync(NodeId node, BmcTarget bmc, CancellationToken stop)
     {
-        var book = (await sink.ViewAsync(stop)).Book;
-        if (ProofRules.Doubt(book, node, bmc) is { } doubt)
+        var state = (await sink.ViewAsync(stop)).State;
+        if (ProofRules.Doubt(state, node, bmc) is { } doubt)
         {
             return $"{bmc} is not verified: {doubt}";
         }
@@ -144,7 +144,7 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
         var inventory = await files.ReadAsync(stop);
         var view = await sink.ViewAsync(stop);
         var objection =
-            guid == ProofRules.Find(book, node, bmc)?.Proof.BmcGuid
+            guid == ProofRules.Find(state, node, bmc)?.Proof.BmcGuid
                 ? BmcOwners.Objection(view, inventory, node, bmc, guid)
             : guid == "" ? "it does not report its system GUID now"
             : "its system GUID has changed since the last test";
@@ -178,7 +178,7 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
     /// <summary>Tests a BMC again when the UUIDs say something new about it, as when its true owner joins.</summary>
     private void FollowUuids(ClusterView view)
     {
-        var inputs = (view.Book.Boots, view.Nodes);
+        var inputs = (view.State.Boots, view.Nodes);
         if (inputs == uuidInputs)
         {
             return;
@@ -213,10 +213,10 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
         if (
             one is { IsJudgementDue: true, Confirmed: { } confirmed }
             && confirmed.Boot == boot
-            && SystemUuids.Of(view.Book, node) is { } uuid
+            && SystemUuids.Of(view.State, node) is { } uuid
         )
         {
-            jobs.Start(node, JudgeAsync(view.Book, one, confirmed, uuid, stop));
+            jobs.Start(node, JudgeAsync(view.State, one, confirmed, uuid, stop));
         }
         else if (one.Tried is not { } tried || tried.Boot != boot || view.At - tried.At >= one.Wait)
         {
@@ -276,7 +276,7 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
     }
 
     private async Task JudgeAsync(
-        IncidentBook book,
+        ClusterState state,
         Watched one,
         BmcReading reading,
         string uuid,
@@ -284,7 +284,7 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
     )
     {
         var node = one.Node;
-        var current = ProofRules.Find(book, node.Id, reading.Bmc);
+        var current = ProofRules.Find(state, node.Id, reading.Bmc);
         var used = uuids;
         var match = used.Match(node.Id, reading.Guid);
         var proof = ProofRules.Judge(current?.Proof, reading, match, uuid);
@@ -300,7 +300,7 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
         }
 
         // Another server may have set it, and an operator cleared it.
-        var known = book.Conditions.HistoryOf(node.Id).Select(static record => record.Condition.Reason).ToHashSet();
+        var known = state.Conditions.HistoryOf(node.Id).Select(static record => record.Condition.Reason).ToHashSet();
         foreach (var fault in reading.Faults.Where(fault => !known.Contains(fault.Reason)))
         {
             await Ledger.SetConditionAsync(node.Id, fault, stop);

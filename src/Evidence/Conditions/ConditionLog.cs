@@ -22,18 +22,18 @@ public sealed record ConditionLog(BootId Boot, IReadOnlyList<(Condition Conditio
     /// <summary>The log of a server.</summary>
     public static ConditionLog Of(NodeStatus status, Fabric.NodeId node, IEnumerable<long> asked)
     {
-        var (book, history) = (status.Book, HistoryId.Of(status.Book));
+        var (state, history) = (status.State, HistoryId.Of(status.State));
         return new(
-            book.Lives.GetValueOrDefault(node)?.Current.Boot ?? default,
+            state.NodeBoots.GetValueOrDefault(node)?.Current.Id ?? default,
             [
-                .. book
+                .. state
                     .Conditions.ActiveOf(node)
                     .Select(one => (one.Condition, (ConditionIncident?)new(history.Cluster, one.Incident.Index.Value))),
             ]
         )
         {
             History = history,
-            Lost = [.. asked.Where(number => number > status.CommitIndex.Value || book.LostHistory.IsLost(number))],
+            Lost = [.. asked.Where(number => number > status.CommitIndex.Value || state.LostHistory.IsLost(number))],
         };
     }
 

@@ -44,13 +44,13 @@ public sealed partial class ConmanClient : IConsoleSession
     ) => MatchAsync(server, Partition("", [.. expected.Where(IsAddressable)]), stop);
 
     /// <summary>Opens a console read-only. This also makes conmand retry a disconnected console at once.</summary>
-    /// <param name="notices">Include conmand's own lines, such as "Console [n1] is currently disconnected".</param>
+    /// <param name="notifications">Include conmand's own lines, such as "Console [n1] is currently disconnected".</param>
     public static Task<ConmanClient> MonitorAsync(
         HostPort server,
         string console,
-        bool notices,
+        bool notifications,
         CancellationToken stop
-    ) => OpenAsync(server, $"MONITOR {(notices ? "" : "OPTION=QUIET ")}CONSOLE='{Quote(console)}'", stop);
+    ) => OpenAsync(server, $"MONITOR {(notifications ? "" : "OPTION=QUIET ")}CONSOLE='{Quote(console)}'", stop);
 
     /// <summary>Opens a console for writing, beside any other writer.</summary>
     public static Task<ConmanClient> JoinAsync(HostPort server, string console, CancellationToken stop) =>

@@ -110,7 +110,7 @@ public sealed class ConmanFollower(
             if (ConsoleNames.Find(node, consoles) is { } name)
             {
                 // One by one, because conmand's listen backlog is 10.
-                var client = await ConmanClient.MonitorAsync(server, name, notices: false, stop);
+                var client = await ConmanClient.MonitorAsync(server, name, notifications: false, stop);
                 monitors.Add(MonitorAsync(node.Id, client, stop));
             }
         }

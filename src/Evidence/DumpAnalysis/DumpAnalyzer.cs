@@ -123,7 +123,7 @@ public sealed class DumpAnalyzer(
         {
             var status = await sink.ViewAsync(stop);
             var interrupted =
-                from incident in status.Book.Incidents.Values
+                from incident in status.State.Incidents.Values
                 from record in incident.Attachments
                 where record.Attachment is { Type: AttachmentTypes.Analysis, State: AttachmentStates.Running }
                 where
@@ -150,7 +150,7 @@ public sealed class DumpAnalyzer(
     }
 
     private static Attachment? Recorded(ClusterView status, AnalysisJob job, string type) =>
-        status.Book.Incidents.TryGetValue(job.Incident, out var incident)
+        status.State.Incidents.TryGetValue(job.Incident, out var incident)
             ? DumpMatch.Recorded(incident, type, job.Dump.Name)
             : null;
 

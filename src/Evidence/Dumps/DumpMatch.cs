@@ -69,7 +69,7 @@ internal static class DumpMatch
         // From the time in which the node was down. An operator may close an incident before that ends.
         long? Distance(Incident incident) =>
             dump.StartedUnixMs >= incident.OpenedUnixMs
-                ? incident.IsOpen || (incident.Life.Boot == currentBoot && !incident.IsOutlived)
+                ? incident.IsOpen || (incident.Boot.Id == currentBoot && !incident.IsOutlived)
                     ? 0
                     : dump.StartedUnixMs - incident.ClosedUnixMs
                 : incident.OpenedUnixMs - dump.StartedUnixMs;

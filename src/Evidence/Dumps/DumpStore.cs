@@ -52,7 +52,7 @@ public sealed class DumpStore(
     internal async Task PollAsync(CancellationToken stop)
     {
         var status = await sink.ViewAsync(stop);
-        if (status.Book.Open.Values.SelectMany(ids => ids).Any(id => status.Book.Incidents[id].Kind.IsFatal()))
+        if (status.State.Open.Values.SelectMany(ids => ids).Any(id => status.State.Incidents[id].Kind.IsFatal()))
         {
             busyUntil = Now + FullScanEvery;
         }
@@ -98,11 +98,17 @@ public sealed class DumpStore(
                 continue;
             }
 
-            var failures = IncidentMatch.Failures(status.Book, node).ToList();
+            var failures = IncidentMatch.Failures(status.State, node).ToList();
             foreach (var progress in group.Where(progress => !progress.IsRefused))
             {
                 await TryAsync(
-                    FollowAsync(progress, failures, status.Book.Lives.GetValueOrDefault(node)?.Current.Boot, now, stop)
+                    FollowAsync(
+                        progress,
+                        failures,
+                        status.State.NodeBoots.GetValueOrDefault(node)?.Current.Id,
+                        now,
+                        stop
+                    )
                 );
             }
 
@@ -189,7 +195,7 @@ public sealed class DumpStore(
     private async Task MarkDeletedAsync(ClusterView status, CancellationToken stop)
     {
         var missing =
-            from incident in status.Book.Incidents.Values
+            from incident in status.State.Incidents.Values
             from attachment in incident.Attachments.Select(record => record.Attachment)
             where
                 attachment

@@ -25,7 +25,7 @@ public sealed class LocalDumpCollector(
     /// <summary>Reads the directory once, and attaches what the node's incidents lack.</summary>
     public async Task CollectAsync(ClusterView view, CancellationToken stop)
     {
-        var failures = IncidentMatch.Failures(view.Book, view.Node).Where(static one => !one.IsOpen).ToList();
+        var failures = IncidentMatch.Failures(view.State, view.Node).Where(static one => !one.IsOpen).ToList();
         var dumps = await ReadAsync(Scan, stop) ?? [];
         foreach (var (dump, incident) in Match(dumps, failures))
         {

@@ -25,7 +25,7 @@ public sealed class LogFollower(
     private readonly long startedUnixMs = (time ?? TimeProvider.System).GetUtcNow().ToUnixTimeMilliseconds();
     private readonly Lock gate = new();
     private readonly Dictionary<NodeId, NodeLog> nodes = [];
-    private IncidentBook? seen;
+    private ClusterState? seen;
     private NodeId self;
 
     /// <summary>How much of each node's log is kept, however many nodes there are.</summary>
@@ -67,24 +67,24 @@ public sealed class LogFollower(
         await Task.WhenAll(loops);
     }
 
-    internal void Observe(NodeId observer, IncidentBook book)
+    internal void Observe(NodeId observer, ClusterState state)
     {
         lock (gate)
         {
-            if (ReferenceEquals(book, seen))
+            if (ReferenceEquals(state, seen))
             {
                 return;
             }
 
             foreach (var log in nodes.Values)
             {
-                log.Refresh(book);
+                log.Refresh(state);
             }
 
-            foreach (var incident in book.ChangedSince(seen ?? IncidentBook.Empty).Where(IsNewFailure))
+            foreach (var incident in state.ChangedSince(seen ?? ClusterState.Empty).Where(IsNewFailure))
             {
                 // One update can bring both a new boot and its failure.
-                if (HasRebooted(incident.Victim, book) && incident.Life == book.Lives[incident.Victim].Current)
+                if (HasRebooted(incident.Victim, state) && incident.Boot == state.NodeBoots[incident.Victim].Current)
                 {
                     LogOf(incident.Victim).StartOver();
                 }
@@ -92,12 +92,12 @@ public sealed class LogFollower(
                 Follow(incident);
             }
 
-            foreach (var (_, log) in nodes.Where(pair => HasRebooted(pair.Key, book)))
+            foreach (var (_, log) in nodes.Where(pair => HasRebooted(pair.Key, state)))
             {
                 log.StartOver();
             }
 
-            (seen, self) = (book, observer);
+            (seen, self) = (state, observer);
         }
     }
 
@@ -154,7 +154,7 @@ public sealed class LogFollower(
     {
         await foreach (var status in sink.WatchViewAsync(stop))
         {
-            Observe(status.Node, status.Book);
+            Observe(status.Node, status.State);
         }
     }
 
@@ -167,17 +167,17 @@ public sealed class LogFollower(
         }
     }
 
-    private bool HasRebooted(NodeId node, IncidentBook book) =>
+    private bool HasRebooted(NodeId node, ClusterState state) =>
         seen is not null
-        && book.Lives.TryGetValue(node, out var lives)
-        && lives.Current != seen.Lives.GetValueOrDefault(node)?.Current;
+        && state.NodeBoots.TryGetValue(node, out var boots)
+        && boots.Current != seen.NodeBoots.GetValueOrDefault(node)?.Current;
 
     // A report can arrive after its boot has been replaced; the tail is then of the wrong boot.
     private bool IsNewFailure(Incident incident) =>
         incident.Kind.IsFatal()
         && !incident.IsDrill
         && seen?.Incidents.ContainsKey(incident.Id) != true
-        && (incident.IsOpen || incident.Life == seen?.Lives.GetValueOrDefault(incident.Victim)?.Current);
+        && (incident.IsOpen || incident.Boot == seen?.NodeBoots.GetValueOrDefault(incident.Victim)?.Current);
 
     private void Follow(Incident incident)
     {
@@ -223,20 +223,20 @@ public sealed class LogFollower(
 
         public void StartOver() => Start = Tail.Position;
 
-        public void Refresh(IncidentBook book)
+        public void Refresh(ClusterState state)
         {
             if (
                 Incidents.Exists(followed =>
                     followed.Incident.IsOpen
-                    && book.Incidents.GetValueOrDefault(followed.Incident.Id) is not { IsOpen: true }
+                    && state.Incidents.GetValueOrDefault(followed.Incident.Id) is not { IsOpen: true }
                 )
             )
             {
                 StartOver();
             }
 
-            Incidents.RemoveAll(followed => !book.Incidents.ContainsKey(followed.Incident.Id));
-            Incidents.ForEach(followed => followed.Incident = book.Incidents[followed.Incident.Id]);
+            Incidents.RemoveAll(followed => !state.Incidents.ContainsKey(followed.Incident.Id));
+            Incidents.ForEach(followed => followed.Incident = state.Incidents[followed.Incident.Id]);
         }
     }
 }

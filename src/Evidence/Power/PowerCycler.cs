@@ -21,7 +21,7 @@ public sealed class PowerCycler(
 {
     internal const string AlreadyCycled = "not started: the incident has had its one power cycle";
 
-    private static readonly TimeSpan InspectionLife = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan InspectionLifetime = TimeSpan.FromSeconds(10);
 
     private static long Now => ClusterTime.UnixMs;
 
@@ -71,7 +71,7 @@ public sealed class PowerCycler(
     internal async Task<Outcome> SpareAsync(Incident incident, string reason, CancellationToken stop)
     {
         var view = await sink.ViewAsync(stop);
-        return HangRules.Step(view.Book.Incidents.GetValueOrDefault(incident.Id, incident), Cycle) is null
+        return HangRules.Step(view.State.Incidents.GetValueOrDefault(incident.Id, incident), Cycle) is null
             ? await EndAsync(incident, Spared, $"no power cycle: {reason}", "", stop)
             : (true, "not started: another node has started");
     }
@@ -100,7 +100,7 @@ public sealed class PowerCycler(
             }
 
             var view = await sink.ViewAsync(stop);
-            var current = view.Book.Incidents.GetValueOrDefault(incident.Id, incident);
+            var current = view.State.Incidents.GetValueOrDefault(incident.Id, incident);
             if (ObjectionToSwitchingOn(view, current, Now) is { } objection)
             {
                 throw new IOException($"it is not switched on, because {objection}");
@@ -135,10 +135,10 @@ public sealed class PowerCycler(
         try
         {
             // A commit waits for as long as there is no master, which can outdate the inspection.
-            var warrant = new Warrant("power recovery", $"incident {incident.Id}", Now);
-            var objection = await sink.AuditAsync("power", node.Id, "cycle", warrant, stop)
+            var audit = new AuditDetails("power recovery", $"incident {incident.Id}", Now);
+            var objection = await sink.AuditAsync("power", node.Id, "cycle", audit, stop)
                 ?? await CheckAsync(incident, Cycle, stop);
-            while (objection is null && inspected.Elapsed > InspectionLife)
+            while (objection is null && inspected.Elapsed > InspectionLifetime)
             {
                 objection = await monitor.ConfirmAsync(node.Id, bmc, stop) ?? await InspectAsync(node, bmc, stop);
                 inspected.Restart();
@@ -223,7 +223,9 @@ public sealed class PowerCycler(
             }
 
             // The agent would switch on a node that is off, so the power is read last too.
-            return await CheckPowerAsync() ?? await HangProbe.FindLifeAsync(port, stop) ?? await CheckPowerAsync();
+            return await CheckPowerAsync()
+                ?? await HangProbe.FindSignOfLifeAsync(port, stop)
+                ?? await CheckPowerAsync();
         }
         finally
         {
@@ -238,7 +240,7 @@ public sealed class PowerCycler(
     {
         await foreach (var view in sink.WatchViewAsync(stop))
         {
-            if (view.Book.Incidents.GetValueOrDefault(incident.Id) is not { IsOpen: true } current)
+            if (view.State.Incidents.GetValueOrDefault(incident.Id) is not { IsOpen: true } current)
             {
                 break;
             }
@@ -252,7 +254,7 @@ public sealed class PowerCycler(
             {
                 return ObjectionToCycle(view, current, Now)
                     ?? (LastProgress(current) == LastProgress(incident) ? null : "new evidence has arrived")
-                    ?? BudgetObjection(QueuedIn(view.Book), current, settings.CyclesPerHour, Now);
+                    ?? BudgetObjection(QueuedIn(view.State), current, settings.CyclesPerHour, Now);
             }
         }
 

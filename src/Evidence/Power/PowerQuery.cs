@@ -50,7 +50,7 @@ public sealed class PowerQuery(IEvidenceSink sink, BmcMonitor monitor, PowerAgen
     private static string? Doubt(ClusterView view, NodeId node) =>
         view.IsHeard(node) ? "the node is sending heartbeats"
         : view.HealthOf(node) == NodeHealth.AgentDown ? "a kernel answers at the node's address"
-        : IncidentMatch.Open(view.Book, node) is not { } incident ? "the node has no open failure"
+        : IncidentMatch.Open(view.State, node) is not { } incident ? "the node has no open failure"
         : RecoveryRules.IsCycling(incident) ? "the node is being power cycled"
         : RecoveryRules.DoubtOfSilence(view, incident);
 }

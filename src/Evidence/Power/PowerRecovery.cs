@@ -48,7 +48,7 @@ public sealed class PowerRecovery(
             if (isIdle)
             {
                 await action;
-                var queued = new Lazy<List<Incident>>(() => QueuedIn(view.Book));
+                var queued = new Lazy<List<Incident>>(() => QueuedIn(view.State));
                 action = candidates
                     .Values.OrderBy(one => one.QuietSince)
                     .Select(one => Consider(view, one, queued, stop))
@@ -69,7 +69,7 @@ public sealed class PowerRecovery(
         stopped.RemoveWhere(node => view.IsHeard(node) || !monitor.Has(node));
         stopped.UnionWith(monitor.Nodes.Where(node => view.HealthOf(node) == NodeHealth.AgentDown));
         var gone = candidates.Keys.ToHashSet();
-        foreach (var incident in HangRules.OpenIncidents(view.Book))
+        foreach (var incident in HangRules.OpenIncidents(view.State))
         {
             if (
                 !incident.Kind.IsFatal()

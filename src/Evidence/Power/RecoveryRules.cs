@@ -46,13 +46,13 @@ public static class RecoveryRules
     public static string? ObjectionToSwitchingOn(ClusterView view, Incident incident, long nowUnixMs) =>
         (IsCycling(incident) ? null : "the power cycle has ended")
         ?? (view.Master is null ? "the cluster has no master" : null)
-        ?? ObjectionToAnyAction(incident, view.HealthOf(incident.Victim), view.Book.NoticeRules, nowUnixMs)
-        ?? (view.Book.Conditions.IsQuarantined(incident.Victim) ? "the node is quarantined" : null)
-        ?? ObjectionAfterLoss(view.Book.LostHistory, incident);
+        ?? ObjectionToAnyAction(incident, view.HealthOf(incident.Victim), view.State.NotificationRules, nowUnixMs)
+        ?? (view.State.Conditions.IsQuarantined(incident.Victim) ? "the node is quarantined" : null)
+        ?? ObjectionAfterLoss(view.State.LostHistory, incident);
 
     public static string? DoubtOfSilence(ClusterView view, Incident incident) =>
         view.Master is null ? "the cluster has no master"
-        : incident.Life.Boot != view.Book.Lives.GetValueOrDefault(incident.Victim)?.Current.Boot
+        : incident.Boot.Id != view.State.NodeBoots.GetValueOrDefault(incident.Victim)?.Current.Id
             ? "the failure is not that of the node's current boot"
         : !incident.FellSilent ? "the cluster has not declared the node unresponsive"
         : incident.Victim.IsAgent && view.HealthOf(incident.Victim) == NodeHealth.Unknown
@@ -60,10 +60,10 @@ public static class RecoveryRules
         : null;
 
     public static string? ObjectionToCycle(ClusterView view, Incident incident, long nowUnixMs) =>
-        ObjectionToAnyAction(incident, view.HealthOf(incident.Victim), view.Book.NoticeRules, nowUnixMs)
-        ?? (view.Book.Conditions.IsQuarantined(incident.Victim) ? "the node is quarantined" : null)
-        ?? ObjectionAfterLoss(view.Book.LostHistory, incident)
-        ?? HistoryObjection(incident, view.Book.OutagesOf(incident.Victim))
+        ObjectionToAnyAction(incident, view.HealthOf(incident.Victim), view.State.NotificationRules, nowUnixMs)
+        ?? (view.State.Conditions.IsQuarantined(incident.Victim) ? "the node is quarantined" : null)
+        ?? ObjectionAfterLoss(view.State.LostHistory, incident)
+        ?? HistoryObjection(incident, view.State.OutagesOf(incident.Victim))
         ?? DoubtOfSilence(view, incident)
         ?? DumpObjection(incident);
 
@@ -77,7 +77,7 @@ public static class RecoveryRules
 
     /// <param name="outages">All of the node's incidents.</param>
     public static string? HistoryObjection(Incident incident, IEnumerable<Incident> outages) =>
-        outages.Any(other => other.Life.Boot == incident.Life.Boot && IsShutdown(other))
+        outages.Any(other => other.Boot.Id == incident.Boot.Id && IsShutdown(other))
             ? "the node was shut down or rebooted on purpose"
         : Step(incident, Spared) is not null ? "the node has been spared"
         : Has(incident, AttachmentTypes.Boot) ? "the node has booted again"
@@ -105,8 +105,8 @@ public static class RecoveryRules
             .Max();
 
     /// <summary>The incidents that count for <see cref="BudgetObjection"/>.</summary>
-    public static List<Incident> QueuedIn(IncidentBook book) =>
-        [.. book.Incidents.Values.Where(static incident => Step(incident, Queued) is not null)];
+    public static List<Incident> QueuedIn(ClusterState state) =>
+        [.. state.Incidents.Values.Where(static incident => Step(incident, Queued) is not null)];
 
     /// <remarks>Whoever sees its own place in the log also sees every earlier one, so two nodes never both get null.</remarks>
     public static string? BudgetObjection(List<Incident> queued, Incident incident, int perHour, long nowUnixMs)
@@ -126,6 +126,6 @@ public static class RecoveryRules
     private static bool IsShutdown(Incident incident) =>
         incident is { IsOutlived: false, Closed: not (CloseReason.Cancelled or CloseReason.Contradicted) }
         && incident.Reports.Exists(static report =>
-            report.Words is { Kind: EventKind.KernelReboot or EventKind.PowerOff, IsDrill: false }
+            report.Report is { Kind: EventKind.KernelReboot or EventKind.PowerOff, IsDrill: false }
         );
 }

@@ -48,10 +48,10 @@ public sealed class PstoreCollector
     /// <summary>Reads the directories once.</summary>
     /// <param name="bootUnixMs">When the current boot began.</param>
     /// <returns>Whether the incident has a pstore record now.</returns>
-    public async Task<bool> CollectAsync(IncidentBook book, Incident incident, long bootUnixMs, CancellationToken stop)
+    public async Task<bool> CollectAsync(ClusterState state, Incident incident, long bootUnixMs, CancellationToken stop)
     {
         var earlier = IncidentMatch
-            .Failures(book, incident.Victim)
+            .Failures(state, incident.Victim)
             .Where(other => other.Id.Index.Value < incident.Id.Index.Value)
             .ToList();
         var failedAt = Math.Min(incident.OpenedUnixMs ?? bootUnixMs, bootUnixMs);

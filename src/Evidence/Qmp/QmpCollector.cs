@@ -77,7 +77,7 @@ public sealed class QmpCollector(NodeId node, string path, IEvidenceSink sink, P
             return;
         }
 
-        var boot = status.Book.Lives.GetValueOrDefault(node)?.Current.Boot;
+        var boot = status.State.NodeBoots.GetValueOrDefault(node)?.Current.Id;
         if (boot == endedBoot && evidence.Cause.Length > 0)
         {
             // The next kernel failed before it joined. That belongs on the timeline, but is not this incident's cause.

@@ -12,7 +12,7 @@ public static class TextPlacement
     /// <summary>This node and its live peers, in ring order from a place that the digest picks. The first ones hold the text.</summary>
     public static IEnumerable<NodeId> Ring(NodeStatus status, string digest)
     {
-        var nodes = status.Map.Topology.Nodes;
+        var nodes = status.TopologyStatus.Topology.Nodes;
         return Enumerable
             .Range(Convert.ToInt32(digest[..4], 16), nodes.Length)
             .Select(at => at % nodes.Length)
@@ -21,6 +21,6 @@ public static class TextPlacement
 
         // A node that has just panicked still looks up, and a copy to it would hold its own stack trace back.
         bool IsLive(int at) =>
-            status.Health[at] is NodeHealth.Up or NodeHealth.Degraded && status.Book.OpenFatal(nodes[at].Id) is null;
+            status.Health[at] is NodeHealth.Up or NodeHealth.Degraded && status.State.OpenFatal(nodes[at].Id) is null;
     }
 }

@@ -32,7 +32,7 @@ public sealed class HangPolicy(
         while (true)
         {
             var status = await sink.ViewAsync(stop);
-            var open = HangRules.OpenIncidents(status.Book).ToList();
+            var open = HangRules.OpenIncidents(status.State).ToList();
             candidates.Keys.Except(open.Select(incident => incident.Id)).ToList().ForEach(id => candidates.Remove(id));
             var started = open.FindAll(incident => HangRules.Step(incident, HangRules.Start) is not null);
             foreach (var incident in open)
@@ -98,7 +98,7 @@ public sealed class HangPolicy(
                 return Postpone(incident, "this node does not have its console");
             }
 
-            if (ProofRules.WrongBmc(status.Book, node.Id, port) is { } wrong)
+            if (ProofRules.WrongBmc(status.State, node.Id, port) is { } wrong)
             {
                 return Postpone(incident, $"{port.Location}: {wrong}");
             }

@@ -32,7 +32,7 @@ internal sealed partial class HangProbe
 
     /// <summary>Types, and returns what shows life; null: nothing. SysRq runs in an interrupt, but an echo needs the scheduler.</summary>
     /// <exception cref="IOException">The console cannot be reached, so its silence means nothing.</exception>
-    public static async Task<string?> FindLifeAsync(ConsolePort port, CancellationToken stop)
+    public static async Task<string?> FindSignOfLifeAsync(ConsolePort port, CancellationToken stop)
     {
         await using var session = await port.OpenAsync(stop);
         var reader = new ConsoleReader(session);
@@ -43,9 +43,9 @@ internal sealed partial class HangProbe
         }
 
         // OpenIPMI takes a session's first packet for a resend if the session before had only one. So there are always two.
-        var life = await ListenAsync(reader, RetypeAfter, stop);
+        var boot = await ListenAsync(reader, RetypeAfter, stop);
         await session.WriteAsync(Typing, afterBreak: false, stop);
-        return life ?? await ListenAsync(reader, EchoTimeout, stop);
+        return boot ?? await ListenAsync(reader, EchoTimeout, stop);
     }
 
     /// <summary>Takes one line of SysRq t.</summary>

@@ -19,11 +19,11 @@ public static class HangRules
         );
 
     /// <summary>Oldest first.</summary>
-    public static IEnumerable<Incident> OpenIncidents(IncidentBook book) =>
-        book.Open.Values.SelectMany(static ids => ids).Order().Select(id => book.Incidents[id]);
+    public static IEnumerable<Incident> OpenIncidents(ClusterState state) =>
+        state.Open.Values.SelectMany(static ids => ids).Order().Select(id => state.Incidents[id]);
 
     /// <summary>Why the incident's node must not be examined or crashed; null: no reason.</summary>
-    public static string? Objection(Incident incident, NodeHealth health, NoticeRules mutes, long nowUnixMs) =>
+    public static string? Objection(Incident incident, NodeHealth health, NotificationRules mutes, long nowUnixMs) =>
         Has(incident, AttachmentTypes.CrashKernel, AttachmentTypes.Dump) ? "the node has started a dump"
         : incident.Kind != EventKind.Silent || incident.Reports.Count > 0 ? "the node has reported its failure"
         : Has(incident, AttachmentTypes.Watchdog, AttachmentTypes.Hypervisor, AttachmentTypes.Boot)
@@ -34,7 +34,7 @@ public static class HangRules
     public static string? ObjectionToAnyAction(
         Incident incident,
         NodeHealth health,
-        NoticeRules mutes,
+        NotificationRules mutes,
         long nowUnixMs
     ) =>
         !incident.IsOpen ? "the incident is closed"

@@ -27,8 +27,8 @@ internal sealed class HangRun(
 
     public static string? Objection(ClusterView status, Incident incident) =>
         status.Nodes.FindNode(incident.Victim) is not null
-            ? HangRules.Objection(incident, status.HealthOf(incident.Victim), status.Book.NoticeRules, Now)
-                ?? HangRules.ObjectionAfterLoss(status.Book.LostHistory, incident)
+            ? HangRules.Objection(incident, status.HealthOf(incident.Victim), status.State.NotificationRules, Now)
+                ?? HangRules.ObjectionAfterLoss(status.State.LostHistory, incident)
             : "the node has left the topology";
 
     public async Task<(bool IsComplete, string Summary)> RunAsync(CancellationToken stop)
@@ -71,7 +71,7 @@ internal sealed class HangRun(
     }
 
     private async Task<string?> CheckTypingAsync(CancellationToken stop) =>
-        await CheckAsync(HangRules.Start, stop) ?? await HangProbe.FindLifeAsync(port, stop);
+        await CheckAsync(HangRules.Start, stop) ?? await HangProbe.FindSignOfLifeAsync(port, stop);
 
     private async Task<string?> SendAsync(char key, CancellationToken stop)
     {
@@ -99,9 +99,9 @@ internal sealed class HangRun(
 
         // Connecting can take seconds, so it comes before the last check.
         await using var session = await port.OpenAsync(stop);
-        var warrant = new Warrant("hang policy", $"incident {incident.Id}", Now);
+        var audit = new AuditDetails("hang policy", $"incident {incident.Id}", Now);
         var objection = await CheckAsync(HangRules.Start, stop)
-            ?? await sink.AuditAsync("sysrq", incident.Victim, "c", warrant, stop)
+            ?? await sink.AuditAsync("sysrq", incident.Victim, "c", audit, stop)
             ?? (
                 await sink.ClaimAsync(incident.Id, Step(HangRules.Crash, "forcing a dump"), stop)
                     ? await CheckAsync(HangRules.Crash, stop)
@@ -122,7 +122,7 @@ internal sealed class HangRun(
     {
         await foreach (var status in sink.WatchViewAsync(stop))
         {
-            if (!status.Book.Incidents.TryGetValue(incident.Id, out var current))
+            if (!status.State.Incidents.TryGetValue(incident.Id, out var current))
             {
                 break;
             }
@@ -132,7 +132,7 @@ internal sealed class HangRun(
                 objection is not null
                 || (
                     HangRules.Step(current, step) is not null
-                    && HangRules.Blocker(HangRules.OpenIncidents(status.Book), current) is null
+                    && HangRules.Blocker(HangRules.OpenIncidents(status.State), current) is null
                 )
             )
             {

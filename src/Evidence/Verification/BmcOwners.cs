@@ -12,8 +12,8 @@ internal static class BmcOwners
     {
         var proofs = view
             .Nodes.Nodes.Where(other => other.Id != node)
-            .Select(other => (other.Name, ProofOf(view.Book, inventory, other)));
-        return Objection(SystemUuids.Of(view), proofs, node, ProofRules.Find(view.Book, node, bmc)?.Proof, guid);
+            .Select(other => (other.Name, ProofOf(view.State, inventory, other)));
+        return Objection(SystemUuids.Of(view), proofs, node, ProofRules.Find(view.State, node, bmc)?.Proof, guid);
     }
 
     /// <param name="others">The proofs of the other nodes' BMCs, which identify nodes that have no UUID.</param>
@@ -49,11 +49,11 @@ internal static class BmcOwners
                 .FirstOrDefault();
     }
 
-    private static AccessProof? ProofOf(IncidentBook book, BmcInventory inventory, TopologyNode node)
+    private static AccessProof? ProofOf(ClusterState state, BmcInventory inventory, TopologyNode node)
     {
         try
         {
-            return inventory.Find(node) is { } bmc ? ProofRules.Find(book, node.Id, bmc)?.Proof : null;
+            return inventory.Find(node) is { } bmc ? ProofRules.Find(state, node.Id, bmc)?.Proof : null;
         }
         catch (IOException)
         {

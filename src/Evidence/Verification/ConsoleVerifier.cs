@@ -182,7 +182,7 @@ public sealed class ConsoleVerifier(
         }
 
         // Only now is it known whose console this is.
-        var echoes = await HangProbe.FindLifeAsync(port, stop) is not null;
+        var echoes = await HangProbe.FindSignOfLifeAsync(port, stop) is not null;
         var typing = echoes ? "and echoes typing" : "but does not echo typing";
         return proof with { Echoes = echoes, Reason = $"it carries the kernel's text {typing}" };
     }

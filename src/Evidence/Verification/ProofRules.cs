@@ -30,11 +30,11 @@ public static class ProofRules
         return proof with { Reason = $"{proof.Reason}; the vouch has ended, because {why}" };
     }
 
-    public static ProofRecord? Find(IncidentBook book, NodeId node, BmcTarget bmc) =>
-        book.Proofs.Find(node, AccessKind.Bmc, TargetOf(bmc));
+    public static ProofRecord? Find(ClusterState state, NodeId node, BmcTarget bmc) =>
+        state.Proofs.Find(node, AccessKind.Bmc, TargetOf(bmc));
 
     public static ProofRecord? Find(ClusterView view, NodeId node, ConsolePort port) =>
-        view.Book.Proofs.Find(node, AccessKind.Console, TargetOf(view, port));
+        view.State.Proofs.Find(node, AccessKind.Console, TargetOf(view, port));
 
     public static string TargetOf(BmcTarget bmc) => Fit($"{bmc}");
 
@@ -44,16 +44,16 @@ public static class ProofRules
 
     public static string Fit(string text) => Spelling.Plain(text, AccessProof.TextLengthMax - 3);
 
-    public static string? Doubt(IncidentBook book, NodeId node, BmcTarget bmc) =>
-        Doubt(book, node, Find(book, node, bmc)?.Proof);
+    public static string? Doubt(ClusterState state, NodeId node, BmcTarget bmc) =>
+        Doubt(state, node, Find(state, node, bmc)?.Proof);
 
     /// <summary>Why the console's silence would prove nothing.</summary>
     public static string? Doubt(ClusterView view, NodeId node, ConsolePort port) =>
-        WrongBmc(view.Book, node, port) ?? Doubt(view.Book, node, Find(view, node, port)?.Proof);
+        WrongBmc(view.State, node, port) ?? Doubt(view.State, node, Find(view, node, port)?.Proof);
 
     /// <summary>Why nothing may be typed on the console: it is that of a BMC that proved wrong.</summary>
-    public static string? WrongBmc(IncidentBook book, NodeId node, ConsolePort port) =>
-        book.Proofs.Find(node, AccessKind.Bmc, Fit(port.Location))?.Proof is { State: ProofState.Wrong } proof
+    public static string? WrongBmc(ClusterState state, NodeId node, ConsolePort port) =>
+        state.Proofs.Find(node, AccessKind.Bmc, Fit(port.Location))?.Proof is { State: ProofState.Wrong } proof
             ? proof.Reason
             : null;
 
@@ -61,9 +61,9 @@ public static class ProofRules
     public static ConsolePort Marked(ClusterView view, NodeId node, ConsolePort port)
     {
         var proof = Find(view, node, port)?.Proof;
-        var bmc = view.Book.Proofs.Find(node, AccessKind.Bmc, Fit(port.Location))?.Proof;
-        var isOwn = Doubt(view.Book, node, proof is null ? null : proof with { Echoes = true }) is null;
-        return port with { IsUnverified = !isOwn && Doubt(view.Book, node, bmc) is not null };
+        var bmc = view.State.Proofs.Find(node, AccessKind.Bmc, Fit(port.Location))?.Proof;
+        var isOwn = Doubt(view.State, node, proof is null ? null : proof with { Echoes = true }) is null;
+        return port with { IsUnverified = !isOwn && Doubt(view.State, node, bmc) is not null };
     }
 
     /// <param name="uuid">The node's UUID; null: its current boot is not described.</param>
@@ -131,6 +131,6 @@ public static class ProofRules
         return isKept ? current! : seen with { State = ProofState.Unverified, Reason = match.Doubt };
     }
 
-    private static string? Doubt(IncidentBook book, NodeId node, AccessProof? proof) =>
-        Doubt(proof, book.Lives.GetValueOrDefault(node)?.Current.Boot ?? default, SystemUuids.Of(book, node));
+    private static string? Doubt(ClusterState state, NodeId node, AccessProof? proof) =>
+        Doubt(proof, state.NodeBoots.GetValueOrDefault(node)?.Current.Id ?? default, SystemUuids.Of(state, node));
 }

@@ -35,11 +35,11 @@ internal sealed class SystemUuids
     }
 
     public static SystemUuids Of(ClusterView view) =>
-        new(view.Nodes.Nodes.Select(node => (node.Id, node.Name, Of(view.Book, node.Id) ?? "")));
+        new(view.Nodes.Nodes.Select(node => (node.Id, node.Name, Of(view.State, node.Id) ?? "")));
 
     /// <summary>Null: the node's current boot is not described yet. Empty: it has no UUID.</summary>
-    public static string? Of(IncidentBook book, NodeId node) =>
-        book.Lives.GetValueOrDefault(node) is { } lives && book.Boots.Of(node, lives.Current.Boot) is { } boot
+    public static string? Of(ClusterState state, NodeId node) =>
+        state.NodeBoots.GetValueOrDefault(node) is { } boots && state.Boots.Of(node, boots.Current.Id) is { } boot
             ? Normalize(boot.Details.SystemUuid)
             : null;
 

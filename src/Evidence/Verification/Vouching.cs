@@ -7,7 +7,7 @@ namespace ClusterRas.Evidence.Verification;
 
 /// <summary>An operator's statement that a BMC or console is the node's own, or its withdrawal.</summary>
 /// <param name="IsForced">It replaces the finding that the BMC is wrong, unless it has another node's GUID.</param>
-public sealed record VouchOrder(AccessKind Kind, Warrant Warrant, bool IsWithdrawal, bool IsForced);
+public sealed record VouchOrder(AccessKind Kind, AuditDetails Audit, bool IsWithdrawal, bool IsForced);
 
 /// <summary>Audits and records a <see cref="VouchOrder"/> for the BMC or console that this node has.</summary>
 public sealed class Vouching(IEvidenceSink sink, IAccessLedger ledger, ConsolePorts ports, PowerAgent agent)
@@ -19,7 +19,7 @@ public sealed class Vouching(IEvidenceSink sink, IAccessLedger ledger, ConsolePo
         var view = await sink.ViewAsync(stop);
         var (target, guid) = await LocateAsync(view, node, order, stop);
         view = await sink.ViewAsync(stop);
-        var current = view.Book.Proofs.Find(node.Id, order.Kind, target);
+        var current = view.State.Proofs.Find(node.Id, order.Kind, target);
         if (order.IsWithdrawal && current?.Proof.State != ProofState.Vouched)
         {
             throw new IOException($"nobody has vouched for {target}");
@@ -34,14 +34,14 @@ public sealed class Vouching(IEvidenceSink sink, IAccessLedger ledger, ConsolePo
         var (state, verb) = order.IsWithdrawal
             ? (ProofState.Unverified, "withdrew the statement")
             : (ProofState.Vouched, "vouched");
-        var proof = new AccessProof(order.Kind, target, state, ProofRules.Fit($"{order.Warrant.By} {verb} for it"))
+        var proof = new AccessProof(order.Kind, target, state, ProofRules.Fit($"{order.Audit.By} {verb} for it"))
         {
-            SystemUuid = SystemUuids.Of(view.Book, node.Id) ?? "",
+            SystemUuid = SystemUuids.Of(view.State, node.Id) ?? "",
             BmcGuid = guid,
         };
         var detail =
             $"{(order.IsWithdrawal ? "withdraw " : "")}{(order.Kind == AccessKind.Bmc ? "" : "console ")}{target}";
-        var refusal = await sink.AuditAsync("vouch", node.Id, detail, order.Warrant, stop)
+        var refusal = await sink.AuditAsync("vouch", node.Id, detail, order.Audit, stop)
             ?? await ledger.RecordAsync(node.Id, proof, current, stop);
         return refusal == "" ? target : throw new IOException(refusal);
     }

@@ -44,8 +44,8 @@ public static class WatchdogBootStatus
         await foreach (var status in sink.WatchViewAsync(stop))
         {
             if (
-                status.Book.Lives.GetValueOrDefault(status.Node) is not { } boots
-                || boots.Current.Boot != status.Life.Boot
+                status.State.NodeBoots.GetValueOrDefault(status.Node) is not { } boots
+                || boots.Current.Id != status.Boot.Id
             )
             {
                 continue;
@@ -53,7 +53,7 @@ public static class WatchdogBootStatus
 
             if (
                 boots.Previous is { } previous
-                && IncidentMatch.OfBoot(status.Book, status.Node, previous.Boot) is { } incident
+                && IncidentMatch.OfBoot(status.State, status.Node, previous.Id) is { } incident
             )
             {
                 foreach (var reset in resets)

@@ -18,11 +18,11 @@ public static class AddressReader
         "a host name or IP address with an optional port, e.g. n01.example, 10.0.0.1 or [fd00::1]:7400";
 
     /// <summary>A network address with an optional port; null, with a problem, if it is invalid.</summary>
-    public static Said<HostPort>? ReadHost(string owner, Said<string> text, int defaultPort, ProblemList problems)
+    public static Located<HostPort>? ReadHost(string owner, Located<string> text, int defaultPort, ProblemList problems)
     {
         if (HostPort.Refusal(HostPort.WithPort(text.Value, defaultPort), out var address) is not { } reason)
         {
-            return new Said<HostPort>(address, text.At);
+            return new Located<HostPort>(address, text.At);
         }
 
         problems.Add(
@@ -39,11 +39,11 @@ public static class AddressReader
     /// <param name="owner">Whose it is, for problems.</param>
     /// <param name="text">As it was said.</param>
     /// <param name="problems">Taken to.</param>
-    public static Said<Eid>? ReadEid(string owner, Said<string> text, ProblemList problems)
+    public static Located<Eid>? ReadEid(string owner, Located<string> text, ProblemList problems)
     {
         if (Eid.TryParse(text.Value, out var eid))
         {
-            return Judge(owner, new Said<Eid>(eid, text.At), problems);
+            return Judge(owner, new Located<Eid>(eid, text.At), problems);
         }
 
         var length =
@@ -65,11 +65,11 @@ public static class AddressReader
     }
 
     /// <summary>The same in any form of IPv6: <c>fd00::1</c>.</summary>
-    public static Said<Eid>? ReadShortEid(string owner, Said<string> text, ProblemList problems)
+    public static Located<Eid>? ReadShortEid(string owner, Located<string> text, ProblemList problems)
     {
         if (FullOf(text.Value) is { } eid)
         {
-            return Judge(owner, new Said<Eid>(eid, text.At), problems);
+            return Judge(owner, new Located<Eid>(eid, text.At), problems);
         }
 
         problems.Add(
@@ -89,9 +89,9 @@ public static class AddressReader
     /// <param name="problems">Taken to.</param>
     /// <param name="expected">What would be right.</param>
     /// <param name="advice">What to do.</param>
-    public static Said<Cna>? ReadCna(
+    public static Located<Cna>? ReadCna(
         string owner,
-        Said<string> text,
+        Located<string> text,
         BigInteger? value,
         ProblemList problems,
         string expected = CnaForm,
@@ -100,7 +100,7 @@ public static class AddressReader
     {
         if (value is { } number && number >= 0 && number <= Cna.Max)
         {
-            return new Said<Cna>(new Cna((uint)number), text.At);
+            return new Located<Cna>(new Cna((uint)number), text.At);
         }
 
         var isEveryone = value == Cna.Max + 1;
@@ -116,7 +116,7 @@ public static class AddressReader
         return null;
     }
 
-    private static Said<Eid>? Judge(string owner, Said<Eid> eid, ProblemList problems)
+    private static Located<Eid>? Judge(string owner, Located<Eid> eid, ProblemList problems)
     {
         if (eid.Value != Eid.None)
         {

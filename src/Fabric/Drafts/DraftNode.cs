@@ -12,19 +12,19 @@ public sealed class DraftNode(string owner, Place at)
     public Place At { get; } = at;
 
     /// <summary>From 0.</summary>
-    public Said<int>? Id { get; set; }
+    public Located<int>? Id { get; set; }
 
     /// <summary>Any text, so that references to it can be judged; <see cref="HasName"/> says whether it is one.</summary>
-    public Said<string>? Name { get; set; }
+    public Located<string>? Name { get; set; }
 
     /// <summary>True: the name is a DNS label.</summary>
     public bool HasName => Name is { } name && DnsLabel.IsValid(name.Value);
 
     /// <summary>0 to 16,777,214.</summary>
-    public Said<Cna>? Cna { get; set; }
+    public Located<Cna>? Cna { get; set; }
 
     /// <summary>Where it stands.</summary>
-    public Said<string>? Rack { get; set; }
+    public Located<string>? Rack { get; set; }
 
     /// <summary>Its own ones.</summary>
     public DraftTimeouts Timeouts { get; } = new();
@@ -52,17 +52,17 @@ public sealed class DraftDie(string node, int place)
         string.Create(System.Globalization.CultureInfo.InvariantCulture, $"{node} die{place}");
 
     /// <summary>In full form, not zero.</summary>
-    public Said<Eid>? Eid { get; set; }
+    public Located<Eid>? Eid { get; set; }
 
     /// <summary>True if no eid was given, as opposed to an invalid one.</summary>
     public bool IsAddressOnly { get; set; }
 
     /// <summary>Where it is dialled; where that was not said, at the place of the eid that it comes from.</summary>
-    public Said<HostPort>? Grpc { get; set; }
+    public Located<HostPort>? Grpc { get; set; }
 
     /// <summary>True: <see cref="Grpc"/> was not said.</summary>
     public bool IsGrpcDefault { get; set; }
 
     /// <summary>What it is plugged into.</summary>
-    public Said<string>? Switch { get; set; }
+    public Located<string>? Switch { get; set; }
 }

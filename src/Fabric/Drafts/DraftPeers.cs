@@ -10,7 +10,7 @@ public sealed class DraftPeers
     public bool HasBadCommand { get; set; }
 
     /// <summary>The jetty; null: not said.</summary>
-    public Said<int>? Jetty { get; set; }
+    public Located<int>? Jetty { get; set; }
 
     /// <summary>Of each DIE in order: the own eid, then the peers'. Null: not said.</summary>
     public List<DraftList<Eid>>? Eids { get; set; }
@@ -22,7 +22,7 @@ public sealed class DraftPeers
 /// <summary>One list of addresses.</summary>
 /// <param name="At">Where it begins.</param>
 /// <param name="Items">As they stand.</param>
-public sealed record DraftList<T>(Place At, List<Said<T>> Items)
+public sealed record DraftList<T>(Place At, List<Located<T>> Items)
 {
     /// <summary>True: it had entries that are none; they are not in it, and have their own problems.</summary>
     public bool HasBadItems { get; init; }

@@ -8,12 +8,12 @@ public static class GrpcPattern
     private const string Form = "host:port with {name}, {id} and {die}, e.g. {name}-d{die}.example:7400";
 
     /// <summary>The place of one DIE; null, with a problem: the pattern makes none.</summary>
-    public static Said<HostPort>? Fill(Said<string> pattern, DraftNode node, int die, ProblemList problems) =>
+    public static Located<HostPort>? Fill(Located<string> pattern, DraftNode node, int die, ProblemList problems) =>
         Fill(pattern, node, die, problems, defaultPort: null);
 
     /// <summary>The same, with a port for patterns that have none.</summary>
-    public static Said<HostPort>? Fill(
-        Said<string> pattern,
+    public static Located<HostPort>? Fill(
+        Located<string> pattern,
         DraftNode node,
         int die,
         ProblemList problems,
@@ -30,7 +30,7 @@ public static class GrpcPattern
             is not { } reason
         )
         {
-            return new Said<HostPort>(grpc, pattern.At);
+            return new Located<HostPort>(grpc, pattern.At);
         }
 
         problems.Add(
@@ -44,11 +44,11 @@ public static class GrpcPattern
     }
 
     /// <summary>The eid itself with port 7400; null, with a problem: it cannot be dialled.</summary>
-    public static Said<HostPort>? Default(DraftDie die, ProblemList problems)
+    public static Located<HostPort>? Default(DraftDie die, ProblemList problems)
     {
         if (TopologyDie.TryGetGrpcDefault(die.Eid!.Value, out var grpc))
         {
-            return new Said<HostPort>(grpc, die.Eid.At);
+            return new Located<HostPort>(grpc, die.Eid.At);
         }
 
         problems.Add(

@@ -1,12 +1,12 @@
 using ClusterRas.Fabric.Drafts;
-using static ClusterRas.Fabric.Rules.RuleBook;
+using static ClusterRas.Fabric.Rules.TopologyRules;
 
 namespace ClusterRas.Fabric.Rules;
 
 /// <summary>Eids are present where UnifiedBus is used, and gRPC addresses are not link-local.</summary>
 internal static class AddressRule
 {
-    public static void Check(MapDraft draft, ProblemList problems)
+    public static void Check(TopologyDraft draft, ProblemList problems)
     {
         var lacking = draft.Nodes.FindAll(node =>
             node.Dies.Exists(die => die.IsAddressOnly)

@@ -5,17 +5,17 @@ namespace ClusterRas.Fabric.Rules;
 /// <summary>Lists of CNAs: everybody else, both directions, and not oneself.</summary>
 internal static class CnaListRule
 {
-    public static void Check(IReadOnlyList<DraftNode> told, ProblemList problems)
+    public static void Check(IReadOnlyList<DraftNode> declared, ProblemList problems)
     {
         // Without any list there is no UVB at all, which is no gap.
-        if (told.All(node => node.Peers!.Cnas is null))
+        if (declared.All(node => node.Peers!.Cnas is null))
         {
             return;
         }
 
-        var owners = told.Where(node => node.Cna is not null).ToLookup(node => node.Cna!.Value);
-        var layer = new PeerLayer<Cna>("server_cna", told, node => node.Cna?.Value, keepsGaps: false);
-        foreach (var node in told)
+        var owners = declared.Where(node => node.Cna is not null).ToLookup(node => node.Cna!.Value);
+        var layer = new PeerLayer<Cna>("server_cna", declared, node => node.Cna?.Value, keepsGaps: false);
+        foreach (var node in declared)
         {
             var list = node.Peers!.Cnas;
             var items = list?.Items ?? [];
@@ -37,8 +37,8 @@ internal static class CnaListRule
         layer.Check(problems);
 
         // A node that has said no CNA is told of as such; the number by which the others know it is no second mistake.
-        bool IsOfNameless(Said<Cna> item) =>
-            told.Any(node =>
+        bool IsOfNameless(Located<Cna> item) =>
+            declared.Any(node =>
                 node.Cna is null && !node.Peers!.Cnas?.Items.Exists(own => own.Value == item.Value) != false
             );
     }

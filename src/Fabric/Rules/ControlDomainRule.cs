@@ -1,5 +1,5 @@
 using ClusterRas.Fabric.Drafts;
-using static ClusterRas.Fabric.Rules.RuleBook;
+using static ClusterRas.Fabric.Rules.TopologyRules;
 
 namespace ClusterRas.Fabric.Rules;
 
@@ -10,7 +10,7 @@ namespace ClusterRas.Fabric.Rules;
 /// </remarks>
 internal static class ControlDomainRule
 {
-    public static void Check(MapDraft draft, ProblemList problems)
+    public static void Check(TopologyDraft draft, ProblemList problems)
     {
         var members = MembersOf(draft);
         if (members.Count < 3)
@@ -40,7 +40,7 @@ internal static class ControlDomainRule
         }
     }
 
-    private static List<DraftNode> MembersOf(MapDraft draft)
+    private static List<DraftNode> MembersOf(TopologyDraft draft)
     {
         if (draft.Control is { } control)
         {

@@ -1,5 +1,5 @@
 using ClusterRas.Fabric.Drafts;
-using static ClusterRas.Fabric.Rules.RuleBook;
+using static ClusterRas.Fabric.Rules.TopologyRules;
 
 namespace ClusterRas.Fabric.Rules;
 
@@ -8,7 +8,7 @@ internal static class ControlRule
 {
     public const string Form = "1, 3 or 5 node names";
 
-    public static void Check(MapDraft draft, ProblemList problems)
+    public static void Check(TopologyDraft draft, ProblemList problems)
     {
         if (draft.Control is not { } control)
         {
@@ -45,7 +45,7 @@ internal static class ControlRule
             }
         }
 
-        void Add(Said<string> at, string found, string advice) =>
+        void Add(Located<string> at, string found, string advice) =>
             problems.Add(at.At, TopologyProblemCode.ControlMember, found, Form, advice);
     }
 }

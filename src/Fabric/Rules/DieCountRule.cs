@@ -1,12 +1,12 @@
 using ClusterRas.Fabric.Drafts;
-using static ClusterRas.Fabric.Rules.RuleBook;
+using static ClusterRas.Fabric.Rules.TopologyRules;
 
 namespace ClusterRas.Fabric.Rules;
 
 /// <summary>Every node has 1 or 2 DIEs, and as many as the others.</summary>
 internal static class DieCountRule
 {
-    public static void Check(MapDraft draft, ProblemList problems)
+    public static void Check(TopologyDraft draft, ProblemList problems)
     {
         var (one, many) = draft.HasEids ? ("DIE", "DIEs") : ("address", "addresses");
         var said = draft.Nodes.Where(node => node.DiesAt is not null).ToList();

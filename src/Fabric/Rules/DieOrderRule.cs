@@ -1,5 +1,5 @@
 using ClusterRas.Fabric.Drafts;
-using static ClusterRas.Fabric.Rules.RuleBook;
+using static ClusterRas.Fabric.Rules.TopologyRules;
 
 namespace ClusterRas.Fabric.Rules;
 
@@ -22,17 +22,18 @@ internal static class DieOrderRule
     }
 
     /// <summary>All nodes against each other.</summary>
-    public static void Check(IReadOnlyList<DraftNode> told, EidOwners owners, ProblemList problems)
+    public static void Check(IReadOnlyList<DraftNode> declared, EidOwners owners, ProblemList problems)
     {
-        var swapped = told.Where(EidOwners.HasOtherOrder).ToHashSet();
-        var crossed = told.SelectMany(node => CrossedIn(node, owners))
+        var swapped = declared.Where(EidOwners.HasOtherOrder).ToHashSet();
+        var crossed = declared
+            .SelectMany(node => CrossedIn(node, owners))
             .Where(one => !swapped.Contains(one.Node) && !swapped.Contains(one.Peer))
             .ToList();
         while (crossed.Count > 0)
         {
             // Who disagrees with many is the one that is wrong; two that disagree by themselves are one bad entry.
             var pairs = crossed.Select(one => (one.Node, one.Peer)).ToHashSet();
-            var odd = told.MaxBy(node => PeersOf(node, pairs).Count())!;
+            var odd = declared.MaxBy(node => PeersOf(node, pairs).Count())!;
             var against = PeersOf(odd, pairs).ToList();
             if (against.Count < 2)
             {
@@ -62,7 +63,7 @@ internal static class DieOrderRule
         }
     }
 
-    private static IEnumerable<(DraftNode Node, int Die, DraftNode Peer, Said<Eid> Entry)> CrossedIn(
+    private static IEnumerable<(DraftNode Node, int Die, DraftNode Peer, Located<Eid> Entry)> CrossedIn(
         DraftNode node,
         EidOwners owners
     ) =>

@@ -1,5 +1,5 @@
 using ClusterRas.Fabric.Drafts;
-using static ClusterRas.Fabric.Rules.RuleBook;
+using static ClusterRas.Fabric.Rules.TopologyRules;
 
 namespace ClusterRas.Fabric.Rules;
 
@@ -9,7 +9,7 @@ namespace ClusterRas.Fabric.Rules;
 /// </remarks>
 internal static class DiesSwappedRule
 {
-    public static void Check(MapDraft draft, ProblemList problems)
+    public static void Check(TopologyDraft draft, ProblemList problems)
     {
         var both = draft
             .Nodes.Where(node => node.Peers is null && node.Dies is [{ Eid: not null }, { Eid: not null }])

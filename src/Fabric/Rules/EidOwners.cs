@@ -10,9 +10,9 @@ internal sealed class EidOwners
 {
     private readonly Dictionary<Eid, (DraftNode Node, int Die)> owners = [];
 
-    public EidOwners(IReadOnlyList<DraftNode> told)
+    public EidOwners(IReadOnlyList<DraftNode> declared)
     {
-        foreach (var node in told)
+        foreach (var node in declared)
         {
             foreach (var (die, item) in node.Dies.Index().Where(die => die.Item.Eid is not null))
             {
@@ -20,7 +20,7 @@ internal sealed class EidOwners
             }
         }
 
-        foreach (var node in told)
+        foreach (var node in declared)
         {
             foreach (var (die, list) in (node.Peers!.Eids ?? []).Index().Where(list => list.Item.Items.Count > 0))
             {

@@ -1,19 +1,19 @@
 using ClusterRas.Fabric.Drafts;
-using static ClusterRas.Fabric.Rules.RuleBook;
+using static ClusterRas.Fabric.Rules.TopologyRules;
 
 namespace ClusterRas.Fabric.Rules;
 
 /// <summary>One jetty id for all, from 3 to 1023.</summary>
 internal static class JettyRule
 {
-    public static void Check(MapDraft draft, ProblemList problems)
+    public static void Check(TopologyDraft draft, ProblemList problems)
     {
         CheckRasdJetty(draft, problems);
-        var told = draft
+        var reported = draft
             .Nodes.Where(node => node.Peers?.Jetty is not null)
             .Select(n => (n.Owner, n.Peers!.Jetty!))
             .ToList();
-        var all = draft.Jetty is { } common ? told.Prepend(("file", common)) : told;
+        var all = draft.Jetty is { } common ? reported.Prepend(("file", common)) : reported;
         foreach (var (owner, jetty) in all.Where(one => one.Item2.Value is < JettyId.Min or > JettyId.Max))
         {
             problems.Add(
@@ -39,7 +39,7 @@ internal static class JettyRule
         }
     }
 
-    private static void CheckRasdJetty(MapDraft draft, ProblemList problems)
+    private static void CheckRasdJetty(TopologyDraft draft, ProblemList problems)
     {
         if (
             draft.RasdJetty is { } own

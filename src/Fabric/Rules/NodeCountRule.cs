@@ -1,5 +1,5 @@
 using ClusterRas.Fabric.Drafts;
-using static ClusterRas.Fabric.Rules.RuleBook;
+using static ClusterRas.Fabric.Rules.TopologyRules;
 
 namespace ClusterRas.Fabric.Rules;
 
@@ -7,7 +7,7 @@ namespace ClusterRas.Fabric.Rules;
 internal static class NodeCountRule
 {
     /// <summary>Advice for a topology that is otherwise usable.</summary>
-    public static void NoteTwoNodes(MapDraft draft, ProblemList problems)
+    public static void NoteTwoNodes(TopologyDraft draft, ProblemList problems)
     {
         if (draft.NodeCount == 2)
         {
@@ -21,7 +21,7 @@ internal static class NodeCountRule
         }
     }
 
-    public static void Check(MapDraft draft, ProblemList problems, int nodeCountMax)
+    public static void Check(TopologyDraft draft, ProblemList problems, int nodeCountMax)
     {
         var count = draft.NodeCount;
         if (count == 0 || count > nodeCountMax)

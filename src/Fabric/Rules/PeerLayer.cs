@@ -1,5 +1,5 @@
 using ClusterRas.Fabric.Drafts;
-using static ClusterRas.Fabric.Rules.RuleBook;
+using static ClusterRas.Fabric.Rules.TopologyRules;
 
 namespace ClusterRas.Fabric.Rules;
 
@@ -17,14 +17,14 @@ internal sealed class PeerLayer<T>(
 )
     where T : struct, IEquatable<T>
 {
-    private readonly Dictionary<DraftNode, (Place At, HashSet<DraftNode> Listed, List<Said<T>> Unknown)> lists = [];
+    private readonly Dictionary<DraftNode, (Place At, HashSet<DraftNode> Listed, List<Located<T>> Unknown)> lists = [];
 
     /// <summary>Takes one node's list; null: it has none.</summary>
     /// <param name="node">Whose it is.</param>
     /// <param name="list">As it stands.</param>
     /// <param name="listed">Whose addresses are in it.</param>
     /// <param name="unknown">Its other entries.</param>
-    public void Add(DraftNode node, DraftList<T>? list, IEnumerable<DraftNode> listed, IEnumerable<Said<T>> unknown)
+    public void Add(DraftNode node, DraftList<T>? list, IEnumerable<DraftNode> listed, IEnumerable<Located<T>> unknown)
     {
         if (list is null ? node.Peers!.HasBadCommand : list.HasBadItems)
         {
@@ -61,9 +61,9 @@ internal sealed class PeerLayer<T>(
         nodes.Where(peer => peer != node && ownOf(peer) is not null && !Lists(node, peer) && Lists(peer, node));
 
     // An entry that nobody has, in a list that lacks somebody, was probably meant for him: one mistake, one problem.
-    private Dictionary<(DraftNode Node, Said<T> Entry), DraftNode?> GuessUnknown()
+    private Dictionary<(DraftNode Node, Located<T> Entry), DraftNode?> GuessUnknown()
     {
-        var meant = new Dictionary<(DraftNode, Said<T>), DraftNode?>();
+        var meant = new Dictionary<(DraftNode, Located<T>), DraftNode?>();
         foreach (var node in nodes.Where(lists.ContainsKey))
         {
             var missing = MissingIn(node).ToList();
@@ -87,7 +87,7 @@ internal sealed class PeerLayer<T>(
         return meant;
     }
 
-    private void TellUnknown(Dictionary<(DraftNode Node, Said<T> Entry), DraftNode?> meant, ProblemList problems)
+    private void TellUnknown(Dictionary<(DraftNode Node, Located<T> Entry), DraftNode?> meant, ProblemList problems)
     {
         foreach (var same in meant.GroupBy(one => one.Key.Entry.Value))
         {
@@ -107,7 +107,7 @@ internal sealed class PeerLayer<T>(
         }
     }
 
-    private void TellOneWay(Dictionary<(DraftNode Node, Said<T> Entry), DraftNode?> meant, ProblemList problems)
+    private void TellOneWay(Dictionary<(DraftNode Node, Located<T> Entry), DraftNode?> meant, ProblemList problems)
     {
         foreach (var node in nodes.Where(node => ownOf(node) is not null))
         {
@@ -131,7 +131,7 @@ internal sealed class PeerLayer<T>(
         }
     }
 
-    private void TellGaps(Dictionary<(DraftNode Node, Said<T> Entry), DraftNode?> meant, ProblemList problems)
+    private void TellGaps(Dictionary<(DraftNode Node, Located<T> Entry), DraftNode?> meant, ProblemList problems)
     {
         var gaps = Gaps()
             .Where(gap => ownOf(gap.Item1) is not null && ownOf(gap.Item2) is not null)
@@ -154,7 +154,7 @@ internal sealed class PeerLayer<T>(
                 : "add them on both sides (a topology cannot record UVB gaps, so export lists every node)"
         );
 
-        static bool Is(KeyValuePair<(DraftNode Node, Said<T>), DraftNode?> one, DraftNode node, DraftNode peer) =>
+        static bool Is(KeyValuePair<(DraftNode Node, Located<T>), DraftNode?> one, DraftNode node, DraftNode peer) =>
             one.Key.Node == node && one.Value == peer;
     }
 

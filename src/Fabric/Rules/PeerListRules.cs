@@ -1,60 +1,60 @@
 using ClusterRas.Fabric.Drafts;
-using static ClusterRas.Fabric.Rules.RuleBook;
+using static ClusterRas.Fabric.Rules.TopologyRules;
 
 namespace ClusterRas.Fabric.Rules;
 
 /// <summary>What nodes' own lists of peers must keep to: their form by themselves, then against each other.</summary>
 internal static class PeerListRules
 {
-    public static void Check(MapDraft draft, ProblemList problems)
+    public static void Check(TopologyDraft draft, ProblemList problems)
     {
-        var told = draft.Nodes.Where(node => node.Peers is not null).ToList();
-        foreach (var node in told)
+        var declared = draft.Nodes.Where(node => node.Peers is not null).ToList();
+        foreach (var node in declared)
         {
             CheckAlone(node, problems);
         }
 
         // With one node's lists alone there is nothing to hold them against.
-        if (told.Count < 2)
+        if (declared.Count < 2)
         {
             return;
         }
 
-        var owners = new EidOwners(told);
-        DieOrderRule.Check(told, owners, problems);
-        foreach (var layer in EidLayers(told, owners))
+        var owners = new EidOwners(declared);
+        DieOrderRule.Check(declared, owners, problems);
+        foreach (var layer in EidLayers(declared, owners))
         {
             layer.Check(problems);
         }
 
-        CnaListRule.Check(told, problems);
+        CnaListRule.Check(declared, problems);
     }
 
     /// <summary>Pairs of which neither lists the other, per DIE; meant for drafts without errors.</summary>
-    public static IEnumerable<(Die Die, DraftNode, DraftNode)> GapsOf(MapDraft draft)
+    public static IEnumerable<(Die Die, DraftNode, DraftNode)> GapsOf(TopologyDraft draft)
     {
-        var told = draft.Nodes.Where(node => node.Peers is not null).ToList();
-        return told.Count < 2
+        var declared = draft.Nodes.Where(node => node.Peers is not null).ToList();
+        return declared.Count < 2
             ? []
-            : EidLayers(told, new EidOwners(told))
+            : EidLayers(declared, new EidOwners(declared))
                 .Index()
                 .SelectMany(layer => layer.Item.Gaps().Select(gap => (new Die(layer.Index), gap.Item1, gap.Item2)));
     }
 
-    private static IEnumerable<PeerLayer<Eid>> EidLayers(List<DraftNode> told, EidOwners owners)
+    private static IEnumerable<PeerLayer<Eid>> EidLayers(List<DraftNode> declared, EidOwners owners)
     {
         // Without any list there is no URMA at all, which is no gap.
-        var dieCount = told.Max(node => node.Peers!.Eids?.Count ?? 0);
+        var dieCount = declared.Max(node => node.Peers!.Eids?.Count ?? 0);
         for (var die = 0; die < Math.Min(dieCount, Limits.DieCountMax); die++)
         {
             var at = die;
             var layer = new PeerLayer<Eid>(
                 Invariant($"die{die}"),
-                told,
+                declared,
                 node => at < node.Dies.Count ? node.Dies[at].Eid?.Value : null,
                 keepsGaps: true
             );
-            foreach (var node in told)
+            foreach (var node in declared)
             {
                 var list = node.Peers!.Eids is { } lists && at < lists.Count ? lists[at] : null;
                 layer.Add(

@@ -5,7 +5,7 @@ namespace ClusterRas.Fabric.Rules;
 /// <summary>No two nodes or DIEs may claim the same id, name, CNA, eid or address.</summary>
 internal static class TakenRule
 {
-    public static void Check(MapDraft draft, ProblemList problems)
+    public static void Check(TopologyDraft draft, ProblemList problems)
     {
         // Keys are of different types (int, string, Eid, ...), so one table serves all.
         var taken = new Dictionary<object, (string Owner, Place At)>();
@@ -18,7 +18,7 @@ internal static class TakenRule
             {
                 var placeholder =
                     die.IsAddressOnly && isIdFree && node.Id is { } id
-                        ? new Said<Eid>(TopologyDie.Placeholder(id.Value, index), id.At)
+                        ? new Located<Eid>(TopologyDie.Placeholder(id.Value, index), id.At)
                         : null;
                 var isFree = Claim(die.Eid ?? placeholder, die.Owner, TopologyProblemCode.EidTaken, eid =>
                     $"eid {eid}"
@@ -34,19 +34,19 @@ internal static class TakenRule
             }
         }
 
-        bool Claim<T>(Said<T>? said, string owner, TopologyProblemCode code, Func<T, string> shown)
+        bool Claim<T>(Located<T>? located, string owner, TopologyProblemCode code, Func<T, string> shown)
             where T : notnull
         {
-            if (said is null || taken.TryAdd(said.Value, (owner, said.At)))
+            if (located is null || taken.TryAdd(located.Value, (owner, located.At)))
             {
                 return true;
             }
 
-            var first = taken[said.Value];
+            var first = taken[located.Value];
             problems.Add(
-                said.At,
+                located.At,
                 code,
-                $"{owner}: {shown(said.Value)} is already taken by {first.Owner} on {first.At.SeenFrom(said.At)}",
+                $"{owner}: {shown(located.Value)} is already taken by {first.Owner} on {first.At.SeenFrom(located.At)}",
                 "a unique value",
                 "change one of the two"
             );

@@ -1,5 +1,5 @@
 using ClusterRas.Fabric.Drafts;
-using static ClusterRas.Fabric.Rules.RuleBook;
+using static ClusterRas.Fabric.Rules.TopologyRules;
 
 namespace ClusterRas.Fabric.Rules;
 
@@ -9,7 +9,7 @@ internal static class TimeoutRule
     private const int NeverSentBelowMs = 1000;
     public const int NeverAckedBelowMs = 2000;
 
-    public static void Check(MapDraft draft, ProblemList problems)
+    public static void Check(TopologyDraft draft, ProblemList problems)
     {
         Check("file", draft.Timeouts, problems);
         foreach (var node in draft.Nodes)
@@ -24,20 +24,20 @@ internal static class TimeoutRule
         CheckOne(owner, "kernel_reboot_ms", timeouts.KernelRebootMs, problems);
     }
 
-    private static void CheckOne(string owner, string name, Said<int>? said, ProblemList problems)
+    private static void CheckOne(string owner, string name, Located<int>? located, ProblemList problems)
     {
         const string expected = "whole seconds, 2000 to 3600000 ms";
-        if (said is null)
+        if (located is null)
         {
             return;
         }
 
-        var found = Invariant($"{owner}: {name} is {said.Value}");
-        switch (said.Value)
+        var found = Invariant($"{owner}: {name} is {located.Value}");
+        switch (located.Value)
         {
             case < 0 or > Limits.WindowMsMax:
                 problems.Add(
-                    said.At,
+                    located.At,
                     TopologyProblemCode.Timeout,
                     found,
                     "a whole number, 0 to 3600000 ms",
@@ -46,7 +46,7 @@ internal static class TimeoutRule
                 break;
             case < NeverSentBelowMs:
                 problems.Add(
-                    said.At,
+                    located.At,
                     TopologyProblemCode.WindowNeverSent,
                     $"{found}: a stock kernel never sends with a window under 1000 ms",
                     expected,
@@ -55,7 +55,7 @@ internal static class TimeoutRule
                 break;
             case < NeverAckedBelowMs:
                 problems.Add(
-                    said.At,
+                    located.At,
                     TopologyProblemCode.WindowTooShort,
                     $"{found}: a stock kernel needs at least 2000 ms to see an ack",
                     expected,
@@ -63,14 +63,14 @@ internal static class TimeoutRule
                 );
                 break;
             default:
-                if (said.Value % 1000 != 0)
+                if (located.Value % 1000 != 0)
                 {
                     problems.Add(
-                        said.At,
+                        located.At,
                         TopologyProblemCode.WindowFraction,
                         found,
                         expected,
-                        Invariant($"write {said.Value / 1000 * 1000}, the effective value")
+                        Invariant($"write {located.Value / 1000 * 1000}, the effective value")
                     );
                 }
 

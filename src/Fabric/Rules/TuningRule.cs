@@ -1,6 +1,6 @@
 using ClusterRas.Fabric.Drafts;
 using static ClusterRas.Fabric.ClusterOption;
-using static ClusterRas.Fabric.Rules.RuleBook;
+using static ClusterRas.Fabric.Rules.TopologyRules;
 
 namespace ClusterRas.Fabric.Rules;
 
@@ -10,19 +10,19 @@ internal static class TuningRule
     /// <summary>A stock kernel elsewhere looks for its ack once a second: an answer leaves so long before the window ends.</summary>
     public const int MarginMs = 1500;
 
-    public static void Check(MapDraft draft, ProblemList problems)
+    public static void Check(TopologyDraft draft, ProblemList problems)
     {
         var isInRange = true;
-        foreach (var (option, said) in draft.Tuning)
+        foreach (var (option, located) in draft.Tuning)
         {
-            if (said.Value < option.Min || said.Value > option.Max)
+            if (located.Value < option.Min || located.Value > option.Max)
             {
                 isInRange = false;
                 problems.Add(
-                    said.At,
+                    located.At,
                     TopologyProblemCode.TuningRange,
                     Invariant(
-                        $"{option.Name} is {said.Value}: {(said.Value < option.Min ? option.Below : option.Above)}"
+                        $"{option.Name} is {located.Value}: {(located.Value < option.Min ? option.Below : option.Above)}"
                     ),
                     option.Expected,
                     Invariant($"remove it to use the default, {option.Default}")
@@ -34,14 +34,14 @@ internal static class TuningRule
         if (isInRange)
         {
             var tuning = new Tuning(draft.Tuning.Select(one => KeyValuePair.Create(one.Key, one.Value.Value)));
-            CheckRhythms(draft, tuning, problems);
+            CheckTimings(draft, tuning, problems);
             CheckWindows(draft, tuning, problems);
         }
     }
 
-    private static void CheckRhythms(MapDraft draft, Tuning tuning, ProblemList problems)
+    private static void CheckTimings(TopologyDraft draft, Tuning tuning, ProblemList problems)
     {
-        const int seats = 5;
+        const int voterCount = 5;
         var allHold = true;
         Want(
             TopologyProblemCode.TuningElection,
@@ -60,7 +60,7 @@ internal static class TuningRule
         Want(
             TopologyProblemCode.TuningElection,
             SeatDelayMs,
-            tuning[SeatDelayMs] * (long)seats <= tuning[ElectionMinMs],
+            tuning[SeatDelayMs] * (long)voterCount <= tuning[ElectionMinMs],
             Invariant($"a fifth of {ElectionMinMs} ({tuning[ElectionMinMs]}) at most"),
             ElectionMinMs
         );
@@ -152,7 +152,7 @@ internal static class TuningRule
     }
 
     // Windows too short for a stock kernel have a rule of their own.
-    private static void CheckWindows(MapDraft draft, Tuning tuning, ProblemList problems)
+    private static void CheckWindows(TopologyDraft draft, Tuning tuning, ProblemList problems)
     {
         var (what, takesMs, sum, options) = LongestWait(tuning);
         var least = MarginMs + takesMs;
@@ -187,12 +187,12 @@ internal static class TuningRule
             }
             where window.Item2 is { Value: >= TimeoutRule.NeverAckedBelowMs } && window.Item2.Value < least
             select (one.Owner, window.Item1, window.Item2);
-        foreach (var (owner, name, said) in windows)
+        foreach (var (owner, name, located) in windows)
         {
             problems.Add(
-                said.At,
+                located.At,
                 TopologyProblemCode.TuningWindow,
-                Invariant($"{owner}: {name} is {said.Value}: {what} takes longer"),
+                Invariant($"{owner}: {name} is {located.Value}: {what} takes longer"),
                 Invariant($"{least} ms or more: a margin of {MarginMs}, {sum}"),
                 Invariant($"write {Math.Max(BlockingTimeouts.MsDefault, (least + 999) / 1000 * 1000)}")
             );

@@ -56,7 +56,7 @@ public abstract record LocalOptions
     public virtual bool HasHostSources => !Sources.IsEmpty;
 
     /// <summary>The kinds that host sources report: those of <c>--events</c> if it is given, otherwise all.</summary>
-    public ImmutableHashSet<EventKind> HostEvents { get; init; } = [.. EventWords.All.Select(known => known.Kind)];
+    public ImmutableHashSet<EventKind> HostEvents { get; init; } = [.. EventKindNames.All.Select(known => known.Kind)];
 
     /// <summary>When the kernel module waits for the ack of a panic.</summary>
     public Local.Sources.KernelModule.PanicWait PanicWait { get; init; }
@@ -110,5 +110,5 @@ public abstract record LocalOptions
     public virtual IEnumerable<string> NeedingRestart(LocalOptions read) => Settings!.NeedingRestart(read.Settings!);
 
     public static ImmutableHashSet<EventKind> KindsOf(ImmutableArray<string> names) =>
-        [.. EventWords.All.Where(known => names.Contains(known.Word)).Select(known => known.Kind)];
+        [.. EventKindNames.All.Where(known => names.Contains(known.Word)).Select(known => known.Kind)];
 }

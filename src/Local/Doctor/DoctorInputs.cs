@@ -24,7 +24,7 @@ public static class DoctorInputs
 
     public static Finding ArmingOfAgent(ArmingResult arming)
     {
-        var view = PanicReportingPicture.OfAgents(new(arming.State, CapturePaths.None));
+        var view = PanicReportingViewBuilder.OfAgents(new(arming.State, CapturePaths.None));
         return ArmingOf(
             arming,
             arming.Detail.Length > 0 ? view with { Reason = $"{view.Reason} ({arming.Detail})" } : view

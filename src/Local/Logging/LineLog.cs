@@ -34,7 +34,7 @@ public sealed class LineLog : ILoggerProvider
     private List<string> lines = [];
     private List<string> batch = [];
     private long dropped;
-    private long heldToldAt;
+    private long heldReportedAt;
     private bool isEnding;
 
     internal LineLog(TextWriter output, bool verbose)
@@ -187,10 +187,10 @@ public sealed class LineLog : ILoggerProvider
         lock (gate)
         {
             var now = Stopwatch.GetTimestamp();
-            if (isEnding || Stopwatch.GetElapsedTime(heldToldAt, now) >= TellHeldEvery)
+            if (isEnding || Stopwatch.GetElapsedTime(heldReportedAt, now) >= TellHeldEvery)
             {
                 held = rates.TakeHeld();
-                heldToldAt = now;
+                heldReportedAt = now;
             }
 
             (lines, batch) = (batch, lines);

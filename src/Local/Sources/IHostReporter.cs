@@ -6,7 +6,7 @@ namespace ClusterRas.Local.Sources;
 /// <param name="RaisedAtNs">When it happened, on the monotonic clock.</param>
 /// <param name="WindowMs">How long the host waits for the ack; null: it does not wait.</param>
 public sealed record HostReport(
-    ReportDoor Origin,
+    ReportOrigin Origin,
     EventKind Kind,
     UInt128 Nonce,
     string Text,

@@ -19,20 +19,20 @@ public sealed class ShutdownWait
     }
 
     /// <summary>Takes the core's facts. A host that refused connections stays known as stopped when it then powers off.</summary>
-    public void Note(Fact fact)
+    public void Note(DiagnosticEvent diagnostic)
     {
-        switch (fact)
+        switch (diagnostic)
         {
-            case Fact.HealthChanged { Health: NodeHealth.AgentDown } change:
+            case DiagnosticEvent.HealthChanged { Health: NodeHealth.AgentDown } change:
                 ImmutableInterlocked.Update(ref stopped, nodes => nodes.Add(change.Node));
                 break;
-            case Fact.HealthChanged { Health: NodeHealth.Up or NodeHealth.Degraded } change:
+            case DiagnosticEvent.HealthChanged { Health: NodeHealth.Up or NodeHealth.Degraded } change:
                 ImmutableInterlocked.Update(ref stopped, nodes => nodes.Remove(change.Node));
                 break;
-            case Fact.LinkUp up:
+            case DiagnosticEvent.LinkUp up:
                 ImmutableInterlocked.Update(ref connected, links => links.Add(up.Link));
                 break;
-            case Fact.LinkDown down:
+            case DiagnosticEvent.LinkDown down:
                 ImmutableInterlocked.Update(ref connected, links => links.Remove(down.Link));
                 break;
             default:
@@ -47,7 +47,7 @@ public sealed class ShutdownWait
     /// <param name="isStopping">rasd is stopping, so it does not count, and neither does a peer that it has no link to.</param>
     public bool CanAckKernel(NodeStatus status, bool isStopping)
     {
-        var nodes = status.Map.Topology.Nodes.Select(node => node.Id).ToList();
+        var nodes = status.TopologyStatus.Topology.Nodes.Select(node => node.Id).ToList();
         var gone = Gone(status);
         if (isStopping)
         {
@@ -67,9 +67,9 @@ public sealed class ShutdownWait
     private HashSet<NodeId> Gone(NodeStatus status)
     {
         var unheard = status
-            .Map.Topology.Nodes.Zip(status.Health)
+            .TopologyStatus.Topology.Nodes.Zip(status.Health)
             .Where(pair => pair.Second is not (NodeHealth.Up or NodeHealth.Degraded))
-            .Select(pair => (Node: pair.First.Id, Outage: status.Book.OpenFatal(pair.First.Id)?.Kind))
+            .Select(pair => (Node: pair.First.Id, Outage: status.State.OpenFatal(pair.First.Id)?.Kind))
             .ToList();
         return unheard.Exists(peer =>
             stopped.Contains(peer.Node) || peer.Outage is EventKind.KernelReboot or EventKind.PowerOff

@@ -93,7 +93,7 @@ public sealed class ExecutableHandler(
         yield return ("CLUSTERRAS_SIGNATURE", InertText.OneLine(call.Signature));
         yield return ("CLUSTERRAS_DUMPING", call.IsDumping ? "1" : "0");
         yield return ("CLUSTERRAS_TERM", call.Term.ToString());
-        yield return ("CLUSTERRAS_DRILL", call.Words is { IsDrill: true } ? "1" : "0");
+        yield return ("CLUSTERRAS_DRILL", call.Report is { IsDrill: true } ? "1" : "0");
         if (call.Condition is { } condition)
         {
             yield return ("CLUSTERRAS_CONDITION", condition.Type);

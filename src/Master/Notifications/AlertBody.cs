@@ -30,10 +30,11 @@ internal static class AlertBody
         foreach (var one in notifications)
         {
             var end =
-                one.Moment == NoticeMoment.Closed
+                one.Moment == NotificationMoment.Closed
                     ? now - ClockSkewMax
                     : now + (one.Ended == CloseReason.Noted ? one.FiresFor : Expiry);
-            var first = one.Moment == NoticeMoment.Overdue ? one with { Moment = NoticeMoment.Opened } : one;
+            var first =
+                one.Moment == NotificationMoment.Overdue ? one with { Moment = NotificationMoment.Opened } : one;
             if (one.Labels.HasKind)
             {
                 WriteAlert(json, first, hasKind: true, end);
@@ -46,7 +47,7 @@ internal static class AlertBody
 
             if (one.Labels.HasOverdue)
             {
-                var moment = one.Moment == NoticeMoment.Closed ? one.Moment : NoticeMoment.Overdue;
+                var moment = one.Moment == NotificationMoment.Closed ? one.Moment : NotificationMoment.Overdue;
                 WriteAlert(
                     json,
                     one with
@@ -112,7 +113,7 @@ internal static class AlertBody
         json.WriteString("summary", one.Summary);
         json.WriteString("kind", kind);
         json.WriteString("severity", severity);
-        json.WriteString("words", one.Words);
+        json.WriteString("words", one.VictimMessage);
         json.WriteString("witnesses", string.Join(", ", one.Witnesses));
         json.WriteString("attempt", one.Attempt.ToString(CultureInfo.InvariantCulture));
         json.WriteString("description", string.Join('\n', MessageLines.Of(one with { Attempt = 1 })));

@@ -25,36 +25,44 @@ internal sealed record AlertLabels(bool HasLegacy, bool HasKind, IReadOnlyList<E
 
     /// <param name="starting">A delivery that is about to start, and is not in the ledger yet.</param>
     /// <param name="detail">The detail of its start entry.</param>
-    public static AlertLabels Of(Incident incident, string channel, NoticeMoment? starting = null, string detail = "")
+    public static AlertLabels Of(
+        Incident incident,
+        string channel,
+        NotificationMoment? starting = null,
+        string detail = ""
+    )
     {
-        var sent = SentKinds(incident, channel, NoticeMoment.Opened);
+        var sent = SentKinds(incident, channel, NotificationMoment.Opened);
         var first = sent.Min();
-        var kinds = sent.OfType<EventKind>().Concat(incident.Reports.Select(report => report.Words.Kind));
+        var kinds = sent.OfType<EventKind>().Concat(incident.Reports.Select(report => report.Report.Kind));
         return new AlertLabels(
             sent.Contains(null),
-            starting == NoticeMoment.Opened || first is not null,
+            starting == NotificationMoment.Opened || first is not null,
             [.. kinds.Where(kind => kind >= first && kind < incident.Kind).Distinct()]
         )
         {
             HasOverdue =
-                starting == NoticeMoment.Overdue || SentKinds(incident, channel, NoticeMoment.Overdue).Count > 0,
-            OfOpened = IdentityOf(NoticeMoment.Opened),
-            OfOverdue = IdentityOf(NoticeMoment.Overdue),
+                starting == NotificationMoment.Overdue
+                || SentKinds(incident, channel, NotificationMoment.Overdue).Count > 0,
+            OfOpened = IdentityOf(NotificationMoment.Opened),
+            OfOverdue = IdentityOf(NotificationMoment.Overdue),
         };
 
-        List<(string, string)> IdentityOf(NoticeMoment moment) =>
+        List<(string, string)> IdentityOf(NotificationMoment moment) =>
             AlertIdentity.Parse(
                 AlertIdentity.FirstDetail(incident, channel, moment) ?? (starting == moment ? detail : "")
             );
     }
 
     /// <summary>The kind label of each started delivery; null where it had none.</summary>
-    public static List<EventKind?> SentKinds(Incident incident, string channel, NoticeMoment moment) =>
+    public static List<EventKind?> SentKinds(Incident incident, string channel, NotificationMoment moment) =>
         [
             .. incident
-                .Notices.Where(notice => notice.Channel == channel && notice.Moment == moment && !notice.IsFinal)
-                .Select(notice =>
-                    notice.Detail.Split('=', ';') is ["kind", var name, ..]
+                .Notifications.Where(notification =>
+                    notification.Channel == channel && notification.Moment == moment && !notification.IsFinal
+                )
+                .Select(notification =>
+                    notification.Detail.Split('=', ';') is ["kind", var name, ..]
                     && Enum.TryParse<EventKind>(name, out var kind)
                         ? kind
                         : (EventKind?)null

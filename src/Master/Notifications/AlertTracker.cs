@@ -21,7 +21,7 @@ internal sealed class AlertTracker(
 
     private readonly Dictionary<IncidentId, Alert> alerts = [];
     private readonly AlertStorms storms = new(time);
-    private IncidentBook seen = IncidentBook.Empty;
+    private ClusterState seen = ClusterState.Empty;
     private bool hasEvicted;
     private bool hasNewEvidence;
     private List<(Alert Alert, Notification Update)> inFlight = [];
@@ -34,7 +34,7 @@ internal sealed class AlertTracker(
     public void Reset()
     {
         alerts.Clear();
-        seen = IncidentBook.Empty;
+        seen = ClusterState.Empty;
         postedAt = null;
     }
 
@@ -42,14 +42,14 @@ internal sealed class AlertTracker(
     public void Update(NodeStatus status)
     {
         CollectOutcome();
-        var changed = status.Book.ChangedSince(seen).ToList();
+        var changed = status.State.ChangedSince(seen).ToList();
         var added = changed.Count(incident => !seen.Incidents.ContainsKey(incident.Id));
-        hasEvicted |= status.Book.Incidents.Count < seen.Incidents.Count + added;
-        seen = status.Book;
+        hasEvicted |= status.State.Incidents.Count < seen.Incidents.Count + added;
+        seen = status.State;
         foreach (var incident in changed)
         {
-            var overdue = Outcome(incident, NoticeMoment.Overdue);
-            if ((Outcome(incident, NoticeMoment.Opened) ?? overdue) is not { } opened)
+            var overdue = Outcome(incident, NotificationMoment.Overdue);
+            if ((Outcome(incident, NotificationMoment.Opened) ?? overdue) is not { } opened)
             {
                 continue;
             }
@@ -59,19 +59,20 @@ internal sealed class AlertTracker(
                 alerts[incident.Id] = alert = new Alert
                 {
                     Incident = incident,
-                    Kind = AlertLabels.SentKinds(incident, channel.Name, NoticeMoment.Opened).Max() ?? incident.Kind,
+                    Kind = AlertLabels.SentKinds(incident, channel.Name, NotificationMoment.Opened).Max()
+                        ?? incident.Kind,
                     Since = time.GetTimestamp(),
-                    IsDelivered = opened.Stage == NoticeStage.Sent,
+                    IsDelivered = opened.Stage == NotificationStage.Sent,
                     IsRecent = incident.IsOngoing || opened.Process == process,
                 };
                 hasNewEvidence |= incident.Attachments.Count > 0;
             }
 
-            if (overdue is not null && Outcome(alert.Incident, NoticeMoment.Overdue) is null)
+            if (overdue is not null && Outcome(alert.Incident, NotificationMoment.Overdue) is null)
             {
                 (alert.Since, alert.IsDelivered) = (
                     time.GetTimestamp(),
-                    alert.IsDelivered && overdue.Stage == NoticeStage.Sent
+                    alert.IsDelivered && overdue.Stage == NotificationStage.Sent
                 );
             }
 
@@ -95,7 +96,7 @@ internal sealed class AlertTracker(
 
         foreach (var (id, alert) in alerts)
         {
-            alert.IsEvicted = !status.Book.Incidents.ContainsKey(id);
+            alert.IsEvicted = !status.State.Incidents.ContainsKey(id);
             if (alert.IsEvicted && Due(alert) is null)
             {
                 alerts.Remove(id);
@@ -122,8 +123,8 @@ internal sealed class AlertTracker(
     )
     {
         var isNewAlert =
-            notification.Moment is NoticeMoment.Opened or NoticeMoment.Overdue
-            && incident.FindNotice(channel.Name, notification.Moment) is null;
+            notification.Moment is NotificationMoment.Opened or NotificationMoment.Overdue
+            && incident.FindNotification(channel.Name, notification.Moment) is null;
         if (isNewAlert)
         {
             var labels = AlertIdentity.LabelsOf(status.Nodes, incident.Victim);
@@ -182,9 +183,10 @@ internal sealed class AlertTracker(
         return timing.Resend;
     }
 
-    private NoticeRecord? Outcome(Incident incident, NoticeMoment moment) =>
-        incident.FindNotice(channel.Name, moment) is { Stage: NoticeStage.Sent or NoticeStage.Failed } notice
-            ? notice
+    private NotificationRecord? Outcome(Incident incident, NotificationMoment moment) =>
+        incident.FindNotification(channel.Name, moment)
+            is { Stage: NotificationStage.Sent or NotificationStage.Failed } notification
+            ? notification
             : null;
 
     private void CollectOutcome()
@@ -196,7 +198,7 @@ internal sealed class AlertTracker(
 
         foreach (var (alert, update) in inFlight.Take(Posting.IsCompletedSuccessfully ? Posting.Result : 0))
         {
-            alert.IsResolved = update.Moment == NoticeMoment.Closed;
+            alert.IsResolved = update.Moment == NotificationMoment.Closed;
             if (!alert.IsDelivered && update.Kind == alert.Kind)
             {
                 (alert.IsDelivered, alert.Since) = (true, time.GetTimestamp());
@@ -209,7 +211,7 @@ internal sealed class AlertTracker(
     private TimeSpan HoldLeft(Alert alert) => timing.MinFiring - time.GetElapsedTime(alert.Since);
 
     /// <summary>Opened: post it as firing. Closed: post it as resolved. Null: leave it.</summary>
-    private NoticeMoment? Due(Alert alert)
+    private NotificationMoment? Due(Alert alert)
     {
         var incident = alert.Incident;
         if (alert.IsResolved)
@@ -217,27 +219,28 @@ internal sealed class AlertTracker(
             return null;
         }
 
-        if (incident.FindNotice(channel.Name, NoticeMoment.Closed) is { } closed)
+        if (incident.FindNotification(channel.Name, NotificationMoment.Closed) is { } closed)
         {
-            return closed.Stage == NoticeStage.Failed ? NoticeMoment.Closed : null;
+            return closed.Stage == NotificationStage.Failed ? NotificationMoment.Closed : null;
         }
 
         if ((incident.IsOngoing && !alert.IsEvicted) || (alert.IsRecent && HoldLeft(alert) > TimeSpan.Zero))
         {
-            return NoticeMoment.Opened;
+            return NotificationMoment.Opened;
         }
 
         return alert.IsEvicted && channel.TellsEnd && (!incident.Kind.IsOnlyNoted() || incident.Condition is not null)
-            ? NoticeMoment.Closed
+            ? NotificationMoment.Closed
             : null;
     }
 
-    private Notification UpdateFor(NotificationText text, Alert alert, NoticeMoment moment)
+    private Notification UpdateFor(NotificationText text, Alert alert, NotificationMoment moment)
     {
         var labels = AlertLabels.Of(alert.Incident, channel.Name);
         return text.Of(alert.Incident, channel, moment) with
         {
-            Labels = alert.IsDelivered && moment == NoticeMoment.Opened ? labels with { Superseded = [] } : labels,
+            Labels =
+                alert.IsDelivered && moment == NotificationMoment.Opened ? labels with { Superseded = [] } : labels,
             FiresFor = alert.IsDelivered ? HoldLeft(alert) : timing.MinFiring,
         };
     }

@@ -16,18 +16,20 @@ public static class AuditPositions
     private const int TakenOverMax = 8;
 
     /// <summary>The last entry that a channel has been sent or is not owed; null: it takes no audit entries now.</summary>
-    public static LogIndex? OfSending(NoticeRules rules, string channel) =>
+    public static LogIndex? OfSending(NotificationRules rules, string channel) =>
         Find(rules.TopicsOf(channel) ?? [], ChannelTopics.Audit);
 
     /// <summary>The position of a channel that stopped while entries were waiting for it; null: none were, or another channel gets them.</summary>
-    public static LogIndex? Abandoned(IncidentBook book, string channel)
+    public static LogIndex? Abandoned(ClusterState state, string channel)
     {
-        var rules = book.NoticeRules;
+        var rules = state.NotificationRules;
         return
             Find(rules.TopicsOf(channel) ?? [], Paused) is { } position
             && !IsTakenOver(rules, channel)
             && rules.TopicsEntryOf(channel) is { } stopped
-            && book.Audit.Acts.Exists(act => act.Index.Value > position.Value && act.Index.Value < stopped.Index.Value)
+            && state.Audit.Entries.Exists(entry =>
+                entry.Index.Value > position.Value && entry.Index.Value < stopped.Index.Value
+            )
             ? position
             : null;
     }
@@ -39,12 +41,12 @@ public static class AuditPositions
     internal static IEnumerable<ChannelTopic> Sending(
         string channel,
         EquatableArray<ChannelTopic> before,
-        IncidentBook book,
+        ClusterState state,
         IEnumerable<string> senders,
         LogIndex now
     )
     {
-        var (rules, own) = (book.NoticeRules, PositionIn(before));
+        var (rules, own) = (state.NotificationRules, PositionIn(before));
         var isRunning = Find(before, ChannelTopics.Audit) is not null;
         var taken = (
             from other in isRunning ? [] : rules.Channels.Keys.Except(senders)
@@ -53,7 +55,7 @@ public static class AuditPositions
             select new ChannelTopic(BookmarkFor(rules, other), position.Value)
         ).ToList();
         var start = own
-            ?? new(taken.Select(static one => one.Since.Value).Append(StartOfNew(channel, book, now)).Min());
+            ?? new(taken.Select(static one => one.Since.Value).Append(StartOfNew(channel, state, now)).Min());
         return taken
             .UnionBy(TakenOverIn(before), static one => one.Name)
             .Take(TakenOverMax)
@@ -64,29 +66,29 @@ public static class AuditPositions
     internal static IEnumerable<ChannelTopic> NotSending(EquatableArray<ChannelTopic> before) =>
         PositionIn(before) is { } position ? TakenOverIn(before).Prepend(new(Paused, position)) : [];
 
-    private static long StartOfNew(string channel, IncidentBook book, LogIndex now)
+    private static long StartOfNew(string channel, ClusterState state, LogIndex now)
     {
         // Another server may have declared it long before a master had it.
-        var rules = book.NoticeRules;
+        var rules = state.NotificationRules;
         var declared = rules.TopicsOf(channel) is null ? rules.Channels.GetValueOrDefault(channel, now) : now;
 
         // Its position may be in the lost history, and then it must hear of that loss.
-        var loss = book.Audit.Acts.FindLast(static act => AuditNotice.LossIn(act) is not null);
+        var loss = state.Audit.Entries.FindLast(static entry => AuditEvent.LossIn(entry) is not null);
         return Math.Min(Math.Min(now.Value, declared.Value), loss?.Previous.Value ?? long.MaxValue);
     }
 
-    private static bool IsTakenOver(NoticeRules rules, string channel) =>
+    private static bool IsTakenOver(NotificationRules rules, string channel) =>
         rules.Channels.Keys.Any(other =>
             Find(rules.TopicsOf(other) ?? [], BookmarkFor(rules, channel)) is { } taken && taken == Of(rules, channel)
         );
 
-    private static string BookmarkFor(NoticeRules rules, string channel) =>
+    private static string BookmarkFor(NotificationRules rules, string channel) =>
         FormattableString.Invariant($"{TakenOver}{rules.Channels[channel].Value}");
 
     private static IEnumerable<ChannelTopic> TakenOverIn(EquatableArray<ChannelTopic> topics) =>
         topics.Where(static topic => topic.Name.StartsWith(TakenOver, StringComparison.Ordinal));
 
-    private static LogIndex? Of(NoticeRules rules, string channel) => PositionIn(rules.TopicsOf(channel) ?? []);
+    private static LogIndex? Of(NotificationRules rules, string channel) => PositionIn(rules.TopicsOf(channel) ?? []);
 
     private static LogIndex? PositionIn(EquatableArray<ChannelTopic> topics) =>
         Find(topics, ChannelTopics.Audit) ?? Find(topics, Paused);

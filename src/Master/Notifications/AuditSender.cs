@@ -5,7 +5,12 @@ namespace ClusterRas.Master.Notifications;
 /// <summary>On the master: sends the audit log to the channels that take it, in order and at least once. Not thread-safe.</summary>
 /// <remarks>How far each channel has come is in its <see cref="ChannelCoverage"/>, which the ledger keeps for the next master.</remarks>
 /// <param name="ended">Called when a batch is over.</param>
-internal sealed class AuditSender(NotificationDoors doors, TimeProvider time, Func<bool> isMaster, Action ended)
+internal sealed class AuditSender(
+    NotificationDependencies dependencies,
+    TimeProvider time,
+    Func<bool> isMaster,
+    Action ended
+)
 {
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(5);
 
@@ -30,14 +35,14 @@ internal sealed class AuditSender(NotificationDoors doors, TimeProvider time, Fu
             coverage.GetValueOrDefault(name)?.NoteAuditSent(batch.IsCompletedSuccessfully ? batch.Result : default);
         }
 
-        var newest = status.Book.Audit.Acts is [.., var last] ? last.Index : default;
-        foreach (var channel in channels.Where(one => !batches.ContainsKey(one.Name) && HasPosition(status.Book, one)))
+        var newest = status.State.Audit.Entries is [.., var last] ? last.Index : default;
+        foreach (var channel in channels.Where(one => !batches.ContainsKey(one.Name) && HasPosition(status.State, one)))
         {
             if (coverage[channel.Name].AuditSent is { } sent && sent.Value < newest.Value)
             {
                 var delivery = retries[channel.Name];
                 var batch = Task.Run(() => SendAsync(status, channel, delivery, sent, stop), CancellationToken.None);
-                doors.Observe(batches[channel.Name] = batch);
+                dependencies.Observe(batches[channel.Name] = batch);
                 _ = batch.ContinueWith(
                     _ => ended(),
                     CancellationToken.None,
@@ -49,18 +54,18 @@ internal sealed class AuditSender(NotificationDoors doors, TimeProvider time, Fu
     }
 
     /// <summary>Sending waits for this, so that the next master continues what this one began.</summary>
-    private static bool HasPosition(IncidentBook book, NotificationChannel channel) =>
-        AuditPositions.OfSending(book.NoticeRules, channel.Name) is not null;
+    private static bool HasPosition(ClusterState state, NotificationChannel channel) =>
+        AuditPositions.OfSending(state.NotificationRules, channel.Name) is not null;
 
-    private static Notification MessageOf(NodeStatus status, NotificationChannel channel, AuditNotice entry)
+    private static Notification MessageOf(NodeStatus status, NotificationChannel channel, AuditEvent entry)
     {
         var master = status.Nodes.NameOf(status.Node);
         var message = new Notification
         {
             Audit = entry,
             Channel = channel.Name,
-            Moment = NoticeMoment.Opened,
-            Cluster = status.Map.Topology.Cluster,
+            Moment = NotificationMoment.Opened,
+            Cluster = status.TopologyStatus.Topology.Cluster,
             ClusterId = status.Cluster,
             Incident = default,
             Node = "",
@@ -83,18 +88,18 @@ internal sealed class AuditSender(NotificationDoors doors, TimeProvider time, Fu
         var sent = after;
         try
         {
-            foreach (var entry in await doors.ReadAuditAsync(after, stop))
+            foreach (var entry in await dependencies.ReadAuditAsync(after, stop))
             {
                 var message = MessageOf(status, channel, entry with { At = entry.At ?? time.GetUtcNow() });
                 var outcome = isMaster()
-                    ? await delivery.DeliverAsync(message, static () => true, isMaster, doors.Failed, stop)
+                    ? await delivery.DeliverAsync(message, static () => true, isMaster, dependencies.Failed, stop)
                     : null;
                 if (outcome is not { IsTaken: true })
                 {
                     // Also after give_up_ms: an audit log with a hole is worse than a late one.
                     if (outcome is not null)
                     {
-                        doors.Failed(new(message, message.Attempt, PauseAfterFailure, outcome.Detail));
+                        dependencies.Failed(new(message, message.Attempt, PauseAfterFailure, outcome.Detail));
                     }
 
                     break;

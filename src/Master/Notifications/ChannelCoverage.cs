@@ -12,13 +12,13 @@ public sealed class ChannelCoverage
     /// <param name="all">This master's channels; null: it has only this one.</param>
     public ChannelCoverage(
         NotificationChannel channel,
-        IncidentBook book,
+        ClusterState state,
         LogIndex now,
         ChannelCoverage? replaced = null,
         IEnumerable<NotificationChannel>? all = null
     )
     {
-        var before = replaced?.Topics ?? book.NoticeRules.TopicsOf(channel.Name) ?? Infer(channel.Name, book);
+        var before = replaced?.Topics ?? state.NotificationRules.TopicsOf(channel.Name) ?? Infer(channel.Name, state);
         var starts = before.ToLookup(static topic => topic.Name, static topic => topic.Since);
         var senders = (all ?? [channel]).Where(static one => one.Policy.SendsAudit).Select(static one => one.Name);
         since = ChannelTopics
@@ -27,7 +27,7 @@ public sealed class ChannelCoverage
             .Select(name => new ChannelTopic(name, starts[name].FirstOrDefault(now)))
             .Concat(
                 channel.Policy.SendsAudit
-                    ? AuditPositions.Sending(channel.Name, before, book, senders, now)
+                    ? AuditPositions.Sending(channel.Name, before, state, senders, now)
                     : AuditPositions.NotSending(before)
             )
             .ToDictionary(static topic => topic.Name, static topic => topic.Since);
@@ -71,17 +71,19 @@ public sealed class ChannelCoverage
 
     /// <summary>An escalation is news, however old its incident is.</summary>
     private static LogIndex KindKnownAt(Incident incident) =>
-        incident.Reports.Find(report => report.Words.Kind == incident.Kind)?.Index ?? incident.Id.Index;
+        incident.Reports.Find(report => report.Report.Kind == incident.Kind)?.Index ?? incident.Id.Index;
 
     /// <summary>Before feature level 9 nothing is recorded. The channel had a topic at least since its first message of it.</summary>
-    private static EquatableArray<ChannelTopic> Infer(string channel, IncidentBook book)
+    private static EquatableArray<ChannelTopic> Infer(string channel, ClusterState state)
     {
         var seen =
-            from incident in book.Incidents.Values
-            from notice in incident.Notices
-            where notice.Channel == channel && notice.Moment is NoticeMoment.Opened or NoticeMoment.Closed
-            select notice.Moment == NoticeMoment.Closed
-                ? new ChannelTopic(ChannelTopics.End, notice.Index)
+            from incident in state.Incidents.Values
+            from notification in incident.Notifications
+            where
+                notification.Channel == channel
+                && notification.Moment is NotificationMoment.Opened or NotificationMoment.Closed
+            select notification.Moment == NotificationMoment.Closed
+                ? new ChannelTopic(ChannelTopics.End, notification.Index)
                 : new ChannelTopic(ChannelTopics.Of(incident), incident.Id.Index);
         return [.. seen.GroupBy(static one => one.Name, static (_, same) => same.MinBy(static one => one.Since.Value))];
     }

@@ -3,14 +3,14 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Master.Notifications;
 
 /// <summary>A notification whose next step is to be sent or recorded.</summary>
-internal sealed record DueNotification(Incident Incident, NoticeMoment Moment, NotificationStep Step)
+internal sealed record DueNotification(Incident Incident, NotificationMoment Moment, NotificationStep Step)
 {
     public bool IsPanic => Step is NotificationStep.Send && ChannelQueue.IsPanic(Incident.Kind, Moment);
 
     public bool IsCritical =>
         IsPanic
-        || Moment == NoticeMoment.Overdue
-        || (Moment == NoticeMoment.Opened && Incident.Kind == EventKind.Silent);
+        || Moment == NotificationMoment.Overdue
+        || (Moment == NotificationMoment.Opened && Incident.Kind == EventKind.Silent);
 }
 
 /// <summary>One message, or one outcome that is only recorded. Compared by reference.</summary>
@@ -46,9 +46,9 @@ internal sealed class ChannelQueue(NotificationChannel channel, TimeProvider tim
     // What only lacked a slot in the last round, most urgent first.
     private readonly Queue<DueNotification> readyPanics = new();
     private readonly Queue<DueNotification> readyOthers = new();
-    private readonly Dictionary<IncidentId, NoticeMoment> running = [];
+    private readonly Dictionary<IncidentId, NotificationMoment> running = [];
     private readonly Dictionary<GroupKey, TimeSpan> spacedUntil = [];
-    private Dictionary<(IncidentId Incident, NoticeMoment Moment, EventKind Kind), TimeSpan> dueSince = [];
+    private Dictionary<(IncidentId Incident, NotificationMoment Moment, EventKind Kind), TimeSpan> dueSince = [];
 
     /// <summary>A reload replaces it. What is running stays known, so it is not started twice.</summary>
     public NotificationChannel Channel
@@ -63,11 +63,11 @@ internal sealed class ChannelQueue(NotificationChannel channel, TimeProvider tim
     /// <summary>The incidents that were due in the last round and did not start.</summary>
     public IEnumerable<IncidentId> Waiting => dueSince.Keys.Select(static key => key.Incident);
 
-    public static bool IsPanic(EventKind kind, NoticeMoment moment) =>
-        kind == EventKind.Panic && moment is NoticeMoment.Opened or NoticeMoment.Escalated;
+    public static bool IsPanic(EventKind kind, NotificationMoment moment) =>
+        kind == EventKind.Panic && moment is NotificationMoment.Opened or NotificationMoment.Escalated;
 
     /// <summary>Null: nothing of this incident is in progress.</summary>
-    public NoticeMoment? RunningOf(IncidentId id) => running.TryGetValue(id, out var moment) ? moment : null;
+    public NotificationMoment? RunningOf(IncidentId id) => running.TryGetValue(id, out var moment) ? moment : null;
 
     /// <summary>Call for everything that is due, oldest first, before each <see cref="Take"/>.</summary>
     public void Offer(DueNotification due) => offered.Add(due);
@@ -154,7 +154,7 @@ internal sealed class ChannelQueue(NotificationChannel channel, TimeProvider tim
         SlotsOf(batch.Items[0]).Release(batch);
     }
 
-    private static (IncidentId, NoticeMoment, EventKind) KeyOf(DueNotification due) =>
+    private static (IncidentId, NotificationMoment, EventKind) KeyOf(DueNotification due) =>
         (due.Incident.Id, due.Moment, due.Incident.Kind);
 
     private static TimeSpan Later(TimeSpan one, TimeSpan other) => one > other ? one : other;
@@ -169,7 +169,7 @@ internal sealed class ChannelQueue(NotificationChannel channel, TimeProvider tim
     /// <summary>Null: it goes alone.</summary>
     private GroupKey? GroupOf(DueNotification due) =>
         channel.Policy.GroupWait is null
-        || due.Moment == NoticeMoment.Annotated
+        || due.Moment == NotificationMoment.Annotated
         || due.Step is not NotificationStep.Send send
             ? null
             : new GroupKey(
@@ -178,8 +178,8 @@ internal sealed class ChannelQueue(NotificationChannel channel, TimeProvider tim
                 Shutdowns.KindOf(due.Incident),
                 due.Incident.IsDrill,
                 due.Incident.IsFoundAtBoot,
-                due.Moment == NoticeMoment.Closed ? due.Incident.Closed : null,
-                due.Incident.FindNotice(channel.Name, NoticeMoment.Closed) is not null,
+                due.Moment == NotificationMoment.Closed ? due.Incident.Closed : null,
+                due.Incident.FindNotification(channel.Name, NotificationMoment.Closed) is not null,
                 send.Attempt > 1,
                 send.IsLowered,
                 send.IsRegression,
@@ -236,7 +236,7 @@ internal sealed class ChannelQueue(NotificationChannel channel, TimeProvider tim
 
     /// <summary>Everything that a summary says of all members. Repeats stay apart, so that a repeated group keeps its key.</summary>
     private readonly record struct GroupKey(
-        NoticeMoment Moment,
+        NotificationMoment Moment,
         EventKind Kind,
         ShutdownKind Shutdown,
         bool IsDrill,

@@ -7,7 +7,7 @@ namespace ClusterRas.Master.Notifications;
 internal sealed class CoverageRecorder(
     IReadOnlyList<NotificationChannel> channels,
     RecordedDelivery recorded,
-    NotificationDoors doors,
+    NotificationDependencies dependencies,
     Action ended
 )
 {
@@ -24,22 +24,22 @@ internal sealed class CoverageRecorder(
 
     /// <summary>Call at the start of each term as master.</summary>
     /// <param name="now">New topics begin after this entry.</param>
-    public void Reset(IncidentBook book, LogIndex now)
+    public void Reset(ClusterState state, LogIndex now)
     {
         missing.Clear();
         Coverage = channels.ToDictionary(
             static one => one.Name,
-            one => new ChannelCoverage(one, book, now, all: channels)
+            one => new ChannelCoverage(one, state, now, all: channels)
         );
     }
 
     /// <summary>Call after a reload. The topics that a channel keeps also keep their start, even if the ledger lacks them yet.</summary>
-    public void Use(IReadOnlyList<NotificationChannel> next, IncidentBook book, LogIndex now)
+    public void Use(IReadOnlyList<NotificationChannel> next, ClusterState state, LogIndex now)
     {
         channels = next;
         Coverage = next.ToDictionary(
             static one => one.Name,
-            one => new ChannelCoverage(one, book, now, Coverage.GetValueOrDefault(one.Name), next)
+            one => new ChannelCoverage(one, state, now, Coverage.GetValueOrDefault(one.Name), next)
         );
     }
 
@@ -47,14 +47,14 @@ internal sealed class CoverageRecorder(
     /// <returns>When to call again without news, since a peer's reload brings none.</returns>
     public TimeSpan Update(NodeStatus status, CancellationToken stop)
     {
-        var rules = status.Book.NoticeRules;
+        var rules = status.State.NotificationRules;
         var lacking = rules.ActiveChannels.Where(name => !Coverage.ContainsKey(name)).ToList();
         foreach (var name in lacking.Where(missing.Add))
         {
-            doors.NoChannel(name);
+            dependencies.NoChannel(name);
         }
 
-        var ofPeers = lacking.FindAll(name => doors.MayPeerHaveChannel(status, name));
+        var ofPeers = lacking.FindAll(name => dependencies.MayPeerHaveChannel(status, name));
         if (Recording.IsCompleted)
         {
             Record(rules.Channels.Keys.Union(Coverage.Keys).Except(ofPeers), rules, stop);
@@ -63,7 +63,7 @@ internal sealed class CoverageRecorder(
         return ofPeers.Count > 0 ? CheckPeersEvery : Timeout.InfiniteTimeSpan;
     }
 
-    private void Record(IEnumerable<string> names, NoticeRules rules, CancellationToken stop)
+    private void Record(IEnumerable<string> names, NotificationRules rules, CancellationToken stop)
     {
         var changes = names
             .Select(name => new EntryPayload.ChannelDeclared(name)
@@ -76,7 +76,7 @@ internal sealed class CoverageRecorder(
             .ToList();
         if (changes.Count > 0)
         {
-            doors.Observe(Recording = RecordAsync(changes, stop));
+            dependencies.Observe(Recording = RecordAsync(changes, stop));
             _ = Recording.ContinueWith(
                 _ => ended(),
                 CancellationToken.None,

@@ -37,7 +37,7 @@ internal static class MessageLines
                 yield return line;
             }
 
-            if (one.Words.Length + one.Details.Cause.Length > 0)
+            if (one.VictimMessage.Length + one.Details.Cause.Length > 0)
             {
                 yield return $"on {one.Node} (incident {one.Incident}):";
             }
@@ -119,8 +119,8 @@ internal static class MessageLines
         var details = one.Details;
         (string Label, string Value)[] lines =
         [
-            ("> ", one.Words),
-            ("cause: ", details.Cause == one.Words ? "" : CauseOf(details)),
+            ("> ", one.VictimMessage),
+            ("cause: ", details.Cause == one.VictimMessage ? "" : CauseOf(details)),
             ("top frames: ", string.Join(", ", details.Frames)),
             (one.Kind == EventKind.OutOfMemory ? "killed: " : "was running: ", details.Running),
             ("repeat suspect: ", details.RepeatSuspect),

@@ -12,7 +12,7 @@ public sealed record Notification
     public required string Channel { get; init; }
 
     /// <summary>Which turn of the incident.</summary>
-    public required NoticeMoment Moment { get; init; }
+    public required NotificationMoment Moment { get; init; }
 
     /// <summary>1 for the first try; 2 and more may be repeats of what the receiver has: it knows them by <see cref="Key"/>.</summary>
     public int Attempt { get; init; } = 1;
@@ -48,7 +48,7 @@ public sealed record Notification
     public IReadOnlyList<string> Witnesses { get; init; } = [];
 
     /// <summary>What the victim said of itself; empty: nothing.</summary>
-    public string Words { get; init; } = "";
+    public string VictimMessage { get; init; } = "";
 
     /// <summary>When it was claimed, by the sender's wall clock.</summary>
     public required DateTimeOffset At { get; init; }
@@ -63,7 +63,7 @@ public sealed record Notification
     public string? TestId { get; init; }
 
     /// <summary>Set if this is an entry of the audit log, which has no incident, node or kind.</summary>
-    public AuditNotice? Audit { get; init; }
+    public AuditEvent? Audit { get; init; }
 
     /// <summary>How long Alertmanager shows an event without duration, such as an OOM kill.</summary>
     public TimeSpan FiresFor { get; init; } = TimeSpan.FromMinutes(5);
@@ -86,7 +86,7 @@ public sealed record Notification
     /// <summary>A known issue makes it at most a warning.</summary>
     public bool IsLowered { get; init; }
 
-    /// <summary>Tells one <see cref="NoticeMoment.Annotated"/> message of an incident from the next.</summary>
+    /// <summary>Tells one <see cref="NotificationMoment.Annotated"/> message of an incident from the next.</summary>
     public int NoteCount { get; init; }
 
     /// <summary>The restore or recovery between the incident and the change that this reports; zero: there was none.</summary>
@@ -106,10 +106,10 @@ public sealed record Notification
         );
 
     /// <summary><c>opened</c> or <c>closed</c>. An update repeats the last value, because receivers know only these two.</summary>
-    public string MomentWord => Moment == NoticeMoment.Closed || FollowsEnd ? "closed" : "opened";
+    public string MomentWord => Moment == NotificationMoment.Closed || FollowsEnd ? "closed" : "opened";
 
     /// <summary><c>escalated</c>, <c>overdue</c>, <c>diagnosed</c> or <c>annotated</c>; empty: it is no update.</summary>
-    public string UpdateWord => Moment > NoticeMoment.Closed ? Moment.ToString().ToLowerInvariant() : "";
+    public string UpdateWord => Moment > NotificationMoment.Closed ? Moment.ToString().ToLowerInvariant() : "";
 
     /// <summary>The incidents that it is about.</summary>
     public IEnumerable<IncidentId> Incidents => Group.Count > 0 ? Group.Select(static one => one.Incident) : [Incident];
@@ -131,7 +131,7 @@ public sealed record Notification
 
     /// <summary>How grave: <c>critical</c> where a node is lost, <c>warning</c> where it may be, <c>info</c> else.</summary>
     public string Severity =>
-        (Moment == NoticeMoment.Overdue ? ConditionSeverity.Critical : SeverityOf(Kind, Condition)) switch
+        (Moment == NotificationMoment.Overdue ? ConditionSeverity.Critical : SeverityOf(Kind, Condition)) switch
         {
             _ when Audit is not null => "info",
             ConditionSeverity.Critical when !IsLowered => "critical",
@@ -161,13 +161,13 @@ public sealed record Notification
         {
             IsRedacted =
                 IsRedacted
-                || Words.Length
+                || VictimMessage.Length
                     + Details.Cause.Length
                     + Details.Running.Length
                     + Details.Lost.Length
                     + Details.Notes.Count
                     > 0,
-            Words = "",
+            VictimMessage = "",
             Audit = Audit is null ? null : Audit with { About = "", Why = "" },
             Condition = Condition is { } condition
                 ? new(condition.Type, "", condition.Severity, "", condition.Clearing)
@@ -214,7 +214,7 @@ public sealed record Notification
 
     private string KeySubject => TestId ?? (Audit is { } entry ? $"audit-{entry.Index}" : Incident.ToString());
 
-    private string NoteSuffix => Moment == NoticeMoment.Annotated ? $"-{NoteCount}" : "";
+    private string NoteSuffix => Moment == NotificationMoment.Annotated ? $"-{NoteCount}" : "";
 
     private string LossSuffix =>
         Group.Append(this).Max(static one => one.AfterLoss.Value) is > 0 and var index
@@ -231,14 +231,14 @@ public sealed record Notification
     private string News =>
         Moment switch
         {
-            NoticeMoment.Closed => $"resolved, {EndWords}",
-            NoticeMoment.Escalated => $"escalated to {KindWords}{SameCrash}{Regression}",
-            NoticeMoment.Annotated => $"{KindWords}, update from an operator",
-            NoticeMoment.Overdue when Kind != EventKind.KernelReboot => "not back after a crash",
-            NoticeMoment.Overdue => Shutdown == ShutdownKind.Reboot
+            NotificationMoment.Closed => $"resolved, {EndWords}",
+            NotificationMoment.Escalated => $"escalated to {KindWords}{SameCrash}{Regression}",
+            NotificationMoment.Annotated => $"{KindWords}, update from an operator",
+            NotificationMoment.Overdue when Kind != EventKind.KernelReboot => "not back after a crash",
+            NotificationMoment.Overdue => Shutdown == ShutdownKind.Reboot
                 ? "not back after a reboot"
                 : "not back after a shutdown",
-            NoticeMoment.Diagnosed => $"{KindWords}{SameCrash}{Regression}, diagnosis available",
+            NotificationMoment.Diagnosed => $"{KindWords}{SameCrash}{Regression}, diagnosis available",
             _ => KindWords + SameCrash + Regression,
         };
 
@@ -260,7 +260,7 @@ public sealed record Notification
             { Kind: EventKind.KernelReboot, Shutdown: ShutdownKind.Unspecified } => "shutting down",
             { Condition.Type: Condition.Quarantine } => "quarantined",
             { Condition: { } condition } => $"{condition.SeverityName} condition {condition.Type}",
-            _ => Fabric.IncidentNames.Kind((int)Kind)?.Notice ?? Kind.ToString(),
+            _ => Fabric.IncidentNames.Kind((int)Kind)?.Notification ?? Kind.ToString(),
         };
 
     private string EndWords =>
@@ -269,6 +269,6 @@ public sealed record Notification
             _ when Condition is { Type: Condition.Quarantine } => "released from quarantine",
             _ when Condition is not null => $"{KindWords} cleared",
             CloseReason.Rebooted when Shutdown != ShutdownKind.Reboot => "back after a shutdown",
-            _ => Fabric.IncidentNames.CloseReason((int)(Ended ?? 0))?.Notice ?? "closed",
+            _ => Fabric.IncidentNames.CloseReason((int)(Ended ?? 0))?.Notification ?? "closed",
         };
 }

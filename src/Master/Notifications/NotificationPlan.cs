@@ -17,7 +17,7 @@ public abstract record NotificationStep
     public sealed record Wait(TimeSpan? For) : NotificationStep;
 
     /// <summary>Tell nobody, and say so in the ledger.</summary>
-    public sealed record Record(NoticeStage Stage, string Detail) : NotificationStep;
+    public sealed record Record(NotificationStage Stage, string Detail) : NotificationStep;
 
     /// <summary>Tell, as this attempt.</summary>
     public sealed record Send(int Attempt) : NotificationStep
@@ -43,14 +43,14 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
     public static readonly TimeSpan LinkWaits = TimeSpan.FromSeconds(3);
 
     /// <summary>The order in which the notifications of one incident are sent.</summary>
-    public static readonly ImmutableArray<NoticeMoment> Moments =
+    public static readonly ImmutableArray<NotificationMoment> Moments =
     [
-        NoticeMoment.Opened,
-        NoticeMoment.Escalated,
-        NoticeMoment.Overdue,
-        NoticeMoment.Closed,
-        NoticeMoment.Diagnosed,
-        NoticeMoment.Annotated,
+        NotificationMoment.Opened,
+        NotificationMoment.Escalated,
+        NotificationMoment.Overdue,
+        NotificationMoment.Closed,
+        NotificationMoment.Diagnosed,
+        NotificationMoment.Annotated,
     ];
 
     // The module sends its log right behind the report.
@@ -78,7 +78,7 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
     /// <summary>The next step of one notification.</summary>
     /// <remarks>An update is <see cref="NotificationStep.Over"/> while it is not due: ask again after a report or an attachment.</remarks>
     /// <param name="age">Since the incident was seen here.</param>
-    public NotificationStep Of(Incident incident, NotificationChannel channel, NoticeMoment moment, TimeSpan age)
+    public NotificationStep Of(Incident incident, NotificationChannel channel, NotificationMoment moment, TimeSpan age)
     {
         var step = Next(incident, channel, moment, age);
         return step is NotificationStep.Send send
@@ -90,17 +90,22 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
             : step;
     }
 
-    private KnownIssues Issues => status.Book.KnownIssues;
+    private KnownIssues Issues => status.State.KnownIssues;
 
-    private NotificationStep Next(Incident incident, NotificationChannel channel, NoticeMoment moment, TimeSpan age)
+    private NotificationStep Next(
+        Incident incident,
+        NotificationChannel channel,
+        NotificationMoment moment,
+        TimeSpan age
+    )
     {
-        var last = incident.FindNotice(channel.Name, moment);
+        var last = incident.FindNotification(channel.Name, moment);
         if (last is { IsFinal: false })
         {
             return AfterStart(last, channel);
         }
 
-        if (last is not null && moment != NoticeMoment.Annotated)
+        if (last is not null && moment != NotificationMoment.Annotated)
         {
             return Over;
         }
@@ -108,30 +113,32 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
         var step = moment switch
         {
             // What began as a silence may turn out to be a panic.
-            NoticeMoment.Opened when !Coverage[channel.Name].Covers(incident) => incident.IsOpen ? UntilChanged : Over,
-            NoticeMoment.Opened => Muted(incident)
+            NotificationMoment.Opened when !Coverage[channel.Name].Covers(incident) => incident.IsOpen
+                ? UntilChanged
+                : Over,
+            NotificationMoment.Opened => Muted(incident)
                 ?? Withheld(incident, channel)
                 ?? OfBeginning(incident, channel, age),
-            NoticeMoment.Annotated => OfNotes(incident, channel),
-            NoticeMoment.Closed => OfEnd(incident, channel),
-            NoticeMoment.Escalated => OfEscalation(incident, channel),
-            NoticeMoment.Overdue => OfOverdue(incident, channel),
+            NotificationMoment.Annotated => OfNotes(incident, channel),
+            NotificationMoment.Closed => OfEnd(incident, channel),
+            NotificationMoment.Escalated => OfEscalation(incident, channel),
+            NotificationMoment.Overdue => OfOverdue(incident, channel),
             _ => OfDiagnosis(incident, channel),
         };
 
         // One at a time, so that they arrive in order.
         return
             step is NotificationStep.Send
-            && Moments.Any(other => incident.FindNotice(channel.Name, other) is { IsFinal: false })
+            && Moments.Any(other => incident.FindNotification(channel.Name, other) is { IsFinal: false })
             ? UntilChanged
             : step;
     }
 
     private NotificationStep? Muted(Incident incident) =>
-        status.Book.NoticeRules.Find(incident, nowUnixMs) is not { } mute ? null
+        status.State.NotificationRules.Find(incident, nowUnixMs) is not { } mute ? null
         // While it is open its end may be later than the mute's: then there is something to tell.
         : incident.IsOngoing ? new NotificationStep.Wait(TimeSpan.FromMilliseconds(mute.Mute.UntilUnixMs - nowUnixMs))
-        : new NotificationStep.Record(NoticeStage.Muted, $"mute {mute.Index}, by {mute.Mute.Warrant.By}");
+        : new NotificationStep.Record(NotificationStage.Muted, $"mute {mute.Index}, by {mute.Mute.Audit.By}");
 
     /// <summary>While the incident lasts, its issue may still be changed or removed.</summary>
     private NotificationStep? Withheld(Incident incident, NotificationChannel channel)
@@ -144,7 +151,7 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
         var signature = Issues.Of(incident)!.Details.Signature;
         return incident.IsOngoing
             ? UntilChanged
-            : new NotificationStep.Record(NoticeStage.Muted, $"known issue {signature}");
+            : new NotificationStep.Record(NotificationStage.Muted, $"known issue {signature}");
     }
 
     /// <summary>Only to a channel that has had a message about the incident. A mute does not apply to what people write.</summary>
@@ -156,9 +163,11 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
         }
 
         var covered = incident
-            .Notices.Where(notice => notice.Channel == channel.Name)
-            .Where(static notice => notice.Stage == NoticeStage.Sent || notice.Moment == NoticeMoment.Annotated)
-            .Max(static notice => (int?)notice.NoteCount);
+            .Notifications.Where(notification => notification.Channel == channel.Name)
+            .Where(static notification =>
+                notification.Stage == NotificationStage.Sent || notification.Moment == NotificationMoment.Annotated
+            )
+            .Max(static notification => (int?)notification.NoteCount);
         return covered < incident.Notes.Count ? new NotificationStep.Send(1) : Over;
     }
 
@@ -168,7 +177,7 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
             Hold =
                 channel.Policy.SendsUpdates
                 && incident is { Kind: EventKind.Panic, IsOpen: true }
-                && incident.Reports.Exists(static report => report.Words.Id.Door == ReportDoor.KernelModule)
+                && incident.Reports.Exists(static report => report.Report.Id.Origin == ReportOrigin.KernelModule)
                 && (
                     !incident.Attachments.Any(static record => record.Attachment.Type == AttachmentTypes.StackTrace)
                     || (
@@ -186,7 +195,7 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
         incident.Kind == EventKind.Panic
         && Coverage[channel.Name].Covers(incident)
         && !channel.IsAlertmanager
-        && SentContent.Of(incident, channel.Name, NoticeMoment.Opened) is { Kind: < EventKind.Panic }
+        && SentContent.Of(incident, channel.Name, NotificationMoment.Opened) is { Kind: < EventKind.Panic }
             ? Muted(incident) ?? WithModuleLog(incident, channel)
             : Over;
 
@@ -210,7 +219,7 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
             return Over;
         }
 
-        var left = channel.Policy.RebootTimeout - (status.At - incident.ClaimedAt);
+        var left = channel.Policy.RebootTimeout - (status.At - incident.OccurredAt);
         return left > TimeSpan.Zero ? new NotificationStep.Wait(left)
             : HealthOf(incident.Victim) is null or NodeHealth.Up or NodeHealth.Degraded ? UntilChanged
             : Muted(incident) ?? new NotificationStep.Send(1);
@@ -247,8 +256,8 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
             return WithModuleLog(incident, channel);
         }
 
-        return status.Book.OpenFatal(incident.Victim) is { } graver
-                ? new NotificationStep.Record(NoticeStage.Inhibited, $"incident {graver.Id} of the same node")
+        return status.State.OpenFatal(incident.Victim) is { } graver
+                ? new NotificationStep.Record(NotificationStage.Inhibited, $"incident {graver.Id} of the same node")
             : age < LinkWaits ? new NotificationStep.Wait(LinkWaits - age)
             : new NotificationStep.Send(1);
     }
@@ -277,16 +286,19 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
         }
 
         // Who was not told that it began is not told that it is over. A resend may have delivered an alert after all.
-        return incident.Notices.Any(notice =>
-            notice.Channel == channel.Name
-            && (notice.Stage == NoticeStage.Sent || (notice.Stage == NoticeStage.Failed && channel.IsAlertmanager))
+        return incident.Notifications.Any(notification =>
+            notification.Channel == channel.Name
+            && (
+                notification.Stage == NotificationStage.Sent
+                || (notification.Stage == NotificationStage.Failed && channel.IsAlertmanager)
+            )
         )
             ? new NotificationStep.Send(1)
             : Over;
     }
 
     /// <summary>Somebody has started it: an earlier master, or this node's process before this one.</summary>
-    private NotificationStep AfterStart(NoticeRecord started, NotificationChannel channel)
+    private NotificationStep AfterStart(NotificationRecord started, NotificationChannel channel)
     {
         var patience = channel.Delivery.Patience + TimeSpan.FromSeconds(1);
         return masterFor < patience && !IsGone(started.By)
@@ -296,7 +308,7 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
 
     private bool IsGone(NodeId node) =>
         node == status.Node
-        || status.Book.OpenFatal(node) is not null
+        || status.State.OpenFatal(node) is not null
         || HealthOf(node) is null or NodeHealth.Unheard or NodeHealth.AgentDown or NodeHealth.Unknown;
 
     /// <summary>Null: it is not monitored.</summary>

@@ -9,10 +9,10 @@ internal sealed class NotificationText(NodeStatus status, DateTimeOffset now)
     private const int LostShown = 5;
 
     // Built once for all members of a group.
-    private readonly RepeatSuspects repeats = new(status.Book);
+    private readonly RepeatSuspects repeats = new(status.State);
     private readonly Lazy<Dictionary<string, (int Times, int Nodes)>> recurrences = new(() =>
         status
-            .Book.Incidents.Values.Where(static incident => incident is { Attachments.Count: > 0, IsDrill: false })
+            .State.Incidents.Values.Where(static incident => incident is { Attachments.Count: > 0, IsDrill: false })
             .GroupBy(static incident => Diagnosis.Of(incident).Signature)
             .ToDictionary(
                 static same => same.Key,
@@ -20,14 +20,14 @@ internal sealed class NotificationText(NodeStatus status, DateTimeOffset now)
             )
     );
 
-    public Notification Of(Incident incident, NotificationChannel channel, NoticeMoment moment)
+    public Notification Of(Incident incident, NotificationChannel channel, NotificationMoment moment)
     {
         var reports = incident.Reports;
         var notification = new Notification
         {
             Channel = channel.Name,
             Moment = moment,
-            Cluster = status.Map.Topology.Cluster,
+            Cluster = status.TopologyStatus.Topology.Cluster,
             ClusterId = status.Cluster,
             Incident = incident.Id,
             Node = NameOf(status, incident.Victim),
@@ -37,22 +37,22 @@ internal sealed class NotificationText(NodeStatus status, DateTimeOffset now)
             IsFoundAtBoot = incident.IsFoundAtBoot,
             Witnesses =
             [
-                .. reports.Select(report => report.Words.Id.Witness).Distinct().Select(node => NameOf(status, node)),
+                .. reports.Select(report => report.Report.Id.Witness).Distinct().Select(node => NameOf(status, node)),
             ],
-            Words = incident.Message,
+            VictimMessage = incident.Message,
             At = incident.OpenedUnixMs is { } opened
                 ? DateTimeOffset.FromUnixTimeMilliseconds(opened)
-                : now - (status.At - incident.ClaimedAt),
+                : now - (status.At - incident.OccurredAt),
             Ended = incident.IsOngoing ? null : incident.Closed,
             Condition = incident.Condition?.Condition,
             Master = NameOf(status, status.Node),
             Details = DetailsOf(incident),
             Shutdown = Shutdowns.KindOf(incident),
-            FollowsEnd = incident.FindNotice(channel.Name, NoticeMoment.Closed) is not null,
+            FollowsEnd = incident.FindNotification(channel.Name, NotificationMoment.Closed) is not null,
             ConsoleUrl = channel.Policy.ConsoleUrl,
-            IsLowered = QuietIssues.Lowers(status.Book.KnownIssues, incident, channel, moment),
+            IsLowered = QuietIssues.Lowers(status.State.KnownIssues, incident, channel, moment),
             NoteCount = SentContent.NoteCountOf(incident, channel.Name, moment),
-            AfterLoss = SentContent.LossBefore(incident, channel.Name, moment, status.Book.LostHistory),
+            AfterLoss = SentContent.LossBefore(incident, channel.Name, moment, status.State.LostHistory),
         };
         return channel.Policy.SendsKernelLog ? notification : notification.WithoutKernelLog();
     }
@@ -75,10 +75,10 @@ internal sealed class NotificationText(NodeStatus status, DateTimeOffset now)
             IsUnauthenticatedPanic = incident.IsUnauthenticatedPanic(),
             Signature = diagnosis.Signature,
             TraceDigest = trace?.Sha256 ?? "",
-            Kernel = status.Book.Boots.Of(incident)?.Details.Kernel ?? "",
-            KnownIssue = status.Book.KnownIssues.NoteOf(incident),
-            KnownIssueLink = status.Book.KnownIssues.Of(incident)?.Details.Link ?? "",
-            IsRegression = status.Book.KnownIssues.IsRegression(incident),
+            Kernel = status.State.Boots.Of(incident)?.Details.Kernel ?? "",
+            KnownIssue = status.State.KnownIssues.NoteOf(incident),
+            KnownIssueLink = status.State.KnownIssues.Of(incident)?.Details.Link ?? "",
+            IsRegression = status.State.KnownIssues.IsRegression(incident),
             Owner = incident.Owner,
             Notes = [.. incident.Notes.Select(static note => IncidentNote.Describe(note.Kind, note.By, note.Text))],
             Occurrences = times,

@@ -45,7 +45,7 @@ public sealed class NotifyProgram(ImmutableArray<string> command, TimeSpan timeo
                 ("SEVERITY", notification.Severity),
                 ("DRILL", notification.IsDrill ? "1" : "0"),
                 ("SUMMARY", notification.Summary),
-                ("MESSAGE", InertText.OneLine(notification.Words)),
+                ("MESSAGE", InertText.OneLine(notification.VictimMessage)),
                 ("UPDATE", notification.UpdateWord),
                 ("LINK", notification.Link),
                 ("NODES", string.Join(' ', notification.Nodes)),

@@ -16,14 +16,19 @@ internal static class QuietIssues
     }
 
     /// <summary>The message is at most a warning. The severity identifies an alert, so Alertmanager keeps the first.</summary>
-    public static bool Lowers(KnownIssues issues, Incident incident, NotificationChannel channel, NoticeMoment moment)
+    public static bool Lowers(
+        KnownIssues issues,
+        Incident incident,
+        NotificationChannel channel,
+        NotificationMoment moment
+    )
     {
         if (channel.IsAlertmanager && FirstDetail(incident, channel) is { } first)
         {
             return AlertIdentity.IsLowered(first);
         }
 
-        return moment != NoticeMoment.Overdue && issues.PagingOf(incident) != IssuePaging.Normal;
+        return moment != NotificationMoment.Overdue && issues.PagingOf(incident) != IssuePaging.Normal;
     }
 
     /// <summary>The channel has not been paged in full, so it must hear of a node that stays down.</summary>
@@ -33,5 +38,5 @@ internal static class QuietIssues
             : Withholds(issues, incident, channel);
 
     private static string? FirstDetail(Incident incident, NotificationChannel channel) =>
-        AlertIdentity.FirstDetail(incident, channel.Name, NoticeMoment.Opened);
+        AlertIdentity.FirstDetail(incident, channel.Name, NotificationMoment.Opened);
 }

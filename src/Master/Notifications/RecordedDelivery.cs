@@ -4,7 +4,7 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Master.Notifications;
 
 /// <summary>Delivers a notification, and records its start and its outcome in the log, so that the next master can go on.</summary>
-internal sealed class RecordedDelivery(NotificationDoors doors, TimeProvider time)
+internal sealed class RecordedDelivery(NotificationDependencies dependencies, TimeProvider time)
 {
     // The entries of a large group must leave room for reports in the core's queue.
     private const int EntriesAtOnce = 32;
@@ -42,13 +42,19 @@ internal sealed class RecordedDelivery(NotificationDoors doors, TimeProvider tim
 
         var what = Notification.Of(started.ConvertAll(static member => member.What));
         what = what.Incident == lead.Incident ? what with { Details = details } : what;
-        var outcome = await delivery.DeliverAsync(what, () => what.Incidents.Any(isOpen), isMaster, doors.Failed, stop);
+        var outcome = await delivery.DeliverAsync(
+            what,
+            () => what.Incidents.Any(isOpen),
+            isMaster,
+            dependencies.Failed,
+            stop
+        );
         if (outcome is null)
         {
             return;
         }
 
-        var stage = outcome.IsTaken ? NoticeStage.Sent : NoticeStage.Failed;
+        var stage = outcome.IsTaken ? NotificationStage.Sent : NotificationStage.Failed;
         var detail = FreeText.Clip(
             started.Count == 1 ? outcome.Detail : $"{outcome.Detail}, in a group of {started.Count}"
         );
@@ -62,7 +68,7 @@ internal sealed class RecordedDelivery(NotificationDoors doors, TimeProvider tim
 
     public async Task<bool> RecordAsync(EntryPayload entry, CancellationToken stop)
     {
-        if ((await doors.RecordAsync(entry, stop)).Length == 0)
+        if ((await dependencies.RecordAsync(entry, stop)).Length == 0)
         {
             return true;
         }

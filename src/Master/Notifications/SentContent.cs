@@ -26,9 +26,11 @@ internal readonly record struct SentContent(EventKind Kind, Findings Awaited)
     }
 
     /// <summary>Of the first attempt: a receiver may have dropped later ones, which have the same key. Null: not recorded.</summary>
-    public static SentContent? Of(Incident incident, string channel, NoticeMoment moment) =>
+    public static SentContent? Of(Incident incident, string channel, NotificationMoment moment) =>
         incident
-            .Notices.FirstOrDefault(notice => notice.Channel == channel && notice.Moment == moment && !notice.IsFinal)
+            .Notifications.FirstOrDefault(notification =>
+                notification.Channel == channel && notification.Moment == moment && !notification.IsFinal
+            )
             ?.Detail.Split(["=", "; "], StringSplitOptions.None)
             is ["kind", var name, .. var rest]
         && Enum.TryParse<EventKind>(name, out var kind)
@@ -41,11 +43,13 @@ internal readonly record struct SentContent(EventKind Kind, Findings Awaited)
             : null;
 
     /// <summary>The notes that the next message stands for. A retry has the key of its first attempt, and so stands for no more.</summary>
-    public static int NoteCountOf(Incident incident, string channel, NoticeMoment moment) =>
-        incident.FindNotice(channel, moment) is { IsFinal: false } started ? started.NoteCount : incident.Notes.Count;
+    public static int NoteCountOf(Incident incident, string channel, NotificationMoment moment) =>
+        incident.FindNotification(channel, moment) is { IsFinal: false } started
+            ? started.NoteCount
+            : incident.Notes.Count;
 
     /// <summary>See <see cref="Notification.AfterLoss"/>. A page keeps its key, so a receiver that had it before the loss drops the repeat.</summary>
-    public static LogIndex LossBefore(Incident incident, string channel, NoticeMoment moment, LostHistory lost)
+    public static LogIndex LossBefore(Incident incident, string channel, NotificationMoment moment, LostHistory lost)
     {
         if (lost.ResumedAt.Value <= incident.Id.Index.Value)
         {
@@ -54,13 +58,15 @@ internal readonly record struct SentContent(EventKind Kind, Findings Awaited)
 
         var change = moment switch
         {
-            NoticeMoment.Closed => incident.Condition?.Index ?? incident.ClosedAt,
-            NoticeMoment.Annotated => incident
+            NotificationMoment.Closed => incident.Condition?.Index ?? incident.ClosedAt,
+            NotificationMoment.Annotated => incident
                 .Notes.Take(NoteCountOf(incident, channel, moment))
                 .LastOrDefault()
                 ?.Index,
-            NoticeMoment.Diagnosed => incident
-                .Notices.FirstOrDefault(notice => notice.Channel == channel && notice.Moment == moment)
+            NotificationMoment.Diagnosed => incident
+                .Notifications.FirstOrDefault(notification =>
+                    notification.Channel == channel && notification.Moment == moment
+                )
                 ?.Index
                 ?? lost.ResumedAt,
             _ => null,
@@ -72,8 +78,10 @@ internal readonly record struct SentContent(EventKind Kind, Findings Awaited)
     /// <summary>What every delivered message lacked; none if nothing was delivered.</summary>
     public static Findings StillAwaited(Incident incident, string channel) =>
         incident
-            .Notices.Where(notice => notice.Channel == channel && notice.Stage == NoticeStage.Sent)
-            .Select(notice => Of(incident, channel, notice.Moment)?.Awaited ?? Findings.None)
+            .Notifications.Where(notification =>
+                notification.Channel == channel && notification.Stage == NotificationStage.Sent
+            )
+            .Select(notification => Of(incident, channel, notification.Moment)?.Awaited ?? Findings.None)
             .DefaultIfEmpty()
             .Aggregate(static (all, one) => all & one);
 

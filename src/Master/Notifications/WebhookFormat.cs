@@ -60,7 +60,7 @@ public static class WebhookBody
         json.WriteBoolean("silent", one.IsSilent);
         json.WriteBoolean("drill", one.IsDrill);
         json.WriteString("summary", one.Summary);
-        json.WriteString("words", one.Words);
+        json.WriteString("words", one.VictimMessage);
         WriteStrings(json, "witnesses", one.Witnesses);
         json.WriteString("at", one.At.UtcDateTime);
         json.WriteString("master", one.Master);
@@ -79,7 +79,7 @@ public static class WebhookBody
         json.WriteEndObject();
     }
 
-    private static void WriteAudit(Utf8JsonWriter json, Notification one, AuditNotice entry)
+    private static void WriteAudit(Utf8JsonWriter json, Notification one, AuditEvent entry)
     {
         json.WriteStartObject();
         json.WriteString("id", one.Key);

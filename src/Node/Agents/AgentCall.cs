@@ -26,9 +26,9 @@ internal static class AgentCall
 
     public static RpcException Busy(string reason) => new(new Status(StatusCode.ResourceExhausted, reason));
 
-    public static void RequireMaster(CurrentMap map)
+    public static void RequireMaster(CurrentTopology currentTopology)
     {
-        if (map.Master is null)
+        if (currentTopology.Master is null)
         {
             throw Unavailable("this server knows of no master");
         }
@@ -67,22 +67,22 @@ internal static class AgentCall
     public static TimeSpan Age(ulong ms) => TimeSpan.FromMilliseconds(Math.Min(ms, AgeMax.TotalMilliseconds));
 
     /// <summary>One of the node's boots, with the counter in the log if that has the boot.</summary>
-    public static Life Read(V1.Life? wire, NodeLives lives)
+    public static BootIdentity Read(V1.Life? wire, NodeBoots boots)
     {
         var boot = new BootId(new UInt128(wire?.BootHigh ?? 0, wire?.BootLow ?? 0));
-        return boot == default || wire!.Tag > Life.TagMax
-                ? throw Invalid($"a boot needs an id, and a counter of at most {Life.TagMax}")
-            : boot == lives.Current.Boot ? lives.Current
-            : lives.Previous is { } previous && boot == previous.Boot ? previous
-            : new Life(boot, (int)wire.Tag);
+        return boot == default || wire!.Tag > BootIdentity.CounterMax
+                ? throw Invalid($"a boot needs an id, and a counter of at most {BootIdentity.CounterMax}")
+            : boot == boots.Current.Id ? boots.Current
+            : boots.Previous is { } previous && boot == previous.Id ? previous
+            : new BootIdentity(boot, (int)wire.Tag);
     }
 
-    public static V1.Life Write(Life life) =>
+    public static V1.Life Write(BootIdentity boot) =>
         new()
         {
-            BootHigh = (ulong)(life.Boot.Value >> 64),
-            BootLow = (ulong)life.Boot.Value,
-            Tag = (uint)life.Tag,
+            BootHigh = (ulong)(boot.Id.Value >> 64),
+            BootLow = (ulong)boot.Id.Value,
+            Tag = (uint)boot.Counter,
         };
 
     /// <summary>The spelling that the log has for an address.</summary>

@@ -24,8 +24,8 @@ internal static class AgentCredentials
     private const int CharsMax = 256;
 
     /// <summary>None: the log is empty.</summary>
-    public static ClusterId ClusterOf(IncidentBook book) =>
-        (book.Founding?.Payload as EntryPayload.Founded)?.Cluster ?? default;
+    public static ClusterId ClusterOf(ClusterState state) =>
+        (state.BootstrapEntry?.Payload as EntryPayload.Bootstrapped)?.Cluster ?? default;
 
     public static string Issue(AgentIdentity agent, ClusterId cluster, ImmutableArray<byte> clusterKey)
     {

@@ -9,7 +9,8 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Agents;
 
 /// <summary>Serves the collectors that run on an agent. Each sees and changes only its own node's boots and incidents.</summary>
-internal sealed class AgentEvidence(CurrentMap map, IEvidenceSink sink, ClusterClient cluster) : IDisposable
+internal sealed class AgentEvidence(CurrentTopology currentTopology, IEvidenceSink sink, ClusterClient cluster)
+    : IDisposable
 {
     private const int OutagesMax = 8;
     private const int CatchUpChecks = 20;
@@ -27,22 +28,20 @@ internal sealed class AgentEvidence(CurrentMap map, IEvidenceSink sink, ClusterC
         boots.Dispose();
     }
 
-    public static V1.AgentHistory HistoryOf(IncidentBook book, NodeId node, NodeId? master)
+    public static V1.AgentHistory HistoryOf(ClusterState state, NodeId node, NodeId? master)
     {
-        var lives = book.Lives[node];
+        var boots = state.NodeBoots[node];
         var history = new V1.AgentHistory
         {
-            FeatureLevel = (uint)book.FeatureLevel,
-            HistoryId = $"{HistoryId.Of(book)}",
-            CheckEveryMs = AgentChecks.IntervalMs(book.Agents.Active.Count),
-            Current = AgentCall.Write(lives.Current),
-            CurrentIndex = (ulong)lives.CurrentIndex.Value,
-            Previous = lives.Previous is { } previous ? AgentCall.Write(previous) : null,
-            PreviousIndex = (ulong)(lives.PreviousIndex?.Value ?? 0),
-            Details = book.Boots.Of(node, lives.Current.Boot) is { } boot
-                ? BootEntries.Write(boot.Details, null)
-                : null,
-            Outages = { book.OutagesOf(node).Where(static one => !one.IsDrill).TakeLast(OutagesMax).Select(Write) },
+            FeatureLevel = (uint)state.FeatureLevel,
+            HistoryId = $"{HistoryId.Of(state)}",
+            CheckEveryMs = AgentChecks.IntervalMs(state.Agents.Active.Count),
+            Current = AgentCall.Write(boots.Current),
+            CurrentIndex = (ulong)boots.CurrentIndex.Value,
+            Previous = boots.Previous is { } previous ? AgentCall.Write(previous) : null,
+            PreviousIndex = (ulong)(boots.PreviousIndex?.Value ?? 0),
+            Details = state.Boots.Of(node, boots.Current.Id) is { } boot ? BootEntries.Write(boot.Details, null) : null,
+            Outages = { state.OutagesOf(node).Where(static one => !one.IsDrill).TakeLast(OutagesMax).Select(Write) },
         };
         if (master is { } known)
         {
@@ -54,9 +53,9 @@ internal sealed class AgentEvidence(CurrentMap map, IEvidenceSink sink, ClusterC
 
     public async Task DescribeBootAsync(V1.BootDetails wire, AgentIdentity agent, CancellationToken stop)
     {
-        var book = map.Book;
-        var lives = book.Lives[agent.Node];
-        if (lives.CurrentIndex.Value > agent.Joined.Value)
+        var state = currentTopology.State;
+        var nodeBoots = state.NodeBoots[agent.Node];
+        if (nodeBoots.CurrentIndex.Value > agent.Joined.Value)
         {
             throw AgentCall.Refused("the credential is from an earlier boot; join first");
         }
@@ -66,10 +65,10 @@ internal sealed class AgentEvidence(CurrentMap map, IEvidenceSink sink, ClusterC
             AgentVersion = Field(wire.AgentVersion),
             SystemUuid = Field(wire.SystemUuid),
         };
-        if (book.Boots.Of(agent.Node, lives.Current.Boot)?.Details != details)
+        if (state.Boots.Of(agent.Node, nodeBoots.Current.Id)?.Details != details)
         {
             var uptimeMs = (long)AgentCall.Age(wire.UptimeMs).TotalMilliseconds;
-            var request = new EntryPayload.BootDescribed(agent.Node, lives.Current.Boot, details, uptimeMs);
+            var request = new EntryPayload.BootDescribed(agent.Node, nodeBoots.Current.Id, details, uptimeMs);
             await CommitAsync(boots, agent.Node, limit => ProposeAsync(request, limit), stop);
         }
 
@@ -78,7 +77,7 @@ internal sealed class AgentEvidence(CurrentMap map, IEvidenceSink sink, ClusterC
 
     public Task RecordUncleanEndAsync(V1.AgentUncleanEnd wire, NodeId node, CancellationToken stop)
     {
-        var ended = AgentCall.Read(wire.Ended, map.Book.Lives[node]);
+        var ended = AgentCall.Read(wire.Ended, currentTopology.State.NodeBoots[node]);
         var request = UncleanEnd.Request(node, ended, (long)AgentCall.Age(wire.AgeMs).TotalMilliseconds);
         return CommitAsync(boots, node, limit => ProposeAsync(request, limit), stop);
     }
@@ -176,7 +175,7 @@ internal sealed class AgentEvidence(CurrentMap map, IEvidenceSink sink, ClusterC
         {
             Incident = (ulong)incident.Id.Index.Value,
             Kind = (V1.EventKind)incident.Kind,
-            Life = AgentCall.Write(incident.Life),
+            Life = AgentCall.Write(incident.Boot),
             Closed = (V1.CloseReason)(incident.Closed ?? 0),
             ClosedIndex = (ulong)(incident.ClosedAt?.Value ?? 0),
             FoundAtBoot = incident.IsFoundAtBoot,
@@ -210,7 +209,7 @@ internal sealed class AgentEvidence(CurrentMap map, IEvidenceSink sink, ClusterC
     {
         for (var check = 0; ; check++)
         {
-            if (map.Book.Incidents.GetValueOrDefault(id) is { } incident && incident.Victim == node)
+            if (currentTopology.State.Incidents.GetValueOrDefault(id) is { } incident && incident.Victim == node)
             {
                 return incident;
             }
@@ -231,7 +230,7 @@ internal sealed class AgentEvidence(CurrentMap map, IEvidenceSink sink, ClusterC
         CancellationToken stop
     )
     {
-        AgentCall.RequireMaster(map);
+        AgentCall.RequireMaster(currentTopology);
         rate.Take(node);
         if (await limiter.RunAsync(AgentCall.CommitWithin, commit, stop) is { Length: > 0 } refusal)
         {

@@ -14,14 +14,14 @@ internal static class AgentIdentityRegistration
             .AddSingleton<AgentJoins>()
             .AddSingleton<JoinRefusals>()
             .AddSingleton<JoinApprovals>()
-            .AddProblemSource(static _ => static status => Problems(status.Book));
+            .AddProblemSource(static _ => static status => Problems(status.State));
 
-    internal static IEnumerable<HealthProblem> Problems(IncidentBook book)
+    internal static IEnumerable<HealthProblem> Problems(ClusterState state)
     {
-        var byKind = book.RefusedJoins.All.ToLookup(static join => join.Refusal.Cause == JoinRefusalCause.Duplicate);
+        var byKind = state.RefusedJoins.All.ToLookup(static join => join.Refusal.Cause == JoinRefusalCause.Duplicate);
         if (byKind[true].FirstOrDefault() is { Request: var second })
         {
-            var first = book.Agents.Find(second.Name)?.Addresses is [var address, ..] ? $"{address.Host} and " : "";
+            var first = state.Agents.Find(second.Name)?.Addresses is [var address, ..] ? $"{address.Host} and " : "";
             yield return HealthProblem.Warning(
                 "agents_duplicate",
                 null,

@@ -15,7 +15,7 @@ namespace ClusterRas.Node.Agents;
 /// <summary>Registers agents and their boots, and hands out their credentials and keys.</summary>
 internal sealed class AgentJoins(
     NodeOptions options,
-    CurrentMap map,
+    CurrentTopology currentTopology,
     StatusFeed feed,
     ClusterClient cluster,
     CoreGateway core,
@@ -29,7 +29,7 @@ internal sealed class AgentJoins(
     private readonly ConcurrencyLimiter joins = AgentCall.Limiter(running: 64, waiting: 512);
     private readonly AgentRateLimit rate = new("new boots or addresses");
     private readonly DuplicateWatch duplicates = new();
-    private readonly EarlierCluster earlierCluster = new(options, map, cluster);
+    private readonly EarlierCluster earlierCluster = new(options, currentTopology, cluster);
     private readonly ILogger log = logs.CreateLogger("agents");
 
     public void Dispose() => joins.Dispose();
@@ -43,7 +43,7 @@ internal sealed class AgentJoins(
     {
         // First, because a machine with unusable addresses runs too.
         var boot = ReadClaim(wire);
-        if (map.Nodes.FindNode(wire.Name) is { } claimed)
+        if (currentTopology.Nodes.FindNode(wire.Name) is { } claimed)
         {
             core.Post(new Input.NameClaimed(claimed.Id, boot));
         }
@@ -168,8 +168,8 @@ internal sealed class AgentJoins(
     /// <summary>Sends the agent to another server if this one would wait in vain, or judge by an outdated log.</summary>
     private void RequireWritableLog(EntryPayload.AgentJoinRequested request)
     {
-        AgentCall.RequireMaster(map);
-        if (map.IsStorageStalled && !AgentRules.Holds(map.Book, request))
+        AgentCall.RequireMaster(currentTopology);
+        if (currentTopology.IsStorageStalled && !AgentRules.Holds(currentTopology.State, request))
         {
             throw AgentCall.Unavailable("this server cannot write to its disk");
         }
@@ -178,15 +178,15 @@ internal sealed class AgentJoins(
     /// <summary>What this server can decide without the master; null: nothing speaks against the join.</summary>
     private async Task<JoinRefusal?> RefusalAsync(EntryPayload.AgentJoinRequested request, CancellationToken stop)
     {
-        var book = map.Book;
-        var refusal = AgentRules.Refusal(book, map.Topology, request);
+        var clusterState = currentTopology.State;
+        var refusal = AgentRules.Refusal(clusterState, currentTopology.Topology, request);
         var mayBeDuplicate =
             refusal is null or { IsApprovable: true, Cause: not JoinRefusalCause.Duplicate }
-            && !book.RefusedJoins.IsApproved(request);
-        if (mayBeDuplicate && book.Agents.Find(request.Name) is { Node: var node } && IsOtherBoot(book))
+            && !clusterState.RefusedJoins.IsApproved(request);
+        if (mayBeDuplicate && clusterState.Agents.Find(request.Name) is { Node: var node } && IsOtherBoot(clusterState))
         {
             var status = await feed.ReadAsync().WaitAsync(stop);
-            if (IsOtherBoot(status.Book) && duplicates.IsDuplicate(status, node, request.Boot))
+            if (IsOtherBoot(status.State) && duplicates.IsDuplicate(status, node, request.Boot))
             {
                 return JoinRefusal.OfDuplicate(request.Name);
             }
@@ -194,9 +194,9 @@ internal sealed class AgentJoins(
 
         return refusal;
 
-        bool IsOtherBoot(IncidentBook state) =>
+        bool IsOtherBoot(ClusterState state) =>
             state.Agents.Find(request.Name) is { } agent
-            && state.Lives.GetValueOrDefault(agent.Node)?.Current.Boot != request.Boot;
+            && state.NodeBoots.GetValueOrDefault(agent.Node)?.Current.Id != request.Boot;
     }
 
     private async Task<RpcException> RefuseAsync(
@@ -235,17 +235,17 @@ internal sealed class AgentJoins(
                 return Proposal.Done;
             }
 
-            var lives = map.Book.Agents.Find(request.Name) is { } known ? await CheckAsync(known) : null;
-            return Proposal.Of(request with { After = lives?.CurrentIndex ?? default });
+            var boots = currentTopology.State.Agents.Find(request.Name) is { } known ? await CheckAsync(known) : null;
+            return Proposal.Of(request with { After = boots?.CurrentIndex ?? default });
         }
 
         // Returns the boots that were checked: the master refuses the request if another has joined since.
-        async Task<NodeLives?> CheckAsync(AgentRecord known)
+        async Task<NodeBoots?> CheckAsync(AgentRecord known)
         {
             var status = await feed.ReadAsync().WaitAsync(stop);
-            var lives = status.Book.Lives.GetValueOrDefault(known.Node);
+            var boots = status.State.NodeBoots.GetValueOrDefault(known.Node);
             if (
-                lives?.Current.Boot != request.Boot
+                boots?.Current.Id != request.Boot
                 && status.HeardAgo(known.Node) - status.AgentsSeenAgo <= AgentTiming.LateAfter
             )
             {
@@ -253,20 +253,20 @@ internal sealed class AgentJoins(
             }
 
             rate.Take(known.Node);
-            return lives;
+            return boots;
         }
     }
 
     /// <summary>Null: the log lacks the node, its addresses or its boot. Throws if the log rules the join out.</summary>
     private V1.AgentJoinReply? ReplyIfJoined(EntryPayload.AgentJoinRequested request)
     {
-        var (book, servers) = (map.Book, map.Topology);
-        return AgentRules.WhyNot(book, servers, request) is { } reason ? throw Refuse(request, reason)
-            : book.Agents.Find(request.Name) is { } agent
+        var (state, servers) = (currentTopology.State, currentTopology.Topology);
+        return AgentRules.WhyNot(state, servers, request) is { } reason ? throw Refuse(request, reason)
+            : state.Agents.Find(request.Name) is { } agent
             && agent.Addresses == request.Addresses
-            && book.Lives.GetValueOrDefault(agent.Node) is { } lives
-            && lives.Current.Boot == request.Boot
-                ? Reply(book, servers, agent, lives)
+            && state.NodeBoots.GetValueOrDefault(agent.Node) is { } boots
+            && boots.Current.Id == request.Boot
+                ? Reply(state, servers, agent, boots)
             : null;
     }
 
@@ -280,7 +280,7 @@ internal sealed class AgentJoins(
         Metadata trailers = [];
         if (
             code == StatusCode.FailedPrecondition
-            && map.Book.Agents.Find(request.Name) is { } known
+            && currentTopology.State.Agents.Find(request.Name) is { } known
             && !known.Addresses.Any(address => address.Host == request.Source)
         )
         {
@@ -291,24 +291,24 @@ internal sealed class AgentJoins(
         return new(new Status(code, reason), trailers);
     }
 
-    private V1.AgentJoinReply Reply(IncidentBook book, Topology servers, AgentRecord agent, NodeLives lives)
+    private V1.AgentJoinReply Reply(ClusterState state, Topology servers, AgentRecord agent, NodeBoots boots)
     {
-        var (key, node, life) = (options.ClusterKeys[0], agent.Node, lives.Current);
+        var (key, node, boot) = (options.ClusterKeys[0], agent.Node, boots.Current);
         var expires = DateTimeOffset.UtcNow + AgentCredentials.Lifetime;
         var reply = new V1.AgentJoinReply
         {
             Cluster = servers.Cluster,
-            ClusterId = FormattableString.Invariant($"{AgentCredentials.ClusterOf(book).Value:x32}"),
+            ClusterId = FormattableString.Invariant($"{AgentCredentials.ClusterOf(state).Value:x32}"),
             Node = (uint)node.Value,
-            Life = AgentCall.Write(life),
+            Life = AgentCall.Write(boot),
             Credential = AgentCredentials.Issue(
-                new(node, agent.Name, lives.CurrentIndex, expires),
-                AgentCredentials.ClusterOf(book),
+                new(node, agent.Name, boots.CurrentIndex, expires),
+                AgentCredentials.ClusterOf(state),
                 key
             ),
             RenewAfterMs = (ulong)AgentCredentials.RenewAfter.TotalMilliseconds,
-            HeartbeatKey = ByteString.CopyFrom(AgentKeys.Heartbeat(key, servers.Cluster, node, life.Boot)),
-            KernelKey = ByteString.CopyFrom(BootKey.Derive(key, servers.Cluster, node, life)),
+            HeartbeatKey = ByteString.CopyFrom(AgentKeys.Heartbeat(key, servers.Cluster, node, boot.Id)),
+            KernelKey = ByteString.CopyFrom(BootKey.Derive(key, servers.Cluster, node, boot)),
             Servers =
             {
                 servers.Nodes.Select(static server => new V1.AgentServer
@@ -319,8 +319,8 @@ internal sealed class AgentJoins(
                 }),
             },
             AgentPort = (uint)servers.Tuning[ClusterOption.AgentPort],
-            Revision = AgentKeys.Revision(servers, book, key),
-            History = AgentEvidence.HistoryOf(book, node, map.Master),
+            Revision = AgentKeys.Revision(servers, state, key),
+            History = AgentEvidence.HistoryOf(state, node, currentTopology.Master),
         };
         if (servers.Ub.Timeouts.PanicMs is { } panicMs)
         {

@@ -22,8 +22,8 @@ internal static class AgentKeys
 
     /// <summary>Changes when an agent must join again to learn of other servers, other keys or lost history.</summary>
     /// <remarks>All servers must agree on it, and those of release 0.5.0 leave out the history.</remarks>
-    public static uint Revision(Topology servers, IncidentBook book, ImmutableArray<byte> clusterKey) =>
+    public static uint Revision(Topology servers, ClusterState state, ImmutableArray<byte> clusterKey) =>
         BinaryPrimitives.ReadUInt32BigEndian(Convert.FromHexString(servers.Digest.ToString()))
         ^ BootKey.IdOf(clusterKey)
-        ^ (book.FeatureLevel < FeatureLevels.HistoryLoss ? 0 : (uint)book.LostHistory.ResumedAt.Value);
+        ^ (state.FeatureLevel < FeatureLevels.HistoryLoss ? 0 : (uint)state.LostHistory.ResumedAt.Value);
 }

@@ -15,7 +15,7 @@ namespace ClusterRas.Node.Agents;
 internal sealed class AgentMonitor(
     NodeOptions options,
     ImmutableArray<HostPort> listening,
-    CurrentMap map,
+    CurrentTopology currentTopology,
     KernelWitness witness,
     AgentLogReader logs,
     FeatureSupervisor supervisor,
@@ -35,7 +35,7 @@ internal sealed class AgentMonitor(
     private const int ProbesMax = 512;
 
     // Each observation costs the core and the master time for every agent in it.
-    private const int SightsPostedAtOnceMax = 1000;
+    private const int ContactsPostedAtOnceMax = 1000;
 
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(250);
 
@@ -99,7 +99,7 @@ internal sealed class AgentMonitor(
         );
         var waitFor = new List<Socket>();
         var lookEvery = LookEvery;
-        while (!stop.IsCancellationRequested && map.Topology.Tuning[ClusterOption.AgentPort] == port)
+        while (!stop.IsCancellationRequested && currentTopology.Topology.Tuning[ClusterOption.AgentPort] == port)
         {
             Wait(rails, waitFor, isGathering, lookedAt + lookEvery - MonotonicClock.Now, stop);
             var hasHeartbeats = false;
@@ -167,7 +167,7 @@ internal sealed class AgentMonitor(
                 var (path, at) = (new ReturnPath(reader.Socket, reader.SenderOf(index)), reader.ArrivalOf(index));
                 if (witness.Receive(reader[index], path.Send, at) is { } id)
                 {
-                    table.NoteReport(id.Node, id.Boot.Boot, at);
+                    table.NoteReport(id.Node, id.Boot.Id, at);
                 }
             }
         } while (reader.IsBehind && ++batches < ReportBatchesMax);
@@ -201,8 +201,10 @@ internal sealed class AgentMonitor(
     private void TakeHeartbeat(DatagramReader reader, int index, AgentTable table)
     {
         // A heartbeat that waited in the buffer must not seem to follow a panic, which would withdraw the proof of death.
-        var servers = map.Topology;
-        if (table.Receive(reader[index], map.Book, servers, reader.ArrivalOf(index)) is not var (beat, key))
+        var servers = currentTopology.Topology;
+        if (
+            table.Receive(reader[index], currentTopology.State, servers, reader.ArrivalOf(index)) is not var (beat, key)
+        )
         {
             return;
         }
@@ -214,8 +216,9 @@ internal sealed class AgentMonitor(
         if (beat.WantsReply || wantsReadiness || wantsMarker || wantsConfiguration)
         {
             Span<byte> reply = stackalloc byte[AgentHeartbeat.Length];
-            revision = revision == 0 ? AgentKeys.Revision(servers, map.Book, options.ClusterKeys[0]) : revision;
-            new AgentHeartbeatReply(options.Node.Id, beat.Rail, beat.Sequence, map.Master, revision)
+            revision =
+                revision == 0 ? AgentKeys.Revision(servers, currentTopology.State, options.ClusterKeys[0]) : revision;
+            new AgentHeartbeatReply(options.Node.Id, beat.Rail, beat.Sequence, currentTopology.Master, revision)
             {
                 WantsReadiness = wantsReadiness,
                 Certificate = certificates?.Current.Fingerprint ?? default,
@@ -233,7 +236,7 @@ internal sealed class AgentMonitor(
         if (
             lost.Count == 0
             || rails.Count == 0
-            || map.Topology.FindNode(options.Node.Id)?.Dies[0].Grpc is not { IsName: false } own
+            || currentTopology.Topology.FindNode(options.Node.Id)?.Dies[0].Grpc is not { IsName: false } own
         )
         {
             return;
@@ -251,18 +254,18 @@ internal sealed class AgentMonitor(
     private void Publish(AgentTable table, Instant now)
     {
         revision = 0;
-        var seen = table.Observe(map.Book, map.Topology, now);
+        var seen = table.Observe(currentTopology.State, currentTopology.Topology, now);
 
         // Summaries are cached by the identity of the observation.
         seen = seen == published.Seen ? published.Seen : seen;
         var isNews =
             published.Seen is not { } last
             || last.Covers != seen.Covers
-            || !last.Sights.Select(Key).SequenceEqual(seen.Sights.Select(Key));
+            || !last.Contacts.Select(Key).SequenceEqual(seen.Contacts.Select(Key));
 
         // Early by one look, so that two observations are never more than the interval apart.
         var isDue = now - published.At >= AgentTiming.ObserveEvery - LookEvery;
-        isNews &= isDue || seen.Sights.Count <= SightsPostedAtOnceMax;
+        isNews &= isDue || seen.Contacts.Count <= ContactsPostedAtOnceMax;
         if (isNews || isDue)
         {
             published = (seen, now);
@@ -284,6 +287,6 @@ internal sealed class AgentMonitor(
             changed();
         }
 
-        static (NodeId, AgentState) Key(AgentSight sight) => (sight.Node, sight.State);
+        static (NodeId, AgentState) Key(AgentContact contact) => (contact.Node, contact.State);
     }
 }

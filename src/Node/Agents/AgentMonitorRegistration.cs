@@ -26,7 +26,7 @@ internal static class AgentMonitorRegistration
             .AddSingleton(provider => new AgentMonitor(
                 options,
                 listening,
-                provider.GetRequiredService<CurrentMap>(),
+                provider.GetRequiredService<CurrentTopology>(),
                 WitnessOf(provider),
                 new AgentLogReader(
                     WitnessOf(provider),
@@ -42,7 +42,7 @@ internal static class AgentMonitorRegistration
                 provider.GetRequiredService<CoreGateway>().Post,
                 () => provider.GetRequiredService<StatusFeed>().Touch()
             ))
-            .AddProblemSource(_ => Views.AgentFaultPicture.Problems)
+            .AddProblemSource(_ => Views.AgentFaultViewBuilder.Problems)
             .AddProblemSource(provider =>
                 status =>
                     Problems(
@@ -62,14 +62,17 @@ internal static class AgentMonitorRegistration
 
     private static async Task RunAsync(IServiceProvider provider, Action<string?> failed, CancellationToken stop)
     {
-        var (monitor, map) = (provider.GetRequiredService<AgentMonitor>(), provider.GetRequiredService<CurrentMap>());
+        var (monitor, currentTopology) = (
+            provider.GetRequiredService<AgentMonitor>(),
+            provider.GetRequiredService<CurrentTopology>()
+        );
         var feed = provider.GetRequiredService<StatusFeed>();
         string? last = null;
         while (true)
         {
             stop.ThrowIfCancellationRequested();
             var change = feed.ChangedAsync();
-            if (map.Topology.Tuning[ClusterOption.AgentPort] is not (> 0 and var port))
+            if (currentTopology.Topology.Tuning[ClusterOption.AgentPort] is not (> 0 and var port))
             {
                 failed(null);
                 await change.WaitAsync(stop);
@@ -104,7 +107,7 @@ internal static class AgentMonitorRegistration
         Instant? lossAt
     )
     {
-        var (node, port) = (status.OwnName(), status.Map.Topology.Tuning[ClusterOption.AgentPort]);
+        var (node, port) = (status.OwnName(), status.TopologyStatus.Topology.Tuning[ClusterOption.AgentPort]);
         if (port != 0 && (options.Tls is null || options.ClusterKeys.IsEmpty))
         {
             yield return HealthProblem.Warning(

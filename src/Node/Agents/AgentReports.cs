@@ -9,7 +9,8 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Agents;
 
 /// <summary>Forwards agents' reports about their own nodes. A report keeps the agent's id for it, so every retry is the same event.</summary>
-internal sealed class AgentReports(CurrentMap map, CallerDesk callers, CoreGateway core) : IDisposable
+internal sealed class AgentReports(CurrentTopology currentTopology, CallerRegistry callers, CoreGateway core)
+    : IDisposable
 {
     /// <summary>After this many checks without a master, the agent should try a server on the other side of a partition.</summary>
     private const int ChecksWithoutMasterMax = 3;
@@ -30,7 +31,7 @@ internal sealed class AgentReports(CurrentMap map, CallerDesk callers, CoreGatew
 
     public Task<V1.AgentReportReply> ReportAsync(V1.AgentReportRequest wire, NodeId node, CancellationToken stop)
     {
-        var report = Read(wire, node, map.Book.Lives[node]);
+        var report = Read(wire, node, currentTopology.State.NodeBoots[node]);
         var left = report.WindowEnds - MonotonicClock.Now;
         var isWaiting = left > TimeSpan.Zero;
         if (!isWaiting && Recorded(report) is { Recorded: true } known)
@@ -38,7 +39,7 @@ internal sealed class AgentReports(CurrentMap map, CallerDesk callers, CoreGatew
             return Task.FromResult(known);
         }
 
-        AgentCall.RequireMaster(map);
+        AgentCall.RequireMaster(currentTopology);
         var isReboot = !report.Id.Kind.IsOnlyNoted();
         return (isReboot ? reboots : others).RunAsync(
             AgentCall.CommitWithin + (isWaiting ? left!.Value : TimeSpan.Zero),
@@ -51,18 +52,18 @@ internal sealed class AgentReports(CurrentMap map, CallerDesk callers, CoreGatew
         );
     }
 
-    private static Report Read(V1.AgentReportRequest wire, NodeId node, NodeLives lives)
+    private static Report Read(V1.AgentReportRequest wire, NodeId node, NodeBoots boots)
     {
-        var (origin, kind) = ((ReportDoor)wire.Origin, (EventKind)wire.Kind);
+        var (origin, kind) = ((ReportOrigin)wire.Origin, (EventKind)wire.Kind);
         if (
             (origin, kind, wire.HasWindowMs)
             is not (
 
-                (ReportDoor.Said, >= EventKind.PowerOff and <= EventKind.LinkChange, _)
+                (ReportOrigin.Said, >= EventKind.PowerOff and <= EventKind.LinkChange, _)
                 or
-                (ReportDoor.Logind, EventKind.KernelReboot, _)
+                (ReportOrigin.Logind, EventKind.KernelReboot, _)
                 or
-                (ReportDoor.KernelLog, EventKind.OutOfMemory or EventKind.MemoryFault, false)
+                (ReportOrigin.KernelLog, EventKind.OutOfMemory or EventKind.MemoryFault, false)
             )
         )
         {
@@ -76,22 +77,22 @@ internal sealed class AgentReports(CurrentMap map, CallerDesk callers, CoreGatew
             throw AgentCall.Invalid($"a window is at most {Limits.WindowMsMax} ms");
         }
 
-        var life = AgentCall.Read(wire.Life, lives);
-        var hasEnded = life != lives.Current;
-        if (hasEnded && !kind.IsOnlyNoted() && life != lives.Previous)
+        var boot = AgentCall.Read(wire.Life, boots);
+        var hasEnded = boot != boots.Current;
+        if (hasEnded && !kind.IsOnlyNoted() && boot != boots.Previous)
         {
             // Nothing would close its incident.
-            throw AgentCall.Refused($"boot {life.Boot} is neither the node's current nor its previous one");
+            throw AgentCall.Refused($"boot {boot.Id} is neither the node's current nor its previous one");
         }
 
         long? windowMs = wire.HasWindowMs ? (long)wire.WindowMs : null;
-        var words = new Words(
-            new ReportId(node, life.Boot, origin, kind, wire.NonceHigh, wire.NonceLow),
+        var report = new EventReport(
+            new ReportId(node, boot.Id, origin, kind, wire.NonceHigh, wire.NonceLow),
             VictimEid: null,
             VictimCna: null,
             node,
-            life.Boot,
-            life.Tag,
+            boot.Id,
+            boot.Counter,
             windowMs is null ? Waiter.Nobody : Waiter.Ours,
             windowMs,
             DetailView.Text(wire.Text)
@@ -101,7 +102,7 @@ internal sealed class AgentReports(CurrentMap map, CallerDesk callers, CoreGatew
         Instant? ends = windowMs is { } ms
             ? Instant.Min(raisedAt + TimeSpan.FromMilliseconds(ms), hasEnded ? now : Instant.Never)
             : null;
-        return new Report(words, raisedAt, ends, AgeIsAtLeast: hasEnded);
+        return new Report(report, raisedAt, ends, AgeIsAtLeast: hasEnded);
     }
 
     private async Task<V1.AgentReportReply> ForwardAsync(Report report, bool isWaiting, CancellationToken stop)
@@ -133,7 +134,7 @@ internal sealed class AgentReports(CurrentMap map, CallerDesk callers, CoreGatew
     }
 
     /// <summary>Null: <paramref name="isDone"/> became true first. The core tells only a report's first caller when its window ends.</summary>
-    private async Task<CallerAnswer?> WaitAsync(CallerDesk.Caller caller, Func<bool> isDone, CancellationToken stop)
+    private async Task<CallerAnswer?> WaitAsync(CallerRegistry.Caller caller, Func<bool> isDone, CancellationToken stop)
     {
         for (var checksWithoutMaster = 0; checksWithoutMaster < ChecksWithoutMasterMax; )
         {
@@ -151,7 +152,7 @@ internal sealed class AgentReports(CurrentMap map, CallerDesk callers, CoreGatew
                 return null;
             }
 
-            checksWithoutMaster = map.Master is null ? checksWithoutMaster + 1 : 0;
+            checksWithoutMaster = currentTopology.Master is null ? checksWithoutMaster + 1 : 0;
         }
 
         throw AgentCall.Unavailable("this server has lost the master");
@@ -160,7 +161,7 @@ internal sealed class AgentReports(CurrentMap map, CallerDesk callers, CoreGatew
     private static bool IsOver(Report report) => MonotonicClock.Now >= report.WindowOverAt;
 
     private V1.AgentReportReply Recorded(Report report) =>
-        map.Book.FindByReport(report.Id) is { } incident
+        currentTopology.State.FindByReport(report.Id) is { } incident
             ? new()
             {
                 Recorded = true,

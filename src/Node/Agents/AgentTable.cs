@@ -26,9 +26,9 @@ internal sealed class AgentTable(
     private readonly ConcurrentQueue<(WatchedAgent Agent, AgentState Result, Instant StartedAt)> probed = new();
 
     // Kept between looks, because in a storm they list every agent.
-    private readonly List<AgentSight> sights = [];
+    private readonly List<AgentContact> contacts = [];
     private readonly List<(WatchedAgent Agent, Instant At)> due = [];
-    private IncidentBook followed = IncidentBook.Empty;
+    private ClusterState followed = ClusterState.Empty;
     private LogIndex covers;
     private int railCount;
     private Instant listeningSince = startedAt;
@@ -53,7 +53,7 @@ internal sealed class AgentTable(
     /// <returns>The heartbeat and its key; null: it changes nothing.</returns>
     public (AgentHeartbeat Beat, byte[] Key)? Receive(
         ReadOnlySpan<byte> bytes,
-        IncidentBook book,
+        ClusterState state,
         Topology servers,
         Instant now
     )
@@ -64,7 +64,7 @@ internal sealed class AgentTable(
         }
 
         var agent = agents.GetValueOrDefault(beat.Node);
-        agent = agent?.Boot == beat.Boot ? agent : Follow(beat.Node, book, servers, now);
+        agent = agent?.Boot == beat.Boot ? agent : Follow(beat.Node, state, servers, now);
         if (agent?.Boot != beat.Boot || KeyOf(agent, bytes, servers.Cluster) is not { } key || !agent.Hear(beat, now))
         {
             return null;
@@ -100,14 +100,14 @@ internal sealed class AgentTable(
     }
 
     /// <summary>Lists the agents that are not heard as usual, and starts the probes that are due.</summary>
-    public AgentObservation Observe(IncidentBook book, Topology servers, Instant now)
+    public AgentObservation Observe(ClusterState state, Topology servers, Instant now)
     {
-        FollowChanges(book, servers, now);
+        FollowChanges(state, servers, now);
         Lost.Clear();
         while (probed.TryDequeue(out var done))
         {
             probing--;
-            done.Agent.NoteProbe(done.Result, done.StartedAt, HasPanicked(book, done.Agent));
+            done.Agent.NoteProbe(done.Result, done.StartedAt, HasPanicked(state, done.Agent));
             if (
                 done is { Result: AgentState.Accepted, Agent: { IsUnprobed: false, Addresses: [var address, ..] } lost }
             )
@@ -120,30 +120,30 @@ internal sealed class AgentTable(
             }
         }
 
-        sights.Clear();
+        contacts.Clear();
         due.Clear();
         for (var at = 0; at < ordered.Count; at++)
         {
             var agent = ordered.GetValueAtIndex(at);
             if (
                 agent.UnrecordedReportAt is { } reportedAt
-                && (now - reportedAt > ReportRecordedWithin || book.OpenFatal(agent.Node) is not null)
+                && (now - reportedAt > ReportRecordedWithin || state.OpenFatal(agent.Node) is not null)
             )
             {
                 agent.UnrecordedReportAt = null;
             }
 
-            if (agent.Look(now, listeningSince) is not { } sight)
+            if (agent.Look(now, listeningSince) is not { } contact)
             {
                 continue;
             }
 
-            sights.Add(sight);
+            contacts.Add(contact);
             if (
-                sight.State != AgentState.Degraded
+                contact.State != AgentState.Degraded
                 && agent is { IsBeingProbed: false, UnrecordedReportAt: null }
                 && probing < probesMax
-                && agent.ProbeAt(listeningSince, agent.IsProbedRarely && HasPanicked(book, agent)) is var probeAt
+                && agent.ProbeAt(listeningSince, agent.IsProbedRarely && HasPanicked(state, agent)) is var probeAt
                 && probeAt <= now
             )
             {
@@ -160,11 +160,11 @@ internal sealed class AgentTable(
             _ = ProbeAsync(agent, now);
         }
 
-        return new(covers, [.. sights]);
+        return new(covers, [.. contacts]);
     }
 
-    private static bool HasPanicked(IncidentBook book, WatchedAgent agent) =>
-        book.OpenFatal(agent.Node)?.Kind == EventKind.Panic;
+    private static bool HasPanicked(ClusterState state, WatchedAgent agent) =>
+        state.OpenFatal(agent.Node)?.Kind == EventKind.Panic;
 
     private async Task ProbeAsync(WatchedAgent agent, Instant now) =>
         probed.Enqueue((agent, await probe(agent.Addresses), now));
@@ -188,24 +188,24 @@ internal sealed class AgentTable(
         return null;
     }
 
-    private void FollowChanges(IncidentBook book, Topology servers, Instant now)
+    private void FollowChanges(ClusterState state, Topology servers, Instant now)
     {
-        if (ReferenceEquals(followed.Agents, book.Agents) && ReferenceEquals(followed.Lives, book.Lives))
+        if (ReferenceEquals(followed.Agents, state.Agents) && ReferenceEquals(followed.NodeBoots, state.NodeBoots))
         {
             return;
         }
 
-        var changed = book.NodesChangedSince(followed)?.SelectMany(node => WithSameAddress(node, book));
+        var changed = state.NodesChangedSince(followed)?.SelectMany(node => WithSameAddress(node, state));
         if (changed is null || railCount != servers.DieCount)
         {
-            (changed, covers) = (book.Agents.Active.Keys.Union(agents.Keys), default);
+            (changed, covers) = (state.Agents.Active.Keys.Union(agents.Keys), default);
         }
 
         foreach (var node in changed.ToList())
         {
-            if (Follow(node, book, servers, now) is not null)
+            if (Follow(node, state, servers, now) is not null)
             {
-                covers = LogIndex.Max(covers, book.Lives[node].CurrentIndex);
+                covers = LogIndex.Max(covers, state.NodeBoots[node].CurrentIndex);
             }
             else if (agents.Remove(node))
             {
@@ -215,28 +215,28 @@ internal sealed class AgentTable(
             }
         }
 
-        (followed, railCount) = (book, servers.DieCount);
+        (followed, railCount) = (state, servers.DieCount);
     }
 
     /// <summary>The node, and the agents from which it may have taken an address or to which it may have left one.</summary>
-    private IEnumerable<NodeId> WithSameAddress(NodeId node, IncidentBook book) =>
-        new[] { followed, book }
+    private IEnumerable<NodeId> WithSameAddress(NodeId node, ClusterState clusterState) =>
+        new[] { followed, clusterState }
             .SelectMany(state => state.Agents.Active.GetValueOrDefault(node)?.Addresses ?? [])
-            .SelectMany(address => book.Agents.At(address.Host))
+            .SelectMany(address => clusterState.Agents.At(address.Host))
             .Append(node)
             .Distinct();
 
     /// <summary>The record of an agent's committed boot; null: it has none.</summary>
-    private WatchedAgent? Follow(NodeId node, IncidentBook book, Topology servers, Instant now)
+    private WatchedAgent? Follow(NodeId node, ClusterState state, Topology servers, Instant now)
     {
-        if (!book.Agents.Active.TryGetValue(node, out var record) || !book.Lives.TryGetValue(node, out var lives))
+        if (!state.Agents.Active.TryGetValue(node, out var record) || !state.NodeBoots.TryGetValue(node, out var boots))
         {
             return null;
         }
 
-        if (!agents.TryGetValue(node, out var agent) || agent.Boot != lives.Current.Boot)
+        if (!agents.TryGetValue(node, out var agent) || agent.Boot != boots.Current.Id)
         {
-            agents[node] = ordered[node] = agent = new WatchedAgent(node, lives.Current.Boot, now);
+            agents[node] = ordered[node] = agent = new WatchedAgent(node, boots.Current.Id, now);
             PanicReporting = PanicReporting.Remove(node);
             (Faults, Paths) = (Faults.Remove(node), Paths.Remove(node));
         }
@@ -244,7 +244,7 @@ internal sealed class AgentTable(
         // Whatever answers at an address that another node has taken says nothing about this one.
         agent.Addresses =
         [
-            .. record.Addresses.Take(servers.DieCount).Where(address => book.Agents.Has(node, address.Host)),
+            .. record.Addresses.Take(servers.DieCount).Where(address => state.Agents.Has(node, address.Host)),
         ];
         return agent;
     }

@@ -9,7 +9,7 @@ namespace ClusterRas.Node.Agents;
 /// <summary>The RPCs that agents call. The node that a call is about comes only from its credential.</summary>
 internal sealed class AgentsService(
     NodeOptions options,
-    CurrentMap map,
+    CurrentTopology currentTopology,
     AgentReadiness readiness,
     Reloading.AgentConfigurations configurations,
     AgentJoins joins,
@@ -35,7 +35,7 @@ internal sealed class AgentsService(
     public override async Task<V1.AgentHistory> GetHistory(V1.AgentHistoryRequest request, ServerCallContext context)
     {
         var agent = AgentOf(context);
-        var history = AgentEvidence.HistoryOf(map.Book, agent.Node, map.Master);
+        var history = AgentEvidence.HistoryOf(currentTopology.State, agent.Node, currentTopology.Master);
         if (request.Check is { } check)
         {
             history.Check = await AgentChecks.RunAsync(check, agent.Name, certificates!);
@@ -82,7 +82,7 @@ internal sealed class AgentsService(
 
     // Without TLS, no access rule has run.
     private Caller CallerOf(ServerCallContext context) =>
-        map.Topology.Tuning[ClusterOption.AgentPort] == 0
+        currentTopology.Topology.Tuning[ClusterOption.AgentPort] == 0
             ? throw AgentCall.Refused("this cluster takes no agents: set limits.agent_port in its topology")
         : context.GetHttpContext().Features.Get<Caller>() is { Credential: not null } caller
         && !options.ClusterKeys.IsEmpty

@@ -5,12 +5,12 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Agents;
 
 /// <summary>Notices from an agent's last join that these servers were emptied, which they cannot tell from a first start.</summary>
-internal sealed class EarlierCluster(NodeOptions options, CurrentMap map, ClusterClient cluster)
+internal sealed class EarlierCluster(NodeOptions options, CurrentTopology currentTopology, ClusterClient cluster)
 {
     /// <summary>Commits the loss before the agent joins, so that none of its incidents gets an id of the lost ledger.</summary>
     public async Task RecordAsync(V1.AgentJoinRequest join, CancellationToken stop)
     {
-        var state = map.Book;
+        var state = currentTopology.State;
         if (state.FeatureLevel == FeatureLevels.Initial)
         {
             // A join would replace the agent's proof before the log can record it.
@@ -36,7 +36,7 @@ internal sealed class EarlierCluster(NodeOptions options, CurrentMap map, Cluste
 
     /// <summary>Another cluster with this one's name and key; null: the join proves none.</summary>
     private ClusterId? ProvenBy(V1.PreviousJoin? previous) =>
-        previous?.Cluster == map.Topology.Cluster
+        previous?.Cluster == currentTopology.Topology.Cluster
         && UInt128.TryParse(
             previous.ClusterId,
             NumberStyles.AllowHexSpecifier,
@@ -44,7 +44,7 @@ internal sealed class EarlierCluster(NodeOptions options, CurrentMap map, Cluste
             out var id
         )
         && new ClusterId(id) is var earlier
-        && earlier != AgentCredentials.ClusterOf(map.Book)
+        && earlier != AgentCredentials.ClusterOf(currentTopology.State)
         && AgentCredentials.IsSigned(previous.Credential, earlier, options.ClusterKeys)
             ? earlier
             : null;

@@ -8,38 +8,41 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Agents;
 
 /// <summary>Lists refused joins, and has the master mark those that an operator approves. The agent joins at its next attempt.</summary>
-internal sealed class JoinApprovals(CurrentMap map, NodeOrders orders)
+internal sealed class JoinApprovals(CurrentTopology currentTopology, NodeOrders orders)
 {
     private const int PageMax = 1000;
 
     public V1.ListRefusedJoinsReply List(V1.ListRefusedJoinsRequest request)
     {
-        var (book, hosts) = (map.Book, request.Hosts.Length == 0 ? null : NodeResolver.Parse(request.Hosts));
-        var names = book
+        var (state, hosts) = (
+            currentTopology.State,
+            request.Hosts.Length == 0 ? null : NodeResolver.Parse(request.Hosts)
+        );
+        var names = state
             .RefusedJoins.Names.Where(name => string.CompareOrdinal(name, request.After) > 0)
             .Where(name => hosts?.Contains(name) != false)
             .Take(PageMax + 1)
             .ToList();
         return new()
         {
-            Joins = { names.Take(PageMax).SelectMany(book.RefusedJoins.Of).Select(join => View(book, join)) },
+            Joins = { names.Take(PageMax).SelectMany(state.RefusedJoins.Of).Select(join => View(state, join)) },
             More = names.Count > PageMax,
         };
     }
 
     public async Task<V1.ChangedNodes> ApproveAsync(V1.ApproveJoinsRequest request, CancellationToken stop)
     {
-        var warrant = ClusterService.Signed(request.By, request.Why);
-        AgentCall.RequireMaster(map);
+        var audit = ClusterService.Signed(request.By, request.Why);
+        AgentCall.RequireMaster(currentTopology);
         var status = await orders.ReadyAsync(stop);
-        var joins = Approvable(status.Book, request)
+        var joins = Approvable(status.State, request)
             .Select(static join => new WaitingJoin(join.Name, join.Source, join.Boot));
         var (names, last) = (new List<string>(), 0UL);
         try
         {
             foreach (var batch in joins.Chunk(Order.JoinsMax))
             {
-                var order = NodeOrders.New(OrderKind.Approve, warrant) with { Joins = [.. batch] };
+                var order = NodeOrders.New(OrderKind.Approve, audit) with { Joins = [.. batch] };
                 var (decision, index) = await orders.DecideAsync(status, order, stop);
                 names.AddRange(decision.Order.Joins.Select(static join => join.Name));
                 last = Math.Max(last, index);
@@ -61,10 +64,10 @@ internal sealed class JoinApprovals(CurrentMap map, NodeOrders orders)
 
     /// <summary>One waiting join for each selected name.</summary>
     /// <exception cref="RpcException">The selection is empty or ambiguous, or one of the refusals cannot be approved.</exception>
-    internal static List<EntryPayload.AgentJoinRequested> Approvable(IncidentBook book, V1.ApproveJoinsRequest request)
+    internal static List<EntryPayload.AgentJoinRequested> Approvable(ClusterState state, V1.ApproveJoinsRequest request)
     {
         var (hosts, source) = (NodeResolver.Parse(request.Hosts), SourceOf(request.Address));
-        var waiting = book
+        var waiting = state
             .RefusedJoins.All.Where(join => hosts.Contains(join.Request.Name))
             .Where(join => source is null || join.Request.Source == source)
             .ToList();
@@ -105,7 +108,7 @@ internal sealed class JoinApprovals(CurrentMap map, NodeOrders orders)
             : throw AgentCall.Invalid("the address must be an IP address that rasctl nodes refused shows");
     }
 
-    private static V1.RefusedJoin View(IncidentBook book, EntryPayload.JoinRefused join) =>
+    private static V1.RefusedJoin View(ClusterState state, EntryPayload.JoinRefused join) =>
         new()
         {
             Name = join.Request.Name,
@@ -117,7 +120,7 @@ internal sealed class JoinApprovals(CurrentMap map, NodeOrders orders)
             Approved = join.Request.IsApproved,
             BoundAddresses =
             {
-                (book.Agents.Find(join.Request.Name)?.Addresses ?? []).Select(static address => address.ToString()),
+                (state.Agents.Find(join.Request.Name)?.Addresses ?? []).Select(static address => address.ToString()),
             },
         };
 }

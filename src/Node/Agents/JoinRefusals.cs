@@ -6,7 +6,7 @@ using Grpc.Core;
 namespace ClusterRas.Node.Agents;
 
 /// <summary>Has the master record the joins that this server refuses, so that every server shows them.</summary>
-internal sealed class JoinRefusals(CurrentMap map, ClusterClient cluster) : IDisposable
+internal sealed class JoinRefusals(CurrentTopology currentTopology, ClusterClient cluster) : IDisposable
 {
     private static readonly TimeSpan RecordWithin = TimeSpan.FromSeconds(2);
 
@@ -17,7 +17,7 @@ internal sealed class JoinRefusals(CurrentMap map, ClusterClient cluster) : IDis
     /// <summary>Best effort: the agent asks again within a minute.</summary>
     public async Task RecordAsync(EntryPayload.AgentJoinRequested request, JoinRefusal refusal, CancellationToken stop)
     {
-        if (map.Master is null)
+        if (currentTopology.Master is null)
         {
             return;
         }

@@ -55,7 +55,7 @@ internal sealed class WatchedAgent(NodeId node, BootId boot, Instant since)
 
     /// <summary>What is unusual about the agent; null: nothing.</summary>
     /// <param name="listeningSince">The end of the server's last start, pause or packet loss.</param>
-    public AgentSight? Look(Instant now, Instant listeningSince)
+    public AgentContact? Look(Instant now, Instant listeningSince)
     {
         var from = Instant.Max(since, listeningSince);
         isMissed |= now - Instant.Max(heardAt ?? from, from) >= AgentTiming.SilentAfter;
@@ -69,7 +69,7 @@ internal sealed class WatchedAgent(NodeId node, BootId boot, Instant since)
                     : Addresses.Count > 1 && (IsDown(0) || IsDown(1))
                         ? AgentState.Degraded
                         : null;
-        return state is { } found ? new AgentSight(node, found, (long?)(now - heardAt)?.TotalMilliseconds) : null;
+        return state is { } found ? new AgentContact(node, found, (long?)(now - heardAt)?.TotalMilliseconds) : null;
 
         // Each rail carries every other heartbeat.
         bool IsDown(int rail) =>

@@ -7,7 +7,7 @@ using Grpc.Core;
 namespace ClusterRas.Node.Archive;
 
 /// <summary>Runs queries on this server's archive, a few at a time and off the thread pool.</summary>
-internal sealed class ArchiveAccess(ArchiveKeeper keeper) : IDisposable
+internal sealed class ArchiveAccess(ArchiveWorker worker) : IDisposable
 {
     /// <summary>The working set has at least the incidents and audit entries of so many entries, so a list need not wait for them.</summary>
     public const int OverlapEntries = 64;
@@ -35,7 +35,7 @@ internal sealed class ArchiveAccess(ArchiveKeeper keeper) : IDisposable
             var warning = await SyncAsync(status, lag, stop);
             return (await RunAsync(status, read, stop).WaitAsync(ListWithin, stop), warning);
         }
-        catch (Exception error) when (error is TimeoutException || ArchiveKeeper.IsFileError(error))
+        catch (Exception error) when (error is TimeoutException || ArchiveWorker.IsFileError(error))
         {
             return (read(null), status.CommitIndex.Value > 0 ? Unreadable(status, error) : null);
         }
@@ -54,7 +54,7 @@ internal sealed class ArchiveAccess(ArchiveKeeper keeper) : IDisposable
             var warning = await SyncAsync(status, 0, stop);
             return (await RunAsync(status, read, stop), warning);
         }
-        catch (Exception error) when (ArchiveKeeper.IsFileError(error))
+        catch (Exception error) when (ArchiveWorker.IsFileError(error))
         {
             throw Unavailable(status, error);
         }
@@ -66,9 +66,9 @@ internal sealed class ArchiveAccess(ArchiveKeeper keeper) : IDisposable
     /// <summary>Null: nothing suggests that the archive is behind.</summary>
     public async Task<string?> SyncAsync(NodeStatus status, long lag, CancellationToken stop)
     {
-        var isCurrent = await keeper.SyncAsync(status.CommitIndex.Value - lag, stop);
-        return isCurrent && !keeper.AwaitsCopy ? null
-            : keeper.Problem is { } problem
+        var isCurrent = await worker.SyncAsync(status.CommitIndex.Value - lag, stop);
+        return isCurrent && !worker.AwaitsCopy ? null
+            : worker.Problem is { } problem
                 ? $"The archive of {status.OwnName()} is not current. {problem.TrimEnd('.')}."
             : $"The archive of {status.OwnName()} is still catching up, so records may be missing. Ask another server.";
     }
@@ -76,7 +76,7 @@ internal sealed class ArchiveAccess(ArchiveKeeper keeper) : IDisposable
     /// <summary>The caller disposes it.</summary>
     public ArchiveReader Open(NodeStatus status)
     {
-        var reader = new ArchiveReader(keeper.Folder);
+        var reader = new ArchiveReader(worker.Folder);
         if (reader.Summary.Cluster is { Length: > 0 } cluster && cluster != $"{status.Cluster.Value:x32}")
         {
             reader.Dispose();
@@ -90,7 +90,7 @@ internal sealed class ArchiveAccess(ArchiveKeeper keeper) : IDisposable
 
     private string Unreadable(NodeStatus status, Exception error)
     {
-        keeper.NoteFailedRead(error);
+        worker.NoteFailedRead(error);
         var reason = error is TimeoutException ? "it is busy, or its disk is slow" : error.Message.TrimEnd('.');
         return $"{status.OwnName()} cannot read its archive ({reason}), so older records are missing. Ask another server.";
     }
@@ -104,7 +104,7 @@ internal sealed class ArchiveAccess(ArchiveKeeper keeper) : IDisposable
             {
                 using var reader = Open(status);
                 var result = read(reader);
-                keeper.NoteDamaged(reader.Damaged);
+                worker.NoteDamaged(reader.Damaged);
                 return result;
             });
         }

@@ -8,13 +8,13 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Archive;
 
 /// <summary>Fills the archive's gaps from peers. A server that got a snapshot instead of the log lacks what the snapshot has dropped.</summary>
-internal sealed partial class ArchiveCopier(ArchiveKeeper keeper, StatusFeed feed, PeerChannels peers, ILogger log)
+internal sealed partial class ArchiveCopier(ArchiveWorker worker, StatusFeed feed, PeerChannels peers, ILogger log)
 {
     private static readonly TimeSpan RetryFirst = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryMax = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan PartTimeout = TimeSpan.FromSeconds(30);
 
-    private bool HasGap => keeper.Summary is { } ours && ArchiveGaps.Missed(ours.Archive).Any();
+    private bool HasGap => worker.Summary is { } ours && ArchiveGaps.Missed(ours.Archive).Any();
 
     public async Task RunAsync(CancellationToken stop)
     {
@@ -23,21 +23,21 @@ internal sealed partial class ArchiveCopier(ArchiveKeeper keeper, StatusFeed fee
         {
             if (!HasGap)
             {
-                keeper.NoteAskedPeers();
-                await keeper.Gaps.WaitToReadAsync(stop);
+                worker.NoteAskedPeers();
+                await worker.Gaps.WaitToReadAsync(stop);
             }
 
-            delay = keeper.Gaps.TryRead(out _) ? RetryFirst : delay;
+            delay = worker.Gaps.TryRead(out _) ? RetryFirst : delay;
 
             // A peer that keeps refusing must not keep the warning up.
             if (await AskPeersAsync(stop) || delay == RetryMax)
             {
-                keeper.NoteAskedPeers();
+                worker.NoteAskedPeers();
             }
 
             using var over = CancellationTokenSource.CreateLinkedTokenSource(stop);
             over.CancelAfter(HasGap ? delay : TimeSpan.Zero);
-            Task another = keeper.Gaps.WaitToReadAsync(over.Token).AsTask();
+            Task another = worker.Gaps.WaitToReadAsync(over.Token).AsTask();
             await another.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             delay = delay * 2 < RetryMax ? delay * 2 : RetryMax;
         }
@@ -47,7 +47,7 @@ internal sealed partial class ArchiveCopier(ArchiveKeeper keeper, StatusFeed fee
     private async Task<bool> AskPeersAsync(CancellationToken stop)
     {
         var status = await feed.ReadAsync().WaitAsync(stop);
-        var others = status.Map.Topology.Nodes.Select(static node => node.Id).Except([status.Node]).ToList();
+        var others = status.TopologyStatus.Topology.Nodes.Select(static node => node.Id).Except([status.Node]).ToList();
         if (status.Master is null)
         {
             return others.Count == 0;
@@ -73,7 +73,7 @@ internal sealed partial class ArchiveCopier(ArchiveKeeper keeper, StatusFeed fee
 
     private async Task<bool> CopyAsync(NodeStatus status, NodeId peer, CancellationToken stop)
     {
-        var (ours, theirs) = (keeper.Summary!, new V1.HistorySummary());
+        var (ours, theirs) = (worker.Summary!, new V1.HistorySummary());
         var request = new V1.GetHistoryRequest
         {
             Term = (ulong)status.Term.Value,
@@ -83,7 +83,7 @@ internal sealed partial class ArchiveCopier(ArchiveKeeper keeper, StatusFeed fee
         };
         await AskAsync(part => Task.FromResult(theirs = part.Summary ?? theirs));
         return ArchiveGaps.CopyAfter(ours, theirs) is not { } after
-            || await keeper.UseAsync(file => ImportAsync(file, after), stop);
+            || await worker.UseAsync(file => ImportAsync(file, after), stop);
 
         async Task ImportAsync(ArchiveFile file, long after)
         {

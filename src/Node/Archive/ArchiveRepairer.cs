@@ -8,7 +8,7 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Archive;
 
 /// <summary>Repairs the archive's damaged rows from this server's ledger or from a peer, and shows them in health until then.</summary>
-internal sealed partial class ArchiveRepairer(ArchiveKeeper keeper, StatusFeed feed, PeerChannels peers, ILogger log)
+internal sealed partial class ArchiveRepairer(ArchiveWorker worker, StatusFeed feed, PeerChannels peers, ILogger log)
 {
     private static readonly TimeSpan RetryFirst = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryMax = TimeSpan.FromMinutes(1);
@@ -20,7 +20,7 @@ internal sealed partial class ArchiveRepairer(ArchiveKeeper keeper, StatusFeed f
 
     private volatile HashSet<(V1.ArchiveTable, long)> triedRows = [];
 
-    private List<V1.DamagedRow> Damaged => [.. keeper.Summary?.Archive.Damaged ?? []];
+    private List<V1.DamagedRow> Damaged => [.. worker.Summary?.Archive.Damaged ?? []];
 
     public static HealthProblem? ProblemOf(string server, IEnumerable<V1.DamagedRow> damaged, long nowUnixMs)
     {
@@ -54,10 +54,10 @@ internal sealed partial class ArchiveRepairer(ArchiveKeeper keeper, StatusFeed f
         {
             if (Damaged.Count == 0)
             {
-                await keeper.Damage.WaitToReadAsync(stop);
+                await worker.Damage.WaitToReadAsync(stop);
             }
 
-            delay = keeper.Damage.TryRead(out _) ? RetryFirst : delay;
+            delay = worker.Damage.TryRead(out _) ? RetryFirst : delay;
             var rows = Damaged;
 
             // A peer that keeps refusing must not hold up the audit channels.
@@ -68,7 +68,7 @@ internal sealed partial class ArchiveRepairer(ArchiveKeeper keeper, StatusFeed f
 
             using var over = CancellationTokenSource.CreateLinkedTokenSource(stop);
             over.CancelAfter(Damaged.Exists(static row => row.LostUnixMs == 0) ? delay : RetryLost);
-            Task another = keeper.Damage.WaitToReadAsync(over.Token).AsTask();
+            Task another = worker.Damage.WaitToReadAsync(over.Token).AsTask();
             await another.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             stop.ThrowIfCancellationRequested();
             delay = delay * 2 < RetryMax ? delay * 2 : RetryMax;
@@ -79,14 +79,14 @@ internal sealed partial class ArchiveRepairer(ArchiveKeeper keeper, StatusFeed f
     private async Task<bool> RepairAsync(CancellationToken stop)
     {
         var status = await feed.ReadAsync().WaitAsync(stop);
-        var isCurrent = await keeper.SyncAsync(status.CommitIndex.Value, stop);
+        var isCurrent = await worker.SyncAsync(status.CommitIndex.Value, stop);
         var lacked = Damaged;
         if (status.Master is null || !isCurrent || !await UseAsync("the ledger", FromLedgerAsync))
         {
             return false;
         }
 
-        var others = status.Map.Topology.Nodes.Select(static node => node.Id).Except([status.Node]).ToList();
+        var others = status.TopologyStatus.Topology.Nodes.Select(static node => node.Id).Except([status.Node]).ToList();
         var live = others.FindAll(peer => status.HealthOf(peer) is NodeHealth.Up or NodeHealth.Degraded);
         foreach (var peer in live.Shuffle().TakeWhile(_ => Damaged.Count > 0))
         {
@@ -98,7 +98,7 @@ internal sealed partial class ArchiveRepairer(ArchiveKeeper keeper, StatusFeed f
 
         if (live.Count == others.Count && lacked.Count > 0)
         {
-            await keeper.UseAsync(
+            await worker.UseAsync(
                 file => BlockingCall.StartAsync(() => file.NoteLost(lacked, ClusterTime.UnixMs)),
                 stop
             );
@@ -109,7 +109,7 @@ internal sealed partial class ArchiveRepairer(ArchiveKeeper keeper, StatusFeed f
         static Task FromLedgerAsync(ArchiveFile file) => BlockingCall.StartAsync(file.RepairFromLedger);
 
         Task<bool> UseAsync(string source, Func<ArchiveFile, Task> repair) =>
-            keeper.UseAsync(
+            worker.UseAsync(
                 async file =>
                 {
                     var before = file.Summary.Archive.Damaged.Count;

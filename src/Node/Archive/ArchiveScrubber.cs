@@ -6,7 +6,7 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Archive;
 
 /// <summary>Decodes the whole archive after a start and then daily, so that damage is found while the peers' copies are sound.</summary>
-internal sealed class ArchiveScrubber(ArchiveKeeper keeper, StormPause storm)
+internal sealed class ArchiveScrubber(ArchiveWorker worker, StormPause storm)
 {
     private static readonly TimeSpan Every = TimeSpan.FromDays(1);
     private static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(10);
@@ -21,7 +21,7 @@ internal sealed class ArchiveScrubber(ArchiveKeeper keeper, StormPause storm)
         while (true)
         {
             await Task.Delay(delay, stop);
-            if (keeper.Summary is null)
+            if (worker.Summary is null)
             {
                 continue;
             }
@@ -31,9 +31,9 @@ internal sealed class ArchiveScrubber(ArchiveKeeper keeper, StormPause storm)
                 await ScanAsync(stop);
                 delay = Every;
             }
-            catch (Exception error) when (ArchiveKeeper.IsFileError(error))
+            catch (Exception error) when (ArchiveWorker.IsFileError(error))
             {
-                keeper.NoteFailedRead(error);
+                worker.NoteFailedRead(error);
                 delay = RetryAfter;
             }
         }
@@ -55,9 +55,9 @@ internal sealed class ArchiveScrubber(ArchiveKeeper keeper, StormPause storm)
     // A reader that stayed open would keep the write-ahead log from being emptied.
     private long? Check(V1.ArchiveTable table, long afterId)
     {
-        using var reader = new ArchiveReader(keeper.Folder);
+        using var reader = new ArchiveReader(worker.Folder);
         var last = reader.Check(table, afterId);
-        keeper.NoteDamaged(reader.Damaged);
+        worker.NoteDamaged(reader.Damaged);
         return last;
     }
 }

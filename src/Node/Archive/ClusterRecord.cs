@@ -11,18 +11,18 @@ namespace ClusterRas.Node.Archive;
 /// <param name="archive">Null: it cannot be read.</param>
 internal sealed class ClusterRecord(NodeStatus status, ArchiveReader? archive)
 {
-    private readonly IncidentBook book = status.Book;
+    private readonly ClusterState state = status.State;
 
     /// <summary>The archive may be ahead of this server's log, with entries that a recovery has discarded.</summary>
     private long End => status.CommitIndex.Value + 1;
 
     public Incident? Find(long id) =>
-        book.Incidents.GetValueOrDefault(new(new(id))) ?? (id < End ? archive?.Find(id)?.Incident : null);
+        state.Incidents.GetValueOrDefault(new(new(id))) ?? (id < End ? archive?.Find(id)?.Incident : null);
 
     /// <summary>The ids, newest first. Lazy.</summary>
     public IEnumerable<long> Select(IncidentFilter filter)
     {
-        var current = book.NewestFirst(filter.Before).Where(filter.Matches).Select(static one => one.Id.Index.Value);
+        var current = state.NewestFirst(filter.Before).Where(filter.Matches).Select(static one => one.Id.Index.Value);
 
         // The working set has every open incident.
         var archived =
@@ -30,7 +30,7 @@ internal sealed class ClusterRecord(NodeStatus status, ArchiveReader? archive)
                 ? []
                 : archive
                     .Select(filter with { Before = Math.Min(filter.Before, End) })
-                    .Where(id => !book.Incidents.ContainsKey(new(new(id))));
+                    .Where(id => !state.Incidents.ContainsKey(new(new(id))));
         return Merged(current, archived, static id => id);
     }
 
@@ -47,22 +47,24 @@ internal sealed class ClusterRecord(NodeStatus status, ArchiveReader? archive)
 
     public RecordPage<Entry> Audit(long before, RecordScan<Entry> scan)
     {
-        var current = book.Audit.Acts.Reverse().Where(act => act.Index.Value < before);
-        var acts = Merged(current, archive?.Acts(Math.Min(before, End)) ?? [], static act => act.Index.Value);
-        var (found, last) = scan.Run(acts);
+        var current = state.Audit.Entries.Reverse().Where(entry => entry.Index.Value < before);
+        var entries = Merged(current, archive?.AuditEntries(Math.Min(before, End)) ?? [], static entry =>
+            entry.Index.Value
+        );
+        var (found, last) = scan.Run(entries);
         return new(found, last?.Index.Value ?? 0, [.. Warnings(last?.UnixMs ?? 0, long.MaxValue).OfAudit()]);
     }
 
     /// <summary>Null: no audit entry has this log index.</summary>
-    public Entry? FindAct(long index) =>
-        book.Audit.Acts.Find(act => act.Index.Value == index) ?? archive?.FindAct(index);
+    public Entry? FindAuditEntry(long index) =>
+        state.Audit.Entries.Find(entry => entry.Index.Value == index) ?? archive?.FindAuditEntry(index);
 
     /// <summary>Null: there is no such incident.</summary>
     public IncidentContext? ContextOf(long id)
     {
         var context =
-            book.Incidents.TryGetValue(new(new(id)), out var current) ? IncidentContext.Of(book, current)
-            : id < End && archive?.Find(id) is { } story ? new(story.Incident) { Boot = story.Boot }
+            state.Incidents.TryGetValue(new(new(id)), out var current) ? IncidentContext.Of(state, current)
+            : id < End && archive?.Find(id) is { } archived ? new(archived.Incident) { Boot = archived.Boot }
             : null;
         if (context is null || archive is null)
         {
@@ -85,7 +87,7 @@ internal sealed class ClusterRecord(NodeStatus status, ArchiveReader? archive)
 
     public static RepeatSuspects SuspectsAmong(IEnumerable<Incident> incidents) =>
         new(
-            IncidentBook.Empty with
+            ClusterState.Empty with
             {
                 Incidents = incidents.ToImmutableSortedDictionary(static one => one.Id, static one => one),
             }
@@ -93,11 +95,11 @@ internal sealed class ClusterRecord(NodeStatus status, ArchiveReader? archive)
 
     /// <summary>The removed agents whose names only the archive has.</summary>
     public Dictionary<Fabric.NodeId, string> ForgottenNames() =>
-        archive is null || book.Agents.Former.Count < AgentRegistry.FormerMax
+        archive is null || state.Agents.Former.Count < AgentRegistry.FormerMax
             ? []
             : archive
                 .Agents()
-                .Where(agent => book.Agents.Listed(agent.Node) is null && !book.Agents.Former.ContainsKey(agent.Node))
+                .Where(agent => state.Agents.Listed(agent.Node) is null && !state.Agents.Former.ContainsKey(agent.Node))
                 .ToDictionary();
 
     public StatusView Names() => Names(status, ForgottenNames());

@@ -59,7 +59,7 @@ internal sealed class RecordRpcs(StatusFeed feed, ArchiveAccess archive, SiteRul
 
         context = await siteRules.SearchAsync(context, stop);
         var names = ClusterRecord.Names(status, forgotten);
-        var message = names.Of(context.Incident, status.Book.KnownIssues);
+        var message = names.Of(context.Incident, status.State.KnownIssues);
         EvidenceView.WriteContext(status, context, message, names);
         return message;
 
@@ -78,7 +78,7 @@ internal sealed class RecordRpcs(StatusFeed feed, ArchiveAccess archive, SiteRul
 
     /// <summary>How far the archive may lag for an incident's page. A crash group must include the newest evidence.</summary>
     private static long LagFor(NodeStatus status, long id) =>
-        status.Book.Incidents.GetValueOrDefault(new(new(id))) switch
+        status.State.Incidents.GetValueOrDefault(new(new(id))) switch
         {
             null => ArchiveAccess.OverlapEntries,
             { Attachments: [.., var last] } known when Diagnosis.Of(known).Signature.Length > 0 => status
@@ -96,8 +96,8 @@ internal sealed class RecordRpcs(StatusFeed feed, ArchiveAccess archive, SiteRul
         var (noted, isComplete) = await siteRules.SearchAsync(newest, stop);
         foreach (var (crash, incident) in reply.Crashes.Zip(noted))
         {
-            crash.KnownIssue = status.Book.KnownIssues.NoteOf(incident);
-            crash.Issue = TriageView.Of(status.Book.KnownIssues, incident);
+            crash.KnownIssue = status.State.KnownIssues.NoteOf(incident);
+            crash.Issue = TriageView.Of(status.State.KnownIssues, incident);
         }
 
         reply.Warnings.Add(warning is null ? [] : [warning]);
@@ -132,7 +132,7 @@ internal sealed class RecordRpcs(StatusFeed feed, ArchiveAccess archive, SiteRul
         }
     }
 
-    public async Task<V1.ListActsReply> ListActsAsync(V1.ListActsRequest request, CancellationToken stop)
+    public async Task<V1.ListActsReply> ListAuditEntriesAsync(V1.ListActsRequest request, CancellationToken stop)
     {
         var status = await feed.ReadAsync();
         var (before, count, search) = (BeforeOf(request.Before), CountOf(request.Count), SearchOf(request.Search));
@@ -150,12 +150,12 @@ internal sealed class RecordRpcs(StatusFeed feed, ArchiveAccess archive, SiteRul
             var record = new ClusterRecord(status, reader);
             var names = record.Names();
             var (rows, matcher) = (
-                new AuditRows(names, record.FindAct, record.Find),
+                new AuditRows(names, record.FindAuditEntry, record.Find),
                 new RecordSearch(search, status, names)
             );
             var page = record.Audit(
                 before,
-                new(count, search.IsEmpty ? null : act => matcher.Matches(act, rows), stop)
+                new(count, search.IsEmpty ? null : entry => matcher.Matches(entry, rows), stop)
             );
             return new()
             {
@@ -218,7 +218,7 @@ internal sealed class RecordRpcs(StatusFeed feed, ArchiveAccess archive, SiteRul
         var forgotten = record.ForgottenNames();
         if (hosts.Length > 0)
         {
-            var all = Enumerable.Range(0, status.Book.Agents.NextId.Value).Select(static id => new NodeId(id));
+            var all = Enumerable.Range(0, status.State.Agents.NextId.Value).Select(static id => new NodeId(id));
             filter = filter with { Nodes = all.Where(status.Nodes.Matcher(hosts, forgotten)).ToHashSet() };
         }
 
@@ -241,11 +241,11 @@ internal sealed class RecordRpcs(StatusFeed feed, ArchiveAccess archive, SiteRul
             reply.UndatedCount = (uint)record.Select(filter with { Period = default, IsUndated = true }).Count();
         }
 
-        reply.Incidents.Add(page.Items.Select(one => names.Of(siteRules.BySignature(one), status.Book.KnownIssues)));
+        reply.Incidents.Add(page.Items.Select(one => names.Of(siteRules.BySignature(one), status.State.KnownIssues)));
         if (filter.Job.Length > 0)
         {
             reply.PartlyListedCount = (uint)record.Select(filter with { IsJobOmitted = true }).Count();
-            var (current, listed) = (new RepeatSuspects(status.Book), ClusterRecord.SuspectsAmong(page.Items));
+            var (current, listed) = (new RepeatSuspects(status.State), ClusterRecord.SuspectsAmong(page.Items));
             foreach (var (message, incident) in reply.Incidents.Zip(page.Items))
             {
                 message.Workloads = WorkloadView.Of(incident, current.Of(incident) ?? listed.Of(incident));

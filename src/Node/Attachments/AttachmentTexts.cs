@@ -64,7 +64,7 @@ internal sealed class AttachmentTexts(
         }
         else if (textsToCopy is > 0 and var count)
         {
-            yield return HealthPicture.CatchingUp(status, $"attachment texts ({count} left)");
+            yield return HealthViewBuilder.CatchingUp(status, $"attachment texts ({count} left)");
         }
     }
 

@@ -35,8 +35,10 @@ internal static class AttachmentsRegistration
                 )
             ))
             .AddSingleton(
-                new CoreObserver("repair of attachments", fact =>
-                    _ = fact is Fact.HealthChanged or Fact.MasterChanged && due.Writer.TryWrite(true)
+                new CoreObserver("repair of attachments", diagnostic =>
+                    _ =
+                        diagnostic is DiagnosticEvent.HealthChanged or DiagnosticEvent.MasterChanged
+                        && due.Writer.TryWrite(true)
                 )
             )
             .AddWorker("repair of attachments", (provider, stop) =>

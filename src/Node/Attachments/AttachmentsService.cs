@@ -57,7 +57,7 @@ internal sealed class AttachmentsService(
         CheckSize(System.Text.Encoding.UTF8.GetByteCount(request.Text));
         var stop = context.CancellationToken;
         var status = await sink.ViewAsync(stop);
-        if (!status.Book.Incidents.TryGetValue(new(new((long)request.Incident)), out var incident))
+        if (!status.State.Incidents.TryGetValue(new(new((long)request.Incident)), out var incident))
         {
             throw Refused(
                 StatusCode.NotFound,
@@ -65,18 +65,18 @@ internal sealed class AttachmentsService(
             );
         }
 
-        var warrant = ClusterService.Signed(request.By, $"incident {incident.Id}");
+        var audit = ClusterService.Signed(request.By, $"incident {incident.Id}");
         var log = new Attachment(
             AttachmentTypes.KernelLog,
             AttachmentSources.Operator,
-            warrant.UnixMs,
-            $"{request.Name}, attached by {warrant.By}"
+            audit.UnixMs,
+            $"{request.Name}, attached by {audit.By}"
         )
         {
             Name = request.Name,
         };
         var classifier = services.GetRequiredService<KernelLogClassifier>();
-        var refusal = await sink.AuditAsync("attach", incident.Victim, request.Name, warrant, stop)
+        var refusal = await sink.AuditAsync("attach", incident.Victim, request.Name, audit, stop)
             ?? await sink.AttachLogAsync(incident.Id, log, request.Text, classifier, stop);
         return refusal is null ? new() : throw Refused(StatusCode.FailedPrecondition, refusal);
     }

@@ -63,7 +63,7 @@ internal sealed class EvidenceSink(
         string action,
         NodeId node,
         string detail,
-        Warrant warrant,
+        AuditDetails audit,
         CancellationToken stop
     )
     {
@@ -71,10 +71,10 @@ internal sealed class EvidenceSink(
             action,
             node,
             AttachmentBounds.Head(detail),
-            warrant with
+            audit with
             {
-                By = AttachmentBounds.Head(warrant.By),
-                Why = AttachmentBounds.Head(warrant.Why),
+                By = AttachmentBounds.Head(audit.By),
+                Why = AttachmentBounds.Head(audit.Why),
             }
         );
         var result = await cluster.CommitAsync(entry, CommitPolicy.Repeatable, stop);
@@ -103,7 +103,7 @@ internal sealed class EvidenceSink(
         async Task<Proposal> PrepareAsync(CancellationToken limit)
         {
             var status = await ReadAsync(limit);
-            if (!status.Book.Incidents.TryGetValue(id, out var incident))
+            if (!status.State.Incidents.TryGetValue(id, out var incident))
             {
                 return Proposal.Refused($"no incident {id}");
             }

@@ -53,7 +53,7 @@ internal sealed class KeptTexts(ArchiveAccess archive)
         [.. reader?.Texts() ?? [], .. After(status, reader?.Summary.Archive.LogIndex ?? 0)];
 
     private static IEnumerable<string> After(NodeStatus status, long index) =>
-        from incident in status.Book.Incidents.Values
+        from incident in status.State.Incidents.Values
         from record in incident.Attachments
         where record.Index.Value > index && record.Attachment.Sha256.Length > 0
         select record.Attachment.Sha256;

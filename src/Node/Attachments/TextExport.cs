@@ -28,7 +28,7 @@ internal sealed class TextExport(AttachmentTexts texts, KeptTexts kept, StatusFe
         var status = await feed.ReadAsync().WaitAsync(stop);
         var wanted = await kept.ListAllAsync(status, stop);
         await WriteLocalAsync(wanted, client, stop);
-        foreach (var peer in status.Map.Topology.Nodes.Select(static node => node.Id).Except([status.Node]))
+        foreach (var peer in status.TopologyStatus.Topology.Nodes.Select(static node => node.Id).Except([status.Node]))
         {
             if (status.HealthOf(peer) is NodeHealth.Up or NodeHealth.Degraded)
             {

@@ -78,7 +78,7 @@ internal sealed partial class DailyBackup(
                 return problem;
             }
 
-            if (status.Map.Topology.FindNode(status.Node) is not { } self)
+            if (status.TopologyStatus.Topology.FindNode(status.Node) is not { } self)
             {
                 return "this server is not in the topology";
             }

@@ -9,7 +9,8 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Conditions;
 
 /// <summary>The servers' side of <c>AgentConditionSink</c>.</summary>
-internal sealed class AgentConditionCalls(CurrentMap map, StatusFeed feed, ConditionWriter writer) : IDisposable
+internal sealed class AgentConditionCalls(CurrentTopology currentTopology, StatusFeed feed, ConditionWriter writer)
+    : IDisposable
 {
     private readonly ConcurrencyLimiter calls = AgentCall.Limiter(running: 16, waiting: 256);
     private readonly AgentRateLimit rate = new("changes of conditions");
@@ -22,8 +23,8 @@ internal sealed class AgentConditionCalls(CurrentMap map, StatusFeed feed, Condi
         CancellationToken stop
     )
     {
-        AgentCall.RequireMaster(map);
-        if (map.Book.Lives[agent.Node].CurrentIndex.Value > agent.Joined.Value)
+        AgentCall.RequireMaster(currentTopology);
+        if (currentTopology.State.NodeBoots[agent.Node].CurrentIndex.Value > agent.Joined.Value)
         {
             throw AgentCall.Refused("the credential is from an earlier boot; join first");
         }
@@ -58,7 +59,7 @@ internal sealed class AgentConditionCalls(CurrentMap map, StatusFeed feed, Condi
         }
 
         var set = request.Condition is { } named
-            ? status.Book.Conditions.Find(node, (named.Type, named.Subject))
+            ? status.State.Conditions.Find(node, (named.Type, named.Subject))
             : null;
         var log = ConditionLog.Of(status, node, request.Incidents.Select(static number => (long)number));
         return new()

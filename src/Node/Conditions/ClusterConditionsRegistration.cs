@@ -20,40 +20,40 @@ internal static partial class ClusterConditionsRegistration
             .AddProblemSource(_ => status => QuarantineCapProblems(status, ClusterTime.Now))
             .AddSingleton(provider =>
             {
-                var (map, log) = (provider.GetRequiredService<CurrentMap>(), provider.Logger("rasd"));
-                return new CoreObserver("log of conditions", fact =>
-                    Write(log, map, (fact as Fact.EntryCommitted)?.Entry)
+                var (currentTopology, log) = (provider.GetRequiredService<CurrentTopology>(), provider.Logger("rasd"));
+                return new CoreObserver("log of conditions", diagnostic =>
+                    Write(log, currentTopology, (diagnostic as DiagnosticEvent.EntryCommitted)?.Entry)
                 );
             });
 
     internal static IEnumerable<HealthProblem> QuarantineCapProblems(NodeStatus status, DateTimeOffset now)
     {
-        var (book, topology) = (status.Book, status.Map.Topology);
-        if (QuarantineCap.Spared(book, topology, now.ToUnixTimeMilliseconds()) is [_, ..] spared)
+        var (state, topology) = (status.State, status.TopologyStatus.Topology);
+        if (QuarantineCap.Spared(state, topology, now.ToUnixTimeMilliseconds()) is [_, ..] spared)
         {
             var hosts = Services.NodeResolver.Shown(spared.Select(status.Nodes.NameOf));
             yield return HealthProblem.Warning(
                 "quarantine_cap_reached",
                 null,
-                $"not quarantined despite repeated failures: {hosts}; quarantine_max_percent allows {QuarantineCap.Of(book, topology)} at once",
+                $"not quarantined despite repeated failures: {hosts}; quarantine_max_percent allows {QuarantineCap.Of(state, topology)} at once",
                 "look for a common cause with rasctl events crashes; then release repaired nodes, or use rasctl nodes quarantine NODE"
             );
         }
     }
 
-    private static void Write(ILogger log, CurrentMap map, Entry? entry)
+    private static void Write(ILogger log, CurrentTopology currentTopology, Entry? entry)
     {
         if (entry?.Payload is EntryPayload.Opened { Condition: { } condition } opened)
         {
-            var node = map.Name(opened.Victim);
+            var node = currentTopology.Name(opened.Victim);
             LogSet(log, node, condition.Summary, entry.Index.Value);
         }
         else if (
             entry?.Payload is EntryPayload.ConditionChanged { IsCleared: true } change
-            && map.Book.Incidents.TryGetValue(change.Incident, out var incident)
+            && currentTopology.State.Incidents.TryGetValue(change.Incident, out var incident)
         )
         {
-            var node = map.Name(incident.Victim);
+            var node = currentTopology.Name(incident.Victim);
             LogCleared(log, change.Condition.Type, node, change.Incident.Index.Value);
         }
     }

@@ -9,7 +9,7 @@ using Grpc.Core;
 namespace ClusterRas.Node.Conditions;
 
 /// <summary>Checks the condition type that a request names.</summary>
-internal sealed class ConditionTypes(CurrentMap map, Local.LiveOptions live)
+internal sealed class ConditionTypes(CurrentTopology currentTopology, Local.LiveOptions live)
 {
     /// <summary>Fails for a type that no rule of this server sets, and that no retained incident has. An empty one stands for any.</summary>
     public void Require(string type)
@@ -18,7 +18,9 @@ internal sealed class ConditionTypes(CurrentMap map, Local.LiveOptions live)
         var known = ConditionRule
             .BuiltIn.Keys.Concat(others)
             .Concat(live.Current.KernelLogs.Rules.Select(static rule => rule.Sets))
-            .Concat(map.Book.Incidents.Values.Select(static incident => incident.Condition?.Condition.Type))
+            .Concat(
+                currentTopology.State.Incidents.Values.Select(static incident => incident.Condition?.Condition.Type)
+            )
             .OfType<string>();
         if (type.Length > 0 && !known.Contains(type))
         {

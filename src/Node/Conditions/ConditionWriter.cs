@@ -20,7 +20,7 @@ internal sealed class ConditionWriter(StatusFeed feed, ClusterClient cluster, IE
         if (
             refusal.Length == 0
             && !string.IsNullOrEmpty(trace)
-            && (await ReadAsync(stop)).Book.Conditions.Find(node, ConditionBounds.Fit(condition).Key) is { } set
+            && (await ReadAsync(stop)).State.Conditions.Find(node, ConditionBounds.Fit(condition).Key) is { } set
         )
         {
             var reason = set.Condition.Reason;
@@ -45,7 +45,7 @@ internal sealed class ConditionWriter(StatusFeed feed, ClusterClient cluster, IE
     public Task<string> ClearAsync(NodeId node, (string Type, string Subject) key, CancellationToken stop) =>
         CommitAsync(
             status =>
-                status.Book.Conditions.Find(node, (key.Type, ConditionBounds.Label(key.Subject))) is { } active
+                status.State.Conditions.Find(node, (key.Type, ConditionBounds.Label(key.Subject))) is { } active
                     ? new(node, active.Condition, true, status.CommitIndex)
                     : null,
             stop

@@ -5,7 +5,8 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Node.Conditions;
 
 /// <summary>A member commits its conditions through its own core.</summary>
-internal sealed class MemberConditionSink(CurrentMap map, StatusFeed feed, ConditionWriter writer) : IConditionSink
+internal sealed class MemberConditionSink(CurrentTopology currentTopology, StatusFeed feed, ConditionWriter writer)
+    : IConditionSink
 {
     private static readonly TimeSpan CheckHistoryEvery = TimeSpan.FromSeconds(1);
 
@@ -15,17 +16,17 @@ internal sealed class MemberConditionSink(CurrentMap map, StatusFeed feed, Condi
 
         // What a copy that is still catching up lacks has been neither cleared nor lost.
         var status = await feed.ReadInSyncAsync(TimeSpan.MaxValue, stop);
-        return ConditionLog.Of(status, status.Node, incidents) with { Boot = status.Life.Boot };
+        return ConditionLog.Of(status, status.Node, incidents) with { Boot = status.Boot.Id };
     }
 
     public async Task<HistoryId> WhenHistoryDiffersAsync(HistoryId known, CancellationToken stop)
     {
-        while (HistoryId.Of(map.Book) == known)
+        while (HistoryId.Of(currentTopology.State) == known)
         {
             await Task.Delay(CheckHistoryEvery, stop);
         }
 
-        return HistoryId.Of(map.Book);
+        return HistoryId.Of(currentTopology.State);
     }
 
     public async Task<(string Refusal, ConditionIncident? Incident)> SetAsync(
@@ -35,11 +36,11 @@ internal sealed class MemberConditionSink(CurrentMap map, StatusFeed feed, Condi
     )
     {
         var status = await WhenReadyAsync(stop);
-        var current = condition with { Boot = status.Life.Boot };
+        var current = condition with { Boot = status.Boot.Id };
         var refusal = await writer.ReportAsync(status.Node, current, trace, stop);
         status = await feed.ReadAsync().WaitAsync(stop);
-        var set = status.Book.Conditions.Find(status.Node, ConditionBounds.Fit(condition).Key);
-        return (refusal, set is null ? null : new(HistoryId.Of(status.Book).Cluster, set.Incident.Index.Value));
+        var set = status.State.Conditions.Find(status.Node, ConditionBounds.Fit(condition).Key);
+        return (refusal, set is null ? null : new(HistoryId.Of(status.State).Cluster, set.Incident.Index.Value));
     }
 
     public async Task<string> ClearAsync(string type, string subject, CancellationToken stop)

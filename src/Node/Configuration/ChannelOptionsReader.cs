@@ -24,7 +24,7 @@ internal static class ChannelOptionsReader
             if (!File.Exists(command[0]))
             {
                 problems.Add(
-                    Told(
+                    Describe(
                         channel,
                         channel.Command[0],
                         $"no program {command[0]}; expected the path of an executable file"
@@ -40,7 +40,7 @@ internal static class ChannelOptionsReader
         }
         catch (HttpRequestException error)
         {
-            problems.Add(Told(channel, channel.Name, error.Message));
+            problems.Add(Describe(channel, channel.Name, error.Message));
         }
 
         return new ChannelOptions(
@@ -71,10 +71,10 @@ internal static class ChannelOptionsReader
     private static TimeSpan? Span(int? ms) => ms is { } value ? TimeSpan.FromMilliseconds(value) : null;
 
     public static EventKind KindOf(string word) =>
-        EventWords.TryParseIncidentKind(word, out var kind)
+        EventKindNames.TryParseIncidentKind(word, out var kind)
             ? kind
             : throw new System.Diagnostics.UnreachableException();
 
-    private static string Told(ChannelSetting channel, Said<string> at, string problem) =>
+    private static string Describe(ChannelSetting channel, Located<string> at, string problem) =>
         FormattableString.Invariant($"{at.At.Text.Path}:{at.At.Line}: channel {channel.Name.Value}: {problem}");
 }

@@ -95,7 +95,7 @@ internal sealed record NodeOptions : LocalOptions
     public override bool HasHostSources => base.HasHostSources || Sentry.ManagesDrivers;
 
     /// <summary>The file that keeps this boot's tag, whatever becomes of the data folder.</summary>
-    public required string TagPath { get; init; }
+    public required string BootCounterPath { get; init; }
 
     /// <summary>New file that receives what the core was given and decided; null: none.</summary>
     public string? RecordPath { get; init; }
@@ -104,7 +104,7 @@ internal sealed record NodeOptions : LocalOptions
     public string? InventoryPath { get; init; }
 
     /// <summary>Wires that may carry links, best first; gRPC is the last of them.</summary>
-    public ImmutableArray<TransportKind> Wires { get; init; } = [TransportKind.Grpc];
+    public ImmutableArray<TransportKind> Transports { get; init; } = [TransportKind.Grpc];
 
     /// <summary>Null: the embedded Raft.</summary>
     public EtcdSettings? Etcd { get; init; }

@@ -67,14 +67,14 @@ internal static class NodeOptionsReader
             Channels = [.. channels.Select(channel => channel with { Definition = definitions[channel.Name] })],
             Serial = settings.Serial,
             Scheduler = settings.Scheduler,
-            TagPath = BootTag.PathOf(values.Get(CoreOptions.BootIdFile), topology.Cluster, node.Name),
+            BootCounterPath = BootCounterFile.PathOf(values.Get(CoreOptions.BootIdFile), topology.Cluster, node.Name),
             Protocol = TunedProtocol.Of(topology),
             InventoryPath = values.Get(CoreOptions.Inventory),
             RecordPath = values.Get(CoreOptions.Record),
             Machines = settings.Machines,
-            Wires =
+            Transports =
             [
-                .. values.Get(CoreOptions.Wires).Select(name => Enum.Parse<TransportKind>(name, ignoreCase: true)),
+                .. values.Get(CoreOptions.Transports).Select(name => Enum.Parse<TransportKind>(name, ignoreCase: true)),
             ],
             UrmaLibrary = values.Get(CoreOptions.UrmaLibrary),
             UvbLibrary = values.Get(CoreOptions.UvbLibrary),

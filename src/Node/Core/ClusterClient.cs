@@ -5,7 +5,7 @@ namespace ClusterRas.Node;
 
 /// <summary>The one way to commit an entry. Waits through elections, and repeats a request if the caller says that this is safe.</summary>
 /// <remarks>A cancelled token withdraws the request and throws; a deadline withdraws it and returns <see cref="CommitResult.TimedOut"/>.</remarks>
-internal sealed class ClusterClient(WishDesk requests, Action<Input> post)
+internal sealed class ClusterClient(ProposalRegistry requests, Action<Input> post)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 

@@ -27,10 +27,10 @@ internal sealed class CoreInstance : IAsyncDisposable
     private readonly ILogger log;
     private readonly Ledger ledger;
     private readonly EtcdBackend? etcd;
-    private readonly CurrentMap map;
+    private readonly CurrentTopology currentTopology;
     private readonly CoreGateway gateway;
     private readonly StatusFeed feed;
-    private readonly Wires wires;
+    private readonly NodeTransports transports;
     private readonly NodeLoop loop;
     private readonly JobThread jobs;
     private readonly TimingWatch timing;
@@ -44,21 +44,21 @@ internal sealed class CoreInstance : IAsyncDisposable
     /// <exception cref="IOException">The recording cannot be created.</exception>
     public CoreInstance(CoreState state, IEnumerable<IEventSource> sources, IServiceProvider services)
     {
-        (options, ledger, var life, var start, var topology, var standing, var listening) = state;
+        (options, ledger, var boot, var start, var topology, var fileStatus, var listening) = state;
         scope = services.CreateAsyncScope();
         log = services.Logger("rasd");
         gateway = Service<CoreGateway>();
         feed = Service<StatusFeed>();
-        map = Service<CurrentMap>();
-        map.Take(topology);
+        currentTopology = Service<CurrentTopology>();
+        currentTopology.Take(topology);
         observers = [.. scope.ServiceProvider.GetServices<CoreObserver>()];
         supervisor = Service<FeatureSupervisor>();
-        wires = Service<NodeLinks>().Create(options, listening);
+        transports = Service<NodeLinks>().Create(options, listening);
         NextOptions = options with { ListensAlready = listening };
         timing = new TimingWatch(
             options.Node.Id,
             topology.Topology,
-            map,
+            currentTopology,
             MayRestartAsync,
             () => MonotonicClock.Now,
             (span, stop) => Task.Delay(span, TimeProvider.System, stop)
@@ -72,14 +72,14 @@ internal sealed class CoreInstance : IAsyncDisposable
         var (machine, runner) = (start.NewMachine(), NewRunner(sources));
         runner.Archive?.Follow(start.Stored, options.Protocol, ledger);
         var revocations = services.GetService<Security.RevocationKeeper>();
-        revocations?.Follow(machine.Book);
-        var current = services.GetRequiredService<CurrentMap>();
+        revocations?.Follow(machine.State);
+        var current = services.GetRequiredService<CurrentTopology>();
         current.Follow(machine);
         loop = new NodeLoop(
             machine,
             effects =>
             {
-                revocations?.Follow(machine.Book);
+                revocations?.Follow(machine.State);
                 current.Follow(machine);
                 runner.Run(effects);
                 if (machine.NeedsNewDiskId)
@@ -98,13 +98,13 @@ internal sealed class CoreInstance : IAsyncDisposable
             log.Started(
                 RasdHost.Version,
                 options.Node.Name,
-                map.Topology.Cluster,
-                map.Topology.Nodes.Length,
-                life.Boot,
-                life.Tag,
+                currentTopology.Topology.Cluster,
+                currentTopology.Topology.Nodes.Length,
+                boot.Id,
+                boot.Counter,
                 string.Join(", ", listening)
             );
-            MapStart.Tell(log, options, standing, topology);
+            StartupTopology.Tell(log, options, fileStatus, topology);
         };
     }
 
@@ -157,7 +157,7 @@ internal sealed class CoreInstance : IAsyncDisposable
             Service<ProblemBoard>(),
             log
         );
-        await wires.All.StartAsync(sink, stopping.Token);
+        await transports.All.StartAsync(sink, stopping.Token);
         OtherTiming = timing.ChangedAsync(stopping.Token);
         DiskRenewalDue = WaitForDiskRenewalAsync(stopping.Token);
         logStarted();
@@ -189,15 +189,15 @@ internal sealed class CoreInstance : IAsyncDisposable
             return;
         }
 
-        var warrant = new Warrant($"rasd on {options.Node.Name}", why, ClusterTime.UnixMs);
-        var (refusal, after) = await Service<Handover>().LeaveAsync(before.Term, warrant, LeaveWithin, stopping.Token);
+        var audit = new AuditDetails($"rasd on {options.Node.Name}", why, ClusterTime.UnixMs);
+        var (refusal, after) = await Service<Handover>().LeaveAsync(before.Term, audit, LeaveWithin, stopping.Token);
         if (refusal.Length > 0)
         {
             log.NotHandedOver(refusal);
         }
         else
         {
-            var master = after.Master is { } node ? map.Name(node) : "nobody";
+            var master = after.Master is { } node ? currentTopology.Name(node) : "nobody";
             log.HandedOver(master, after.Term.Value);
         }
     }
@@ -210,7 +210,7 @@ internal sealed class CoreInstance : IAsyncDisposable
             await stopping.CancelAsync();
             await Task.WhenAll(OtherTiming, DiskRenewalDue).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await observing;
-            await wires.All.DisposeAsync();
+            await transports.All.DisposeAsync();
         }
     }
 
@@ -240,14 +240,14 @@ internal sealed class CoreInstance : IAsyncDisposable
     {
         var (panicReporting, problems) = (Service<PanicReportingTracker>(), Service<ProblemBoard>());
         var runner = new EffectRunner(
-            map,
+            currentTopology,
             options.Protocol,
             log,
-            new FactLog(log, map),
-            wires.All,
+            new DiagnosticLog(log, currentTopology),
+            transports.All,
             ledger,
-            Service<CallerDesk>(),
-            Service<WishDesk>(),
+            Service<CallerRegistry>(),
+            Service<ProposalRegistry>(),
             () => MonotonicClock.Now,
             stopping.Token
         )
@@ -255,11 +255,11 @@ internal sealed class CoreInstance : IAsyncDisposable
             Post = Post,
             RunJob = jobs.Add,
             Etcd = etcd,
-            Archive = Service<Archive.ArchiveKeeper>(),
+            Archive = Service<Archive.ArchiveWorker>(),
             Roster = Service<HandlerRoster>(),
             Clocks = Service<PeerClocks>(),
             Stamp = frame => problems.Stamp(panicReporting.Stamp(frame)),
-            MapTaken = Follow,
+            TopologyTaken = Follow,
             Noted = Note,
             Touched = feed.Touch,
             Failed = Fail,
@@ -285,13 +285,13 @@ internal sealed class CoreInstance : IAsyncDisposable
         }
     }
 
-    private void Note(Fact fact)
+    private void Note(DiagnosticEvent diagnostic)
     {
         foreach (var observer in observers)
         {
             try
             {
-                observer.Note(fact);
+                observer.Note(diagnostic);
             }
             catch (Exception error) when (supervisor.Contain(observer.Feature, error))
             {
@@ -300,9 +300,9 @@ internal sealed class CoreInstance : IAsyncDisposable
         }
     }
 
-    private void Follow(Effect.MapTaken taken)
+    private void Follow(Effect.TopologyTaken taken)
     {
-        wires.Follow(taken);
+        transports.Follow(taken);
         timing.Look();
     }
 
@@ -311,7 +311,7 @@ internal sealed class CoreInstance : IAsyncDisposable
         var status = await feed.ReadAsync().WaitAsync(stop);
         if (
             status.StorageStalled is not null
-            || status.Book.Map.Newest is not { } newest
+            || status.State.TopologyRecord.Newest is not { } newest
             || !ledger.Reader.HasCommitted(newest.Index)
         )
         {

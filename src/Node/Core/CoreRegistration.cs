@@ -12,18 +12,25 @@ internal static class CoreRegistration
     public static IServiceCollection AddCore(this IServiceCollection services, NodeOptions options, CoreState state)
     {
         var gateway = new CoreGateway();
-        var callers = new CallerDesk();
+        var callers = new CallerRegistry();
         return services
             .AddSingleton(options)
             .AddSingleton(state.Archive)
             .AddSingleton(gateway)
             .AddSingleton<Action<Input>>(gateway.Post)
             .AddSingleton(callers)
-            .AddSingleton(new CurrentMap(state.Map))
-            .AddSingleton(new Renumbering(options.Node.Id, options.Topology, state.Map.Topology, state.FileStanding))
+            .AddSingleton(new CurrentTopology(state.TopologyStatus))
+            .AddSingleton(
+                new Renumbering(
+                    options.Node.Id,
+                    options.Topology,
+                    state.TopologyStatus.Topology,
+                    state.TopologyFileStatus
+                )
+            )
             .AddProblemSource(provider => provider.GetRequiredService<Renumbering>().Problems)
-            .AddSingleton(new Witness(options.Node.Id, state.Life))
-            .AddSingleton(new WordDesk(options.Node.Id, state.Life, callers, gateway.Post))
+            .AddSingleton(new Witness(options.Node.Id, state.Boot))
+            .AddSingleton(new ReportSubmitter(options.Node.Id, state.Boot, callers, gateway.Post))
             .AddSingleton<IHostReporter, HostReporter>()
             .AddSingleton(provider => new LedgerRpcs(options.DataFolder, provider.GetRequiredService<CoreService>()))
             .AddSingleton<TopologyFileWatch>()
@@ -31,7 +38,7 @@ internal static class CoreRegistration
                 provider.GetRequiredService<TopologyFileWatch>().RunAsync(stop)
             )
             .AddSingleton<StatusFeed>()
-            .AddSingleton<WishDesk>()
+            .AddSingleton<ProposalRegistry>()
             .AddSingleton<ClusterClient>()
             .AddSingleton<Handover>()
             .AddSingleton<CoreService>()

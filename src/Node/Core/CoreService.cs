@@ -12,7 +12,7 @@ internal sealed class CoreService(
     ArchiveProgress archive,
     IEnumerable<RegisteredSource> registered,
     CoreGateway gateway,
-    WishDesk requests,
+    ProposalRegistry requests,
     StopSignal signal,
     ProcessExit exit
 ) : IHostedLifecycleService, IAsyncDisposable

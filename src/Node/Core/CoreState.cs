@@ -14,10 +14,10 @@ namespace ClusterRas.Node;
 internal sealed record CoreState(
     NodeOptions Options,
     Ledger Ledger,
-    Life Life,
+    BootIdentity Boot,
     RunStart Start,
-    MapStatus Map,
-    FileStanding FileStanding,
+    TopologyStatus TopologyStatus,
+    TopologyFileStatus TopologyFileStatus,
     ImmutableArray<HostPort> Listening
 )
 {
@@ -54,8 +54,8 @@ internal sealed record CoreState(
             log.LedgerVolatile(options.DataFolder, memory);
         }
 
-        var life = BootTag.Take(options.Boot, options.TagPath, opening.Ledger, log);
-        var identity = new NodeIdentity(options.Node.Id, life, BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)))
+        var boot = BootCounterFile.Take(options.Boot, options.BootCounterPath, opening.Ledger, log);
+        var identity = new NodeIdentity(options.Node.Id, boot, BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)))
         {
             UsesStore = options.Etcd is not null,
             VotePreference = options.VotePreference,
@@ -74,19 +74,26 @@ internal sealed record CoreState(
 
         // The state machine chooses between the file's topology and the ledger's, and the timing follows from that.
         var trial = start.NewMachine();
-        options = options with { Protocol = TunedProtocol.Of(trial.Map.Topology) };
+        options = options with { Protocol = TunedProtocol.Of(trial.TopologyStatus.Topology) };
         opening.Ledger.MakeRoomFor(options.Protocol.UnpersistedMax);
-        var listening = MapStart.Listen(log, options, trial.FileStanding, trial.Map, MapStart.IsHere, stopped.Wait);
+        var listening = StartupTopology.Listen(
+            log,
+            options,
+            trial.TopologyFileStatus,
+            trial.TopologyStatus,
+            StartupTopology.IsHere,
+            stopped.Wait
+        );
         return new CoreState(
             options,
             opening.Ledger,
-            life,
+            boot,
             start with
             {
                 Options = options.Protocol,
             },
-            trial.Map,
-            trial.FileStanding,
+            trial.TopologyStatus,
+            trial.TopologyFileStatus,
             listening
         )
         {

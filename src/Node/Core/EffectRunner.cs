@@ -12,14 +12,14 @@ namespace ClusterRas.Node;
 /// <remarks>What leaves the process and was decided too long ago is given back instead: a stopped process that wakes up
 /// must not act on what it believed before (protocol.md 5).</remarks>
 internal sealed class EffectRunner(
-    CurrentMap map,
+    CurrentTopology currentTopology,
     ProtocolOptions options,
     ILogger log,
-    FactLog facts,
+    DiagnosticLog diagnostics,
     ITransport transport,
     Ledger ledger,
-    CallerDesk callers,
-    WishDesk wishes,
+    CallerRegistry callers,
+    ProposalRegistry proposals,
     Func<Instant> clock,
     CancellationToken stop
 )
@@ -36,13 +36,13 @@ internal sealed class EffectRunner(
     public EtcdBackend? Etcd { get; init; }
 
     /// <summary>Is told what is committed, and reads it from the ledger.</summary>
-    public Archive.ArchiveKeeper? Archive { get; init; }
+    public Archive.ArchiveWorker? Archive { get; init; }
 
     /// <summary>Programs and subscribers that react; set once they are there.</summary>
     public required HandlerRoster Roster { get; init; }
 
     /// <summary>Opens, moves and ends links as another map has them.</summary>
-    public required Action<Effect.MapTaken> MapTaken { get; init; }
+    public required Action<Effect.TopologyTaken> TopologyTaken { get; init; }
 
     /// <summary>Says in heartbeats what time it is here.</summary>
     public required PeerClocks Clocks { get; init; }
@@ -51,7 +51,7 @@ internal sealed class EffectRunner(
     public Func<Frame, Frame> Stamp { get; init; } = static frame => frame;
 
     /// <summary>Told every fact, on the loop's thread: remembers it, and does no more.</summary>
-    public Action<Fact> Noted { get; init; } = static _ => { };
+    public Action<DiagnosticEvent> Noted { get; init; } = static _ => { };
 
     /// <summary>Told that something may look different now.</summary>
     public required Action Touched { get; init; }
@@ -68,7 +68,11 @@ internal sealed class EffectRunner(
         var isNews = false;
         foreach (var effect in effects)
         {
-            isNews |= effect is Effect.Committed or Effect.Restored or Effect.Note { Fact: not Fact.FrameDropped };
+            isNews |=
+                effect
+                    is Effect.Committed
+                        or Effect.Restored
+                        or Effect.Note { Diagnostic: not DiagnosticEvent.FrameDropped };
             Run(effect);
         }
 
@@ -91,9 +95,9 @@ internal sealed class EffectRunner(
             case Effect.CloseLink close:
                 transport.Close(close.Link, close.Reason);
                 break;
-            case Effect.MapTaken taken:
-                map.Take(taken);
-                MapTaken(taken);
+            case Effect.TopologyTaken taken:
+                currentTopology.Take(taken);
+                TopologyTaken(taken);
                 break;
             case Effect.Persist persist:
                 MustTake(ledger.Enqueue(persist.Ticket, persist.Write));
@@ -133,11 +137,11 @@ internal sealed class EffectRunner(
                 );
                 break;
             case Effect.Granted granted:
-                wishes.Answer(granted);
+                proposals.Answer(granted);
                 break;
             case Effect.Note note:
-                facts.Write(note.Fact);
-                Noted(note.Fact);
+                diagnostics.Write(note.Diagnostic);
+                Noted(note.Diagnostic);
                 break;
             default:
                 throw new InvalidOperationException($"nobody carries out {effect.GetType().Name}");
@@ -180,5 +184,5 @@ internal sealed class EffectRunner(
         );
     }
 
-    private string Name(NodeId node) => map.Name(node);
+    private string Name(NodeId node) => currentTopology.Name(node);
 }

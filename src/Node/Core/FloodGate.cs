@@ -24,15 +24,15 @@ internal sealed class FloodGate(EventKind kind, Action<ReportId> shed)
     public Instant NextTurn => waiting.Count == 0 ? Instant.Never : spentUntil + (Each * TurnMax);
 
     /// <returns>False: it passes now.</returns>
-    public bool TryHold(Instant now, Input.Raised word)
+    public bool TryHold(Instant now, Input.Raised report)
     {
-        if (word.Device is null || word.Report.Words.Kind != kind || (waiting.Count == 0 && TrySpend(now, 1)))
+        if (report.Device is null || report.Report.Event.Kind != kind || (waiting.Count == 0 && TrySpend(now, 1)))
         {
             return false;
         }
 
         // Without its device: nothing is answered there, and by its turn its msgid may be a panic's (D2).
-        waiting.Enqueue(word with { Device = null });
+        waiting.Enqueue(report with { Device = null });
         Keep(WaitingMax);
         return true;
     }

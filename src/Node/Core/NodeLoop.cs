@@ -131,9 +131,9 @@ internal sealed class NodeLoop : IDisposable
 
             TakeBatch();
             HoldFloodsBack();
-            foreach (var word in batch.OfType<Input.Raised>().Concat(floods.SelectMany(flood => flood.TakeLast())))
+            foreach (var report in batch.OfType<Input.Raised>().Concat(floods.SelectMany(flood => flood.TakeLast())))
             {
-                Step(word, effects, isFollowed: false);
+                Step(report, effects, isFollowed: false);
             }
 
             // Those who asked may outlive this loop.
@@ -203,7 +203,7 @@ internal sealed class NodeLoop : IDisposable
             var kept = 0;
             for (var at = 0; at < batch.Count; at++)
             {
-                if (batch[at] is not Input.Raised word || !flood.TryHold(now, word))
+                if (batch[at] is not Input.Raised report || !flood.TryHold(now, report))
                 {
                     batch[kept++] = batch[at];
                 }
@@ -217,7 +217,7 @@ internal sealed class NodeLoop : IDisposable
         return nextTurn;
     }
 
-    private void Shed(ReportId word) => run([new Effect.Note(new Fact.OutboxShed(word))]);
+    private void Shed(ReportId reportId) => run([new Effect.Note(new DiagnosticEvent.OutboxShed(reportId))]);
 
     private void Wait(Instant now, Instant until)
     {

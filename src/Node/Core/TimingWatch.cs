@@ -5,14 +5,14 @@ namespace ClusterRas.Node;
 
 /// <summary>Sees when the map in force has other timing or limits than those with which this node's core has begun, and which it keeps for life.</summary>
 /// <param name="began">The map of that beginning.</param>
-/// <param name="map">The one in force.</param>
+/// <param name="currentTopology">The one in force.</param>
 /// <param name="isKept">The next start would begin with the map in force, and nothing is cut off by it.</param>
 /// <param name="now">The monotonic clock.</param>
 /// <param name="pause">Waits so long.</param>
 internal sealed class TimingWatch(
     NodeId self,
     Topology began,
-    CurrentMap map,
+    CurrentTopology currentTopology,
     Func<CancellationToken, Task<bool>> isKept,
     Func<Instant> now,
     Func<TimeSpan, CancellationToken, Task> pause
@@ -33,7 +33,8 @@ internal sealed class TimingWatch(
     public bool IsLate { get; private set; }
 
     private bool IsOther =>
-        map.Topology.FindNode(self) is not null && TunedProtocol.Of(map.Topology) != TunedProtocol.Of(began);
+        currentTopology.Topology.FindNode(self) is not null
+        && TunedProtocol.Of(currentTopology.Topology) != TunedProtocol.Of(began);
 
     /// <summary>Another map is in force; on the loop's thread.</summary>
     public void Look()

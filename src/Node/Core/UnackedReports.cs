@@ -21,7 +21,7 @@ internal sealed class UnackedReports
             input
                 is Input.Raised
                 {
-                    Report: { WindowEnds: not null, Words.Waiter: not Waiter.Nobody },
+                    Report: { WindowEnds: not null, Event.Waiter: not Waiter.Nobody },
                     Device: not { KeepsCopies: true }
                 } raised
             && isReleased.TryAdd(raised.Report.Id, false)

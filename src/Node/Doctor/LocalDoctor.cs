@@ -32,9 +32,9 @@ internal sealed class LocalDoctor(
     private async Task<IReadOnlyList<CheckResult>> RunAsync()
     {
         var status = await feed.ReadAsync();
-        var topology = status.Map.Topology;
+        var topology = status.TopologyStatus.Topology;
         var node = topology.FindNode(status.Node) ?? options.Node;
-        var arming = PanicReportingPicture.OfModule(status, status.Node);
+        var arming = PanicReportingViewBuilder.OfModule(status, status.Node);
         bool Reports(HostSource source, EventKind kind) =>
             options.Sources.Contains(source) && options.HostEvents.Contains(kind);
         var agent = new AgentSettings(
@@ -49,13 +49,13 @@ internal sealed class LocalDoctor(
             HasMaster = status.Master is not null,
 
             // One node's bad disk does not make every server unready for a crash.
-            Problems = HealthPicture
+            Problems = HealthViewBuilder
                 .Of(status)
                 .FindAll(static one => one.Code is not ("condition_critical" or "condition_warning" or "quarantined")),
             KeyCount = options.ClusterKeys.Length,
             Skip = options.DoctorSkip,
             TakesAgents = topology.Tuning[ClusterOption.AgentPort] != 0,
-            AgentAddresses = status.Book.Agents.Active.Values.Sum(one => one.Addresses.Count),
+            AgentAddresses = status.State.Agents.Active.Values.Sum(one => one.Addresses.Count),
             UsesIPv6 = options.Listen[0].Host.Contains(':', StringComparison.Ordinal),
             HasNetAdmin = HasNetAdmin(),
             Arming = DoctorInputs.ArmingOf(tracker.Shown, arming),

@@ -10,7 +10,7 @@ namespace ClusterRas.Node;
 /// <summary>The doctor's RPCs. However many callers wait, each peer gets one call at a time.</summary>
 internal sealed class ReadinessService(
     NodeOptions options,
-    CurrentMap map,
+    CurrentTopology currentTopology,
     LocalDoctor doctor,
     PeerChannels peers,
     AgentReadiness agents,
@@ -44,7 +44,7 @@ internal sealed class ReadinessService(
         }
 
         var status = await feed.ReadAsync().WaitAsync(stop);
-        var blocker = Views.HealthPicture.Blocker(status);
+        var blocker = Views.HealthViewBuilder.Blocker(status);
         return Array.ConvertAll(reports, report =>
             LacksQuorum(blocker) ? WithoutMaster(report, status.OwnName()) : report
         );
@@ -77,15 +77,18 @@ internal sealed class ReadinessService(
     {
         if (
             name.Length > 0
-            && map.Nodes.FindHost(name) is { } node
-            && map.Book.Agents.Active.TryGetValue(node.Id, out var agent)
+            && currentTopology.Nodes.FindHost(name) is { } node
+            && currentTopology.State.Agents.Active.TryGetValue(node.Id, out var agent)
         )
         {
             var status = await feed.ReadAsync().WaitAsync(stop);
             return [await agents.CheckAsync(Describe(agent, status), stop)];
         }
 
-        if (map.Book.Agents.IdOf(name) is { } expected && map.Book.Agents.Expected.ContainsKey(expected))
+        if (
+            currentTopology.State.Agents.IdOf(name) is { } expected
+            && currentTopology.State.Agents.Expected.ContainsKey(expected)
+        )
         {
             return [NeverJoined(name)];
         }
@@ -99,7 +102,7 @@ internal sealed class ReadinessService(
         new(
             agent.Node,
             agent.Name,
-            status.Book.Lives.GetValueOrDefault(agent.Node)?.CurrentIndex ?? default,
+            status.State.NodeBoots.GetValueOrDefault(agent.Node)?.CurrentIndex ?? default,
             status.PanicReporting.CaptureOf(agent.Node),
             status.HealthOf(agent.Node) is Protocol.NodeHealth.Up or Protocol.NodeHealth.Degraded
         );
@@ -108,10 +111,10 @@ internal sealed class ReadinessService(
     {
         var status = await feed.ReadAsync();
         var joined = await agents.CheckAllAsync(
-            [.. status.Book.Agents.Active.Values.Select(agent => Describe(agent, status))],
+            [.. status.State.Agents.Active.Values.Select(agent => Describe(agent, status))],
             CancellationToken.None
         );
-        var absent = status.Book.Agents.Expected.Values.Select(static agent =>
+        var absent = status.State.Agents.Expected.Values.Select(static agent =>
             (NeverJoined(agent.Name), TimeSpan.Zero)
         );
         return [.. joined, .. ReadinessGroups.Of(absent)];
@@ -121,7 +124,8 @@ internal sealed class ReadinessService(
 
     private Task<NodeReport[]> CheckMembersAsync(string name, CancellationToken stop) =>
         Task.WhenAll(
-            map.Topology.Nodes.Where(node => name.Length == 0 || node.Name == name)
+            currentTopology
+                .Topology.Nodes.Where(node => name.Length == 0 || node.Name == name)
                 .Select(node =>
                     node.Id == options.Node.Id
                         ? CheckSelfAsync(stop)
@@ -132,7 +136,7 @@ internal sealed class ReadinessService(
         );
 
     private async Task<NodeReport> CheckSelfAsync(CancellationToken stop) =>
-        new(map.Name(options.Node.Id), await doctor.CheckAsync(stop));
+        new(currentTopology.Name(options.Node.Id), await doctor.CheckAsync(stop));
 
     private async Task<NodeReport> AskAsync(TopologyNode node)
     {

@@ -32,7 +32,7 @@ internal static partial class FleetRegistration
 
             try
             {
-                publisher ??= new(etcd, status.Map.Topology.Cluster, TimeProvider.System);
+                publisher ??= new(etcd, status.TopologyStatus.Topology.Cluster, TimeProvider.System);
                 if (await publisher.PublishAsync(summarizer.Of(status), stop) && isFailing)
                 {
                     isFailing = false;

@@ -11,7 +11,7 @@ internal static class ActionProblems
 
     public static IEnumerable<HealthProblem> Of(NodeStatus status)
     {
-        var held = ActionHold.HeldIn(status.Book).Select(one => status.Nodes.NameOf(one.Victim)).ToList();
+        var held = ActionHold.HeldIn(status.State).Select(one => status.Nodes.NameOf(one.Victim)).ToList();
         if (held.Count > 0)
         {
             var more = held.Count > NamesShown ? $" and {held.Count - NamesShown} more" : "";

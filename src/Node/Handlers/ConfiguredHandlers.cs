@@ -11,7 +11,7 @@ internal sealed class ConfiguredHandlers(
     LiveOptions live,
     HandlerRoster roster,
     ClusterClient cluster,
-    CurrentMap map,
+    CurrentTopology currentTopology,
     ILoggerFactory logs
 )
 {
@@ -62,7 +62,7 @@ internal sealed class ConfiguredHandlers(
             var (before, offer) = offered.GetValueOrDefault(declaration.Name);
             if (before?.Declaration != declaration || !before.Command.SequenceEqual(handler.Command))
             {
-                var program = new ExecutableHandler(declaration, handler.Command, map.Name);
+                var program = new ExecutableHandler(declaration, handler.Command, currentTopology.Name);
                 offered[declaration.Name] = (handler, roster.Add(program));
                 offer?.Dispose();
             }

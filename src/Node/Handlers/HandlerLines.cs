@@ -40,5 +40,5 @@ internal static partial class HandlerLines
         EventName = "handler.untold",
         Message = "This node has reached the limit of {Told} handlers; {Others} more will not be called"
     )]
-    public static partial void HandlersUntold(this ILogger log, int told, int others);
+    public static partial void HandlersUnannounced(this ILogger log, int told, int others);
 }

@@ -49,7 +49,7 @@ internal static class ClusterProblems
 
     /// <summary>Emptied servers have bootstrapped by themselves, and have then met an agent of the cluster that they replace.</summary>
     public static IEnumerable<HealthProblem> LostLedger(NodeStatus status) =>
-        status.Book.LostHistory.Unconfirmed is { } noticed
+        status.State.LostHistory.Unconfirmed is { } noticed
             ?
             [
                 HealthProblem.Critical(
@@ -64,12 +64,12 @@ internal static class ClusterProblems
     /// <summary>Every node is up, yet too few of them vote: after a drain, or before a returned node votes again.</summary>
     public static IEnumerable<HealthProblem> SpareVoter(NodeStatus status)
     {
-        var topology = status.Map.Topology;
+        var topology = status.TopologyStatus.Topology;
         if (
             status is { Store: null, Master: not null, Voters.Count: 1 or 2 }
             && topology.ControlGroup.Length >= 3
             && status.Reachable().Count() == topology.Nodes.Length
-            && ClusterPicture.Quorum(status).CanLose == 0
+            && ClusterViewBuilder.Quorum(status).CanLose == 0
         )
         {
             yield return HealthProblem.Warning(

@@ -78,10 +78,10 @@ internal static class DiskSpaceRegistration
                     $"{options.DataFolder} on {node} has under {FreeInodesMin} free inodes, so it may take no new file",
                     $"delete files on that file system of {node}; df -i shows its inodes"
                 ),
-                { TotalSize: > 0, AvailableFreeSpace: < ArchiveKeeper.FreeBytesMin and var free } => StoreFailed(
+                { TotalSize: > 0, AvailableFreeSpace: < ArchiveWorker.FreeBytesMin and var free } => StoreFailed(
                     node,
                     free < TextStore.ReserveBytes ? "the archive or attachment texts" : "the archive",
-                    $"{options.DataFolder} has under {ArchiveKeeper.FreeBytesMin >> 20} MiB free"
+                    $"{options.DataFolder} has under {ArchiveWorker.FreeBytesMin >> 20} MiB free"
                 ),
                 _ => null,
             };

@@ -21,7 +21,7 @@ internal static class HealthRegistration
         return services
             .AddSingleton(board)
             .AddSingleton(new CoreObserver("overload check", overload.Note))
-            .AddSingleton(new CoreObserver("health check", fact => RefreshAfter(fact, board)))
+            .AddSingleton(new CoreObserver("health check", diagnostic => RefreshAfter(diagnostic, board)))
             .AddProblemSource(_ => overload.Problems)
             .AddProblemSource(_ => ClusterProblems.LostLedger)
             .AddProblemSource(_ => ClusterProblems.SpareVoter)
@@ -57,9 +57,9 @@ internal static class HealthRegistration
     }
 
     /// <summary>A peer's problems count only while it is reachable, and must not appear later than it does.</summary>
-    private static void RefreshAfter(Fact fact, ProblemBoard board)
+    private static void RefreshAfter(DiagnosticEvent diagnostic, ProblemBoard board)
     {
-        if (fact is Fact.HealthChanged { Node.IsAgent: false } or Fact.MasterChanged)
+        if (diagnostic is DiagnosticEvent.HealthChanged { Node.IsAgent: false } or DiagnosticEvent.MasterChanged)
         {
             board.Refresh();
         }

@@ -13,9 +13,9 @@ internal sealed class OverloadWatch
     private (long Inputs, long Reports, Instant? At) last;
 
     /// <summary>On the core's thread.</summary>
-    public void Note(Fact fact)
+    public void Note(DiagnosticEvent diagnostic)
     {
-        if (fact is Fact.OutboxShed)
+        if (diagnostic is DiagnosticEvent.OutboxShed)
         {
             Interlocked.Increment(ref reportsShed);
         }

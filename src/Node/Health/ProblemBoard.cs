@@ -23,7 +23,7 @@ internal sealed class ProblemBoard(bool isStarting = false)
     {
         var findings = current;
         return findings.IsStarting && MattersToCatchUp(status)
-            ? [.. findings.All, Views.HealthPicture.CatchingUp(status, "data")]
+            ? [.. findings.All, Views.HealthViewBuilder.CatchingUp(status, "data")]
             : findings.All;
     }
 
@@ -60,7 +60,7 @@ internal sealed class ProblemBoard(bool isStarting = false)
 
         // Whether a peer has a master changes too fast to pass on, but these last.
         var own = HealthRegistration
-            .Run(Views.HealthPicture.OfMembers, status)
+            .Run(Views.HealthViewBuilder.OfMembers, status)
             .Where(problem => problem.Code is "storage_stalled" or "etcd_unavailable" or "check_failed")
             .Concat(found.Where(problem => problem.Node == self))
             .OrderByDescending(problem => problem.Level)
@@ -115,7 +115,7 @@ internal sealed class ProblemBoard(bool isStarting = false)
 
     /// <summary>Every server of a new cluster is starting, and has nothing to copy.</summary>
     private static bool MattersToCatchUp(NodeStatus status) =>
-        status.Master is not null && status.Book.Incidents.Count > 0;
+        status.Master is not null && status.State.Incidents.Count > 0;
 
     private sealed record Findings(EquatableArray<HealthProblem> All, EquatableArray<ProblemCode> Own, bool IsStarting);
 }

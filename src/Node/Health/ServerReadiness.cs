@@ -35,8 +35,8 @@ internal sealed class ServerReadiness
     // On etcd one server is enough. Fewer than three voters never have a spare, so there is nothing to wait for.
     private static string? WhyNoSpare(NodeStatus status) =>
         status.Store is null
-        && status.Map.Topology.ControlGroup.Length >= VotersWithSpare
-        && ClusterPicture.Quorum(status).CanLose < 1
+        && status.TopologyStatus.Topology.ControlGroup.Length >= VotersWithSpare
+        && ClusterViewBuilder.Quorum(status).CanLose < 1
             ? "the cluster would lose its quorum if another server were stopped; see rasctl status"
             : null;
 }

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using ClusterRas.Console;
-using ClusterRas.Console.Door;
+using ClusterRas.Console.Connections;
 using ClusterRas.Fabric;
 using ClusterRas.Local;
 using ClusterRas.Transport.Grpc;

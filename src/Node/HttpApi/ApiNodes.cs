@@ -55,7 +55,7 @@ internal sealed class ApiNodes(
             Labels = { request.Texts("label").Select(LabelFilter) },
             PanicReporting = { request.Choices<PanicReportingState>("panic_reporting") },
             Capture = { request.Choices<CaptureMethod>("capture") },
-            Problem = request.OneOf("problem", [.. AgentFaultPicture.All.Select(static known => known.Code)]),
+            Problem = request.OneOf("problem", [.. AgentFaultViewBuilder.All.Select(static known => known.Code)]),
             Severity = request.Choice<ConditionSeverity>("severity") ?? leastSeverity,
             ConditionType = request.Text("type"),
             After = request.Text("after"),

@@ -29,7 +29,7 @@ internal sealed class InventoryImport(string path, StatusFeed feed, InventoryWri
         var reason = failure;
         if (reason is null && pending.Count > 0 && status.Master is not null && HasUndeclared(status.Nodes))
         {
-            reason = InventoryRules.WhyNot(status.Book, status.Map.Topology, 0) ?? "it is being committed";
+            reason = InventoryRules.WhyNot(status.State, status.TopologyStatus.Topology, 0) ?? "it is being committed";
         }
 
         if (reason is not null)
@@ -54,8 +54,8 @@ internal sealed class InventoryImport(string path, StatusFeed feed, InventoryWri
             var nodes = pending = Read();
             failure = null;
             var status = await feed.WatchAsync(stop).FirstAsync(static one => one.IsBootRegistered, stop);
-            var warrant = new Warrant(status.OwnName(), "inventory file", ClusterTime.UnixMs);
-            await writer.WriteAsync(nodes, isImport: true, warrant, stop);
+            var audit = new AuditDetails(status.OwnName(), "inventory file", ClusterTime.UnixMs);
+            await writer.WriteAsync(nodes, isImport: true, audit, stop);
             return true;
         }
         catch (RpcException error)

@@ -16,7 +16,7 @@ internal static class InventoryPlan
     public static List<EntryPayload.NodesDeclared> Declarations(
         SiteDirectory site,
         IEnumerable<DeclaredNode> nodes,
-        Warrant warrant
+        AuditDetails audit
     )
     {
         var (batches, bytes) = (new List<List<DeclaredNode>>(), 0);
@@ -32,14 +32,14 @@ internal static class InventoryPlan
             batches[^1].Add(node);
         }
 
-        return batches.ConvertAll(batch => new EntryPayload.NodesDeclared(default, [.. batch], warrant));
+        return batches.ConvertAll(batch => new EntryPayload.NodesDeclared(default, [.. batch], audit));
     }
 
     /// <summary>Gives the listed addresses to the nodes that have never joined.</summary>
     public static List<EntryPayload.NodesDeclared> Corrections(
         SiteDirectory site,
         IEnumerable<DeclaredNode> nodes,
-        Warrant warrant
+        AuditDetails audit
     )
     {
         var changes =
@@ -59,7 +59,7 @@ internal static class InventoryPlan
                 .Select(run => new EntryPayload.NodesDeclared(
                     run[0].Id,
                     [.. run.Select(static one => one.Node)],
-                    warrant
+                    audit
                 )),
         ];
     }
@@ -92,7 +92,7 @@ internal static class InventoryPlan
 
     /// <summary>One order for each set of listed labels that some known node lacks. The master merges them with its other labels.</summary>
     /// <exception cref="FormatException">A node would have too many labels.</exception>
-    public static List<Order> Labels(SiteDirectory site, IEnumerable<DeclaredNode> nodes, Warrant warrant)
+    public static List<Order> Labels(SiteDirectory site, IEnumerable<DeclaredNode> nodes, AuditDetails audit)
     {
         var changes = new List<(Fabric.NodeId Node, EquatableArray<NodeLabel> Labels)>();
         foreach (var node in nodes)
@@ -118,7 +118,7 @@ internal static class InventoryPlan
             .. changes
                 .GroupBy(static change => change.Labels.ToString())
                 .Select(same =>
-                    NodeOrders.New(OrderKind.Label, warrant) with
+                    NodeOrders.New(OrderKind.Label, audit) with
                     {
                         Nodes = [.. same.Select(static change => change.Node).Order()],
                         SetLabels = same.First().Labels,

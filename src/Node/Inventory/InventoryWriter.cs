@@ -22,22 +22,25 @@ internal sealed class InventoryWriter(StatusFeed feed, ClusterClient cluster, No
     public async Task<V1.AddNodesReply> WriteAsync(
         List<DeclaredNode> listed,
         bool isImport,
-        Warrant warrant,
+        AuditDetails audit,
         CancellationToken stop
     )
     {
         var status = await feed.ReadCurrentAsync(cluster, stop);
         var nodes = Select(status.Nodes);
-        var declarations = InventoryPlan.Declarations(status.Nodes, nodes, warrant);
+        var declarations = InventoryPlan.Declarations(status.Nodes, nodes, audit);
 
         // Labels that cannot be set are refused before anything is committed.
-        if (Checked(() => InventoryPlan.Labels(status.Nodes, nodes, warrant)).Count > 0 && !isImport)
+        if (Checked(() => InventoryPlan.Labels(status.Nodes, nodes, audit)).Count > 0 && !isImport)
         {
             await orders.ReadyAsync(stop);
         }
 
         var added = declarations.SelectMany(static entry => entry.Nodes).Select(static node => node.Name).ToList();
-        if (added.Count > 0 && InventoryRules.WhyNot(status.Book, status.Map.Topology, added.Count) is { } refusal)
+        if (
+            added.Count > 0
+            && InventoryRules.WhyNot(status.State, status.TopologyStatus.Topology, added.Count) is { } refusal
+        )
         {
             throw new RpcException(new(StatusCode.FailedPrecondition, $"{refusal}. Nothing was added"));
         }
@@ -48,7 +51,7 @@ internal sealed class InventoryWriter(StatusFeed feed, ClusterClient cluster, No
             throw new RpcException(new(StatusCode.FailedPrecondition, $"{conflict}: {Advice}"));
         }
 
-        var corrections = isImport ? [] : InventoryPlan.Corrections(status.Nodes, nodes, warrant);
+        var corrections = isImport ? [] : InventoryPlan.Corrections(status.Nodes, nodes, audit);
         foreach (var batch in corrections.Chunk(EntriesAtOnce))
         {
             await Task.WhenAll(batch.Select(entry => cluster.CommitOrThrowAsync(entry, stop)));
@@ -61,7 +64,7 @@ internal sealed class InventoryWriter(StatusFeed feed, ClusterClient cluster, No
 
         // An agent that has joined meanwhile was not declared, and lacks its labels.
         var site = (await feed.ReadAsync().WaitAsync(stop)).Nodes;
-        var labels = Checked(() => InventoryPlan.Labels(site, Select(site), warrant));
+        var labels = Checked(() => InventoryPlan.Labels(site, Select(site), audit));
         var changed = new List<NodeId>();
         foreach (var batch in labels.Chunk(EntriesAtOnce))
         {

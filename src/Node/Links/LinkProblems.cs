@@ -19,7 +19,7 @@ internal static class LinkProblems
         }
 
         return from at in Enumerable.Range(0, status.Health.Count)
-            let node = status.Map.Topology.Nodes[at]
+            let node = status.TopologyStatus.Topology.Nodes[at]
             where status.Health[at] is not (NodeHealth.Up or NodeHealth.Degraded)
             let link = status.Links.FirstOrDefault(link =>
                 link.Link.Peer == node.Id && link is { IsRefused: true, Refusal.Length: > 0 }
@@ -32,7 +32,7 @@ internal static class LinkProblems
     public static IEnumerable<HealthProblem> Clocks(NodeStatus status, IReadOnlyList<(NodeId Node, long Ms)> clocks)
     {
         var vote = ClockVote.Of(clocks);
-        var median = FormerNode.NameOf(vote.Median, status.Map.Topology, status.Map.Former);
+        var median = FormerNode.NameOf(vote.Median, status.TopologyStatus.Topology, status.TopologyStatus.Former);
         return from node in status.Reachable()
             join clock in clocks on node.Id equals clock.Node
             where vote.IsFar(clock.Ms)

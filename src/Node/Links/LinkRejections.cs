@@ -6,7 +6,7 @@ using ClusterRas.Transport;
 namespace ClusterRas.Node;
 
 /// <summary>Why peers that answer cannot be connected to, such as an expired certificate. Thread-safe.</summary>
-internal sealed partial class LinkRejections(CurrentMap map, ILoggerFactory logs)
+internal sealed partial class LinkRejections(CurrentTopology currentTopology, ILoggerFactory logs)
 {
     private const int ReasonCharsMax = 300;
 
@@ -29,7 +29,7 @@ internal sealed partial class LinkRejections(CurrentMap map, ILoggerFactory logs
         if (reasons.GetValueOrDefault(link) != reason)
         {
             reasons[link] = reason;
-            LogRejected(log, map.Name(link.Peer), link.Die.Value, reason);
+            LogRejected(log, currentTopology.Name(link.Peer), link.Die.Value, reason);
         }
     }
 

@@ -10,7 +10,7 @@ namespace ClusterRas.Node;
 /// <summary>Creates each core's transports, and holds what outlives them: the UDP sockets and the receivers of kernel messages.</summary>
 internal sealed class NodeLinks(
     NodeOptions options,
-    CurrentMap map,
+    CurrentTopology currentTopology,
     Renumbering renumbering,
     LinkRejections rejections,
     ILoggerFactory logs,
@@ -19,7 +19,7 @@ internal sealed class NodeLinks(
 {
     private readonly DatagramSockets sockets = new();
     private readonly PeerResolver resolver = new(logs.CreateLogger("link"));
-    private volatile Wires? current;
+    private volatile NodeTransports? current;
 
     /// <summary>Receives the datagrams of the kernel module.</summary>
     public KernelDatagramReceiver? KernelDatagrams { get; set; }
@@ -28,12 +28,13 @@ internal sealed class NodeLinks(
     public Action<HeardMessage>? UrmaMessages { get; set; }
 
     /// <summary>The newest core's transports. They refuse peers while that core is not running.</summary>
-    public Wires Current => current ?? throw new InvalidOperationException("No core is prepared.");
+    public NodeTransports Current => current ?? throw new InvalidOperationException("No core is prepared.");
 
     /// <summary>Says which transport carries a link; null: only one is configured.</summary>
-    public Func<LinkId, string>? Describe => options.Wires.Length == 1 ? null : link => Current.TellWire!(link);
+    public Func<LinkId, string>? Describe =>
+        options.Transports.Length == 1 ? null : link => Current.DescribeTransport!(link);
 
-    public Wires Create(NodeOptions tuned, ImmutableArray<HostPort> listening)
+    public NodeTransports Create(NodeOptions tuned, ImmutableArray<HostPort> listening)
     {
         var shared = new GrpcTransportOptions
         {
@@ -42,7 +43,9 @@ internal sealed class NodeLinks(
             Resolver = resolver,
             Security = security,
             Rejections = rejections.Note,
-            Keys = security is null ? null : new PacketKeys(options.ClusterKeys, map.Topology.Cluster, options.Node.Id),
+            Keys = security is null
+                ? null
+                : new PacketKeys(options.ClusterKeys, currentTopology.Topology.Cluster, options.Node.Id),
         };
         if (security is not null)
         {
@@ -50,9 +53,16 @@ internal sealed class NodeLinks(
             shared = shared with { OpenWithin = TimeSpan.FromSeconds(10) };
         }
 
-        var wires = new Wires(tuned, map, renumbering, listening, shared, logs.CreateLogger("link"));
-        wires.Urma?.NodeMessageHeard = UrmaMessages;
-        return current = wires;
+        var transports = new NodeTransports(
+            tuned,
+            currentTopology,
+            renumbering,
+            listening,
+            shared,
+            logs.CreateLogger("link")
+        );
+        transports.Urma?.NodeMessageHeard = UrmaMessages;
+        return current = transports;
     }
 
     public void Dispose() => sockets.Dispose();

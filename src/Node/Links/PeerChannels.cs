@@ -7,7 +7,7 @@ using Grpc.Net.Client;
 namespace ClusterRas.Node;
 
 /// <summary>Calls the API of other nodes with this node's certificate, on connections apart from the peer links.</summary>
-internal sealed class PeerChannels(CurrentMap map, ILinkSecurity? security = null) : IDisposable
+internal sealed class PeerChannels(CurrentTopology currentTopology, ILinkSecurity? security = null) : IDisposable
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
 
@@ -52,8 +52,10 @@ internal sealed class PeerChannels(CurrentMap map, ILinkSecurity? security = nul
         CancellationToken stop
     )
     {
-        var failure = new RpcException(new Status(StatusCode.Unavailable, $"{map.Name(node)} is not in the topology"));
-        foreach (var die in map.Topology.Nodes.FirstOrDefault(known => known.Id == node)?.Dies ?? [])
+        var failure = new RpcException(
+            new Status(StatusCode.Unavailable, $"{currentTopology.Name(node)} is not in the topology")
+        );
+        foreach (var die in currentTopology.Topology.Nodes.FirstOrDefault(known => known.Id == node)?.Dies ?? [])
         {
             var channel = shared.GetOrAdd((node, die), key => Open(key.Node, key.Die, SharedFor));
             try
@@ -80,8 +82,10 @@ internal sealed class PeerChannels(CurrentMap map, ILinkSecurity? security = nul
         CancellationToken stop
     )
     {
-        var failure = new RpcException(new Status(StatusCode.Unavailable, $"{map.Name(node)} is not in the topology"));
-        foreach (var die in map.Topology.Nodes.FirstOrDefault(known => known.Id == node)?.Dies ?? [])
+        var failure = new RpcException(
+            new Status(StatusCode.Unavailable, $"{currentTopology.Name(node)} is not in the topology")
+        );
+        foreach (var die in currentTopology.Topology.Nodes.FirstOrDefault(known => known.Id == node)?.Dies ?? [])
         {
             using var channel = Open(node, die);
             using var stalled = CancellationTokenSource.CreateLinkedTokenSource(stop);

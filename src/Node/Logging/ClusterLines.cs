@@ -35,7 +35,7 @@ internal static partial class ClusterLines
         EventName = "cluster.founded",
         Message = "Bootstrapped cluster {Cluster}"
     )]
-    public static partial void ClusterFounded(this ILogger log, ClusterId cluster);
+    public static partial void ClusterBootstrapped(this ILogger log, ClusterId cluster);
 
     /// <summary group="Master and control group">This node joined a cluster and bound its data directory to
     /// it.</summary>
@@ -90,7 +90,7 @@ internal static partial class ClusterLines
         EventName = "map.taken",
         Message = "Using topology version {Version}: {NodeCount} nodes, digest {Digest}"
     )]
-    public static partial void MapTaken(this ILogger log, long version, string digest, int nodeCount);
+    public static partial void TopologyTaken(this ILogger log, long version, string digest, int nodeCount);
 
     /// <summary group="Topology">The topology file is outdated. rasd uses the newer version in its ledger.</summary>
     /// <remarks>Update the file with rasctl topology get.</remarks>
@@ -99,7 +99,7 @@ internal static partial class ClusterLines
         EventName = "map.file_outdated",
         Message = "{Path} is outdated; using topology version {Version} from the ledger (digest {Digest}). Update the file with rasctl topology get"
     )]
-    public static partial void MapFileOutdated(this ILogger log, string path, long version, string digest);
+    public static partial void TopologyFileOutdated(this ILogger log, string path, long version, string digest);
 
     /// <summary group="Topology">The topology file matches no version in the ledger and is ignored.</summary>
     /// <remarks>Apply it with rasctl topology apply, or replace it with rasctl topology get.</remarks>
@@ -108,7 +108,7 @@ internal static partial class ClusterLines
         EventName = "map.file_unknown",
         Message = "{Path} matches no topology in this node's ledger; using version {Version} (digest {Digest}) unless the master has a newer one. To apply the file, run rasctl topology apply"
     )]
-    public static partial void MapFileUnknown(this ILogger log, string path, long version, string digest);
+    public static partial void TopologyFileUnknown(this ILogger log, string path, long version, string digest);
 
     /// <summary group="Topology">This node was removed from the topology, and its peers reject it.</summary>
     /// <remarks>To undo that, add it again with rasctl topology apply.</remarks>
@@ -117,7 +117,7 @@ internal static partial class ClusterLines
         EventName = "map.removed",
         Message = "{Node} is not in topology version {Version}, so its peers reject it. Add it again with rasctl topology apply"
     )]
-    public static partial void MapHasUsNot(this ILogger log, string node, long version);
+    public static partial void NotInTopology(this ILogger log, string node, long version);
 
     /// <summary group="Topology">This node was removed from the topology but is still a voter.</summary>
     [LoggerMessage(
@@ -125,7 +125,7 @@ internal static partial class ClusterLines
         EventName = "map.leaving",
         Message = "{Node} is not in topology version {Version} but is still a voter; keep it running until the master removes it from the voters"
     )]
-    public static partial void MapLeaving(this ILogger log, string node, long version);
+    public static partial void TopologyLeaving(this ILogger log, string node, long version);
 
     /// <summary group="Topology">This node cannot read the new topology and keeps the previous one.</summary>
     /// <remarks>Upgrade rasd on this node.</remarks>
@@ -134,7 +134,7 @@ internal static partial class ClusterLines
         EventName = "map.unreadable",
         Message = "Cannot read topology version {Version}: {Problem}. Keeping the previous one; check that this node runs the same rasd version as the master"
     )]
-    public static partial void MapUnreadable(this ILogger log, long version, string problem);
+    public static partial void TopologyUnreadable(this ILogger log, long version, string problem);
 
     /// <summary group="Master and control group">rasd was paused between making a decision and acting on it, so it
     /// decides again.</summary>
@@ -174,7 +174,7 @@ internal static partial class ClusterLines
     /// <summary group="Topology">The topology is valid but has a questionable setting.</summary>
     /// <remarks>rasctl topology check gives details.</remarks>
     [LoggerMessage(Level = LogLevel.Warning, EventName = "map.warning", Message = "Topology warning: {Problem}")]
-    public static partial void MapWarning(this ILogger log, string problem);
+    public static partial void TopologyWarning(this ILogger log, string problem);
 
     /// <summary group="Operators">The cluster has committed a higher feature level.
     /// Releases that do not support it can no longer join.</summary>

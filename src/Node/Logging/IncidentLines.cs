@@ -13,7 +13,7 @@ internal static partial class IncidentLines
         EventName = "word.raised",
         Message = "{Kind} of {Victim} reported to this node ({Report}); {Left}"
     )]
-    public static partial void WordRaised(
+    public static partial void ReportRaised(
         this ILogger log,
         EventKind kind,
         string victim,
@@ -31,7 +31,7 @@ internal static partial class IncidentLines
         EventName = "word.received",
         Message = "{Kind} reported by {Witness} ({Report})"
     )]
-    public static partial void WordReceived(this ILogger log, EventKind kind, string witness, ReportId report);
+    public static partial void ReportReceived(this ILogger log, EventKind kind, string witness, ReportId report);
 
     /// <summary group="Reports and acks">A report names an address that is not in the topology. It opens no
     /// incident, and a sysSentry kernel gets an ack only from an xalarm subscriber.</summary>

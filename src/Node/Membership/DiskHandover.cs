@@ -32,8 +32,8 @@ internal sealed class DiskHandover(ProblemBoard board)
             var status = await feed.ReadAsync().WaitAsync(stop);
             foreach (var successor in policy.Check(status))
             {
-                var warrant = new Warrant($"rasd on {status.OwnName()}", TroubleOf(status)!, ClusterTime.UnixMs);
-                if (await handover.TryMoveAsync(status.Term, successor, warrant, AttemptTimeout, stop))
+                var audit = new AuditDetails($"rasd on {status.OwnName()}", TroubleOf(status)!, ClusterTime.UnixMs);
+                if (await handover.TryMoveAsync(status.Term, successor, audit, AttemptTimeout, stop))
                 {
                     break;
                 }
@@ -53,7 +53,7 @@ internal sealed class DiskHandover(ProblemBoard board)
         }
 
         // On etcd there are no voters, and any server can be master.
-        var topology = status.Map.Topology;
+        var topology = status.TopologyStatus.Topology;
         var candidates = status.Store is null
             ? status.Voters.Select(voter => voter.Node)
             : topology.ControlGroup.Union(topology.Nodes.Select(node => node.Id));

@@ -13,18 +13,18 @@ internal sealed class Drain(StatusFeed feed, ClusterClient cluster, Func<NodeId,
     public async Task<(string Refusal, NodeStatus After)> AskAsync(
         NodeId node,
         bool isOff,
-        Warrant warrant,
+        AuditDetails audit,
         TimeSpan within,
         CancellationToken stop
     )
     {
         var before = await feed.ReadAsync().WaitAsync(stop);
-        if (!before.Book.Lives.TryGetValue(node, out var lives))
+        if (!before.State.NodeBoots.TryGetValue(node, out var boots))
         {
             return ($"{nameOf(node)} has never joined this cluster, so there is nothing to drain", before);
         }
 
-        var request = new EntryPayload.StopPlanned(node, lives.Current, isOff, warrant);
+        var request = new EntryPayload.StopPlanned(node, boots.Current, isOff, audit);
         var result = await cluster.CommitAsync(request, CommitPolicy.Once.Within(within), stop);
         var after = await feed.ReadAsync().WaitAsync(stop);
         return (result.IsTimedOut ? WhyNotYet(after, node, isOff) : result.Reason, after);
@@ -32,7 +32,7 @@ internal sealed class Drain(StatusFeed feed, ClusterClient cluster, Func<NodeId,
 
     private string WhyNotYet(NodeStatus now, NodeId node, bool isOff) =>
         now.Master is not { } master ? "no master is known, so the voters cannot change; check rasctl status"
-        : now.Book.Group.IsStopping(node) == isOff ? "the master has not accepted the request; nothing has changed"
+        : now.State.Group.IsStopping(node) == isOff ? "the master has not accepted the request; nothing has changed"
         : !isOff && now.Voters.All(voter => voter.Node != node)
             ? $"{nameOf(node)} appears to be drained, but no master has confirmed it; ask another node"
         : $"{nameOf(node)} is still a voter and will be removed as soon as quorum allows; for the reason,"

@@ -13,14 +13,14 @@ internal sealed class Handover(StatusFeed feed, ClusterClient cluster)
     /// the wish, and so does one that is deposed meanwhile: that transfer is waited for instead.</summary>
     public async Task<(string Refusal, NodeStatus After)> LeaveAsync(
         Term term,
-        Warrant warrant,
+        AuditDetails audit,
         TimeSpan within,
         CancellationToken stop
     )
     {
         var policy = CommitPolicy.Once with { AttemptTimeout = within, OnlyIn = term };
-        var (refusal, after) = await AskAsync(new(null, warrant), policy, stop);
-        if (refusal.Length > 0 && (after.Term != term || after.Book.OpenFatal(after.Node) is not null))
+        var (refusal, after) = await AskAsync(new(null, audit), policy, stop);
+        if (refusal.Length > 0 && (after.Term != term || after.State.OpenFatal(after.Node) is not null))
         {
             after = await AwaitTransferAsync(term, after, within, stop);
         }
@@ -34,18 +34,24 @@ internal sealed class Handover(StatusFeed feed, ClusterClient cluster)
     /// <returns>Why it was refused, empty if it was not; and how things stand here afterwards.</returns>
     public Task<(string Refusal, NodeStatus After)> MoveAsync(
         NodeId? to,
-        Warrant warrant,
+        AuditDetails audit,
         TimeSpan within,
         CancellationToken stop
     )
     {
         var policy = CommitPolicy.Once with { AttemptTimeout = within, CatchUpWithin = CatchUpWithin };
-        return AskAsync(new(to, warrant), policy, stop);
+        return AskAsync(new(to, audit), policy, stop);
     }
 
     /// <summary>At the master of <paramref name="term"/>. No later master gets the request.</summary>
     /// <returns>False: the same master still leads, so another successor can be tried.</returns>
-    public async Task<bool> TryMoveAsync(Term term, NodeId to, Warrant warrant, TimeSpan within, CancellationToken stop)
+    public async Task<bool> TryMoveAsync(
+        Term term,
+        NodeId to,
+        AuditDetails audit,
+        TimeSpan within,
+        CancellationToken stop
+    )
     {
         try
         {
@@ -55,7 +61,7 @@ internal sealed class Handover(StatusFeed feed, ClusterClient cluster)
                 CatchUpWithin = CatchUpWithin,
                 OnlyIn = term,
             };
-            var (refusal, after) = await AskAsync(new(to, warrant), policy, stop);
+            var (refusal, after) = await AskAsync(new(to, audit), policy, stop);
             return refusal.Length == 0 || after.Term != term;
         }
         catch (CoreRestartedException)
@@ -66,12 +72,12 @@ internal sealed class Handover(StatusFeed feed, ClusterClient cluster)
     }
 
     private async Task<(string Refusal, NodeStatus After)> AskAsync(
-        EntryPayload.HandoverAsked wish,
+        EntryPayload.HandoverAsked proposal,
         CommitPolicy policy,
         CancellationToken stop
     )
     {
-        var result = await cluster.CommitAsync(wish, policy, stop);
+        var result = await cluster.CommitAsync(proposal, policy, stop);
         var after = await feed.ReadAsync().WaitAsync(stop);
         if (!result.IsTimedOut)
         {
@@ -98,7 +104,7 @@ internal sealed class Handover(StatusFeed feed, ClusterClient cluster)
         CancellationToken stop
     )
     {
-        var transfer = TunedProtocol.Of(before.Map.Topology).ElectionTimeoutMin;
+        var transfer = TunedProtocol.Of(before.TopologyStatus.Topology).ElectionTimeoutMin;
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stop);
         over.CancelAfter(transfer < within ? transfer : within);
         try

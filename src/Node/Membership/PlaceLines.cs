@@ -12,7 +12,7 @@ internal static partial class PlaceLines
         EventName = "map.place_awaited",
         Message = "Address {Missing} from stored topology version {Version} is not configured on this machine yet; waiting up to {WaitS} s"
     )]
-    public static partial void MapPlaceAwaited(this ILogger log, string missing, long version, double waitS);
+    public static partial void TopologyPlaceAwaited(this ILogger log, string missing, long version, double waitS);
 
     /// <summary group="Topology">This machine lacks its address in the current topology. rasd listens on the address in
     /// its older topology file.</summary>
@@ -22,7 +22,7 @@ internal static partial class PlaceLines
         EventName = "map.place_missing",
         Message = "Address {Missing} from stored topology version {Version} is not configured on this machine; listening on {Place} from {Path} instead"
     )]
-    public static partial void MapPlaceMissing(
+    public static partial void TopologyPlaceMissing(
         this ILogger log,
         HostPort missing,
         long version,
@@ -38,5 +38,5 @@ internal static partial class PlaceLines
         EventName = "map.place_refused",
         Message = "Cannot listen as stored topology version {Version} specifies: {Problem}. Using the addresses in {Path} instead"
     )]
-    public static partial void MapPlaceRefused(this ILogger log, long version, string problem, string path);
+    public static partial void TopologyPlaceRefused(this ILogger log, long version, string problem, string path);
 }

@@ -7,9 +7,9 @@ namespace ClusterRas.Node;
 /// <remarks>A file that the ledger does not know, and that moves this very node, also says where its peers are dialled. The
 /// ledger's topology stays in force for everything else.</remarks>
 /// <param name="started">The topology in force when this process started.</param>
-internal sealed class Renumbering(NodeId self, Topology file, Topology started, FileStanding standing)
+internal sealed class Renumbering(NodeId self, Topology file, Topology started, TopologyFileStatus fileStatus)
 {
-    private volatile bool isActive = standing == FileStanding.Unknown && !Agree(file, started, self);
+    private volatile bool isActive = fileStatus == TopologyFileStatus.Unknown && !Agree(file, started, self);
 
     /// <summary>The topology by which peers are dialled while <paramref name="current"/> is in force.</summary>
     public Topology Dialled(Topology current)
@@ -38,7 +38,7 @@ internal sealed class Renumbering(NodeId self, Topology file, Topology started, 
 
     public IEnumerable<HealthProblem> Problems(NodeStatus status)
     {
-        var current = status.Map.Topology;
+        var current = status.TopologyStatus.Topology;
         if (IsActive(current) && current.FindNode(self) is { } node)
         {
             yield return HealthProblem.Warning(

@@ -10,21 +10,21 @@ internal sealed class TopologyFileWatch(NodeOptions options)
 
     private volatile Topology file = options.Topology;
 
-    public FileStanding StandingOf(NodeStatus status)
+    public TopologyFileStatus StandingOf(NodeStatus status)
     {
         var digest = file.Digest;
-        if (status.File is FileStanding.Removed or FileStanding.Leaving)
+        if (status.File is TopologyFileStatus.Removed or TopologyFileStatus.Leaving)
         {
             return status.File;
         }
 
-        if (digest == status.Map.Topology.Digest)
+        if (digest == status.TopologyStatus.Topology.Digest)
         {
-            return FileStanding.InForce;
+            return TopologyFileStatus.InForce;
         }
 
-        var isEarlier = status.Book.Map.Change?.Ancestors.Contains(digest.ToString()) == true;
-        return isEarlier ? FileStanding.Outdated : FileStanding.Unknown;
+        var isEarlier = status.State.TopologyRecord.Change?.Ancestors.Contains(digest.ToString()) == true;
+        return isEarlier ? TopologyFileStatus.Outdated : TopologyFileStatus.Unknown;
     }
 
     /// <summary>A file that is invalid or cannot be read counts as unchanged: someone may be editing it.</summary>

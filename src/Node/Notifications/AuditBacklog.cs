@@ -8,7 +8,7 @@ namespace ClusterRas.Node;
 /// <summary>The next audit entries that a channel is owed. It never passes over an entry without a warning that names it (S18).</summary>
 /// <param name="Entries">Oldest first, each with what may be missing before it.</param>
 /// <param name="WaitsFor">Why there are none although some are owed; null: that is not so.</param>
-internal sealed record AuditBacklog(List<(Entry Act, string Warning)> Entries, string? WaitsFor = null)
+internal sealed record AuditBacklog(List<(Entry AuditEntry, string Warning)> Entries, string? WaitsFor = null)
 {
     // A failover repeats at most one batch.
     private const int BatchMax = 20;
@@ -28,10 +28,10 @@ internal sealed record AuditBacklog(List<(Entry Act, string Warning)> Entries, s
     )
     {
         var needed = NeededOfArchive(audit, after);
-        var current = audit.Acts.Where(act => act.Index.Value > after.Value);
+        var current = audit.Entries.Where(entry => entry.Index.Value > after.Value);
         if (needed == 0)
         {
-            return new([.. current.Take(BatchMax).Select(static act => (act, AuditNotice.LossIn(act) ?? ""))]);
+            return new([.. current.Take(BatchMax).Select(static entry => (entry, AuditEvent.LossIn(entry) ?? ""))]);
         }
 
         if (archive is null || archive.Summary.Archive.LogIndex < needed)
@@ -39,14 +39,16 @@ internal sealed record AuditBacklog(List<(Entry Act, string Warning)> Entries, s
             return new([], "The archive is behind or cannot be read.");
         }
 
-        var archived = archive.ActsAfter(after.Value).TakeWhile(act => act.Index.Value <= needed).Take(BatchMax);
-        var acts = current.UnionBy(archived, static act => act.Index).OrderBy(static act => act.Index.Value);
+        var archived = archive.ActsAfter(after.Value).TakeWhile(entry => entry.Index.Value <= needed).Take(BatchMax);
+        var auditEntries = current
+            .UnionBy(archived, static entry => entry.Index)
+            .OrderBy(static entry => entry.Index.Value);
         List<(Entry, string)> entries = [];
         var previous = after.Value;
-        foreach (var act in acts.Take(BatchMax))
+        foreach (var entry in auditEntries.Take(BatchMax))
         {
             // Only the entries in this range can have been passed over.
-            var (from, to) = (previous, Math.Min(act.Previous.Value, needed));
+            var (from, to) = (previous, Math.Min(entry.Previous.Value, needed));
             var damaged = archive
                 .Damaged.Where(row => row.Table == V1.ArchiveTable.Acts && row.Id > from && row.Id <= to)
                 .ToList();
@@ -59,10 +61,10 @@ internal sealed record AuditBacklog(List<(Entry Act, string Warning)> Entries, s
             [
                 damaged.Count > 0 ? $"The archive has {DamagedRows.Describe(damaged)}, which cannot be sent." : null,
                 .. from < to ? Gaps(archive, from, to, isFirst: entries.Count == 0) : [],
-                AuditNotice.LossIn(act),
+                AuditEvent.LossIn(entry),
             ];
-            entries.Add((act, string.Join(' ', warnings.OfType<string>())));
-            previous = act.Index.Value;
+            entries.Add((entry, string.Join(' ', warnings.OfType<string>())));
+            previous = entry.Index.Value;
         }
 
         return new(entries);
@@ -91,7 +93,7 @@ internal sealed record AuditBacklog(List<(Entry Act, string Warning)> Entries, s
 
         // Release 0.5.0 noted only up to which time it had pruned.
         var dropped =
-            extent is { DroppedActIndex: 0, KeptFromUnixMs: > 0 } && !archive.Acts(from + 1).Any()
+            extent is { DroppedActIndex: 0, KeptFromUnixMs: > 0 } && !archive.AuditEntries(from + 1).Any()
                 ? to
                 : extent.DroppedActIndex;
         if (dropped > from)

@@ -16,42 +16,47 @@ internal sealed class AuditReader(
 )
 {
     /// <returns>None while the archive may yet get an entry that it lacks.</returns>
-    public async Task<IReadOnlyList<AuditNotice>> ReadAsync(LogIndex after, CancellationToken stop)
+    public async Task<IReadOnlyList<AuditEvent>> ReadAsync(LogIndex after, CancellationToken stop)
     {
         var status = await feed.ReadAsync().WaitAsync(stop);
-        var needed = AuditBacklog.NeededOfArchive(status.Book.Audit, after);
+        var needed = AuditBacklog.NeededOfArchive(status.State.Audit, after);
         var lag = status.CommitIndex.Value - needed;
-        var ((notices, waitsFor), warning) = await archive.TryReadAsync(status, lag, Read, stop);
+        var ((notifications, waitsFor), warning) = await archive.TryReadAsync(status, lag, Read, stop);
         if ((needed > 0 ? warning ?? waitsFor : null) is { } reason)
         {
             health.NoteAuditWait(after, reason);
             return [];
         }
 
-        return notices;
+        return notifications;
 
-        (List<AuditNotice>, string?) Read(ArchiveReader? reader)
+        (List<AuditEvent>, string?) Read(ArchiveReader? reader)
         {
-            var backlog = AuditBacklog.Of(status.Book.Audit, after, reader, repairer.IsPending);
+            var backlog = AuditBacklog.Of(status.State.Audit, after, reader, repairer.IsPending);
             var record = new ClusterRecord(status, reader);
-            var rows = new AuditRows(record.Names(), record.FindAct, record.Find);
+            var rows = new AuditRows(record.Names(), record.FindAuditEntry, record.Find);
             return (
-                backlog.Entries.ConvertAll(one => NoticeOf(rows.Of(one.Act)) with { Warning = one.Warning }),
+                backlog.Entries.ConvertAll(one =>
+                    NotificationOf(rows.Of(one.AuditEntry)) with
+                    {
+                        Warning = one.Warning,
+                    }
+                ),
                 backlog.WaitsFor
             );
         }
     }
 
-    private static AuditNotice NoticeOf(V1.Act act) =>
+    private static AuditEvent NotificationOf(V1.Act entry) =>
         new(
-            new((long)act.LogIndex),
-            ActView.Word(act),
-            act.By,
-            ActView.About(act, static ms => $"{TimeOf(ms):u}"),
-            act.Why
+            new((long)entry.LogIndex),
+            AuditView.Word(entry),
+            entry.By,
+            AuditView.About(entry, static ms => $"{TimeOf(ms):u}"),
+            entry.Why
         )
         {
-            At = act.HasSaidUnixMs ? TimeOf(act.SaidUnixMs) : null,
+            At = entry.HasSaidUnixMs ? TimeOf(entry.SaidUnixMs) : null,
         };
 
     private static DateTimeOffset TimeOf(ulong unixMs) =>

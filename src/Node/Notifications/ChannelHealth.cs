@@ -42,8 +42,8 @@ internal sealed class ChannelHealth(TimeProvider time)
     /// <summary>Call from one thread at a time.</summary>
     public IEnumerable<HealthProblem> Problems(NodeStatus status)
     {
-        deliveries.Update(status.Book);
-        var channels = status.Book.NoticeRules.ActiveChannels.ToList();
+        deliveries.Update(status.State);
+        var channels = status.State.NotificationRules.ActiveChannels.ToList();
         if (Find(channels, WhyFailing) is (var failing, { Length: > 0 } why))
         {
             yield return HealthProblem.Warning(
@@ -57,8 +57,8 @@ internal sealed class ChannelHealth(TimeProvider time)
             };
         }
 
-        var removed = status.Book.NoticeRules.Channels.Keys.Except(channels).ToList();
-        if (Find(removed, name => WhyDropped(name, status.Book)) is (_, { Length: > 0 } dropped))
+        var removed = status.State.NotificationRules.Channels.Keys.Except(channels).ToList();
+        if (Find(removed, name => WhyDropped(name, status.State)) is (_, { Length: > 0 } dropped))
         {
             yield return HealthProblem.Warning(
                 "notification_dropped",
@@ -69,7 +69,7 @@ internal sealed class ChannelHealth(TimeProvider time)
         }
 
         if (
-            Find([.. status.Book.NoticeRules.Channels.Keys], name => WhyAuditDropped(name, status.Book)) is
+            Find([.. status.State.NotificationRules.Channels.Keys], name => WhyAuditDropped(name, status.State)) is
             (_, { Length: > 0 } unsent)
         )
         {
@@ -119,24 +119,25 @@ internal sealed class ChannelHealth(TimeProvider time)
         }
 
         return
-            deliveries.LatestOf(channel) is { Notice.Stage: NoticeStage.Failed } last && AgeOf(last) < FailureShownFor
-            ? $"was not notified of incident {last.Incident}: {last.Notice.Detail}"
+            deliveries.LatestOf(channel) is { Notification.Stage: NotificationStage.Failed } last
+            && AgeOf(last) < FailureShownFor
+            ? $"was not notified of incident {last.Incident}: {last.Notification.Detail}"
             : null;
     }
 
-    private string? WhyDropped(string channel, IncidentBook book) =>
+    private string? WhyDropped(string channel, ClusterState state) =>
         deliveries
             .UnfinishedOf(channel)
-            .Where(one => book.Incidents[one.Incident].IsOngoing)
+            .Where(one => state.Incidents[one.Incident].IsOngoing)
             .MinBy(static one => one.UnixMs)
             is { } start
             ? $"was removed or renamed before it accepted the notification of incident {start.Incident}"
             : null;
 
-    private string? WhyAuditDropped(string channel, IncidentBook book) =>
-        time.GetUtcNow().ToUnixTimeMilliseconds() - book.NoticeRules.TopicsEntryOf(channel)?.UnixMs
+    private string? WhyAuditDropped(string channel, ClusterState state) =>
+        time.GetUtcNow().ToUnixTimeMilliseconds() - state.NotificationRules.TopicsEntryOf(channel)?.UnixMs
             < FailureShownFor.TotalMilliseconds
-        && AuditPositions.Abandoned(book, channel) is { } position
+        && AuditPositions.Abandoned(state, channel) is { } position
             ? $"was removed or lost the event audit before it accepted the audit entries after entry {position}"
             : null;
 
@@ -144,7 +145,7 @@ internal sealed class ChannelHealth(TimeProvider time)
         status.IsReady
         && CurrentAuditWait() is { } wait
         && time.GetElapsedTime(wait.Since, wait.At) >= StuckAfter
-        && AuditPositions.OfSending(status.Book.NoticeRules, channel) == wait.Position
+        && AuditPositions.OfSending(status.State.NotificationRules, channel) == wait.Position
             ? $"waits for the audit entries after entry {wait.Position} ({wait.Reason.TrimEnd('.')})"
             : null;
 

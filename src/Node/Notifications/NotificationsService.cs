@@ -75,19 +75,19 @@ internal sealed class NotificationsService(LiveOptions live, StatusFeed feed, Ti
         {
             TestId = $"test-{Guid.NewGuid():N}",
             Channel = channel.Name,
-            Moment = NoticeMoment.Opened,
+            Moment = NotificationMoment.Opened,
             ClusterId = status.Cluster,
-            Cluster = status.Map.Topology.Cluster,
+            Cluster = status.TopologyStatus.Topology.Cluster,
             Incident = default,
             Node = status.OwnName(),
             Master = status.Master is { } master
-                ? FormerNode.NameOf(master, status.Map.Topology, status.Map.Former)
+                ? FormerNode.NameOf(master, status.TopologyStatus.Topology, status.TopologyStatus.Former)
                 : "",
 
             // A real kind, so that the message takes the route of a real incident.
             Kind = channel.Kinds.Contains(EventKind.Panic) ? EventKind.Panic : channel.Kinds.DefaultIfEmpty().Min(),
             Audit = channel.Kinds.IsEmpty
-                ? new AuditNotice(default, "test", Security.Caller.AuditName ?? "operator", "", "")
+                ? new AuditEvent(default, "test", Security.Caller.AuditName ?? "operator", "", "")
                 : null,
             IsDrill = true,
             ConsoleUrl = channel.Policy.ConsoleUrl,

@@ -7,7 +7,7 @@ namespace ClusterRas.Node;
 internal sealed class Notifier : IDisposable
 {
     private readonly DeliveryFactory deliveries = new();
-    private readonly NotificationDesk desk;
+    private readonly NotificationDispatcher dispatcher;
     private readonly TimeProvider time;
     private Dictionary<(string Name, string Definition), NotificationChannel> loaded = [];
 
@@ -16,7 +16,7 @@ internal sealed class Notifier : IDisposable
         Func<Task<NodeStatus>> read,
         Func<EntryPayload, CancellationToken, Task<string>> record,
         Func<string, CancellationToken, Task<IReadOnlyList<string>?>> readFrames,
-        Func<LogIndex, CancellationToken, Task<IReadOnlyList<AuditNotice>>> readAudit,
+        Func<LogIndex, CancellationToken, Task<IReadOnlyList<AuditEvent>>> readAudit,
         Func<bool> hasReportBacklog,
         Func<NodeStatus, string, bool> mayPeerHaveChannel,
         Action<Task> observe,
@@ -27,9 +27,9 @@ internal sealed class Notifier : IDisposable
     )
     {
         this.time = time;
-        desk = new NotificationDesk(
+        dispatcher = new NotificationDispatcher(
             Load(channels),
-            new NotificationDoors
+            new NotificationDependencies
             {
                 ReadAsync = read,
                 RecordAsync = record,
@@ -48,7 +48,7 @@ internal sealed class Notifier : IDisposable
                         return;
                     }
 
-                    log.NoticeRetried(
+                    log.NotificationRetried(
                         tried.Notification.Incident.Index.Value,
                         tried.Notification.Channel,
                         tried.Attempt,
@@ -60,7 +60,7 @@ internal sealed class Notifier : IDisposable
                 Forgotten = (incident, channel) =>
                 {
                     health.NoteExpired(channel);
-                    log.NoticeForgotten(incident.Index.Value, channel);
+                    log.NotificationForgotten(incident.Index.Value, channel);
                 },
             },
             time
@@ -76,15 +76,15 @@ internal sealed class Notifier : IDisposable
         var before = loaded.Values.ToList();
         if (Load(channels) is var next && !next.SequenceEqual(before))
         {
-            desk.Use(next);
+            dispatcher.Use(next);
         }
     }
 
     /// <summary>On the loop's thread.</summary>
-    public void Note(Fact fact) => desk.Note(fact);
+    public void Note(DiagnosticEvent diagnostic) => dispatcher.Note(diagnostic);
 
     /// <summary>Requests the channels' declarations synchronously. Call before the node loop starts, so that no incident precedes them.</summary>
-    public Task RunAsync(CancellationToken stop) => desk.RunAsync(stop);
+    public Task RunAsync(CancellationToken stop) => dispatcher.RunAsync(stop);
 
     public void Dispose() => deliveries.Dispose();
 

@@ -57,7 +57,9 @@ internal sealed class ConfigurationBoard(TimeProvider time)
         foreach (var (node, (report, _)) in reports)
         {
             if (
-                node.IsAgent ? !status.Book.Agents.Active.ContainsKey(node) : status.Map.Topology.FindNode(node) is null
+                node.IsAgent
+                    ? !status.State.Agents.Active.ContainsKey(node)
+                    : status.TopologyStatus.Topology.FindNode(node) is null
             )
             {
                 Forget(node);
@@ -68,7 +70,7 @@ internal sealed class ConfigurationBoard(TimeProvider time)
             }
         }
 
-        compared = ([.. ConfigurationPicture.Problems(nodes)], time.GetTimestamp());
+        compared = ([.. ConfigurationViewBuilder.Problems(nodes)], time.GetTimestamp());
         return compared.Value.Problems;
     }
 
@@ -86,6 +88,6 @@ internal sealed class ConfigurationBoard(TimeProvider time)
         node == status.Node
         || (
             status.HealthOf(node) is NodeHealth.Up or NodeHealth.Degraded
-            && status.Book.Lives.GetValueOrDefault(node)?.Current.Boot == BootOf(report)
+            && status.State.NodeBoots.GetValueOrDefault(node)?.Current.Id == BootOf(report)
         );
 }

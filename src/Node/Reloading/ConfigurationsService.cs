@@ -43,6 +43,6 @@ internal sealed class ConfigurationsService(
         }
 
         return report
-            ?? (status.Book.Lives.TryGetValue(node, out var lives) ? board.Find(node, lives.Current.Boot) : null);
+            ?? (status.State.NodeBoots.TryGetValue(node, out var boots) ? board.Find(node, boots.Current.Id) : null);
     }
 }

@@ -90,8 +90,8 @@ internal sealed class RestoreService(NodeOptions options, StatusFeed feed, StopS
             }
 
             var replaced = await RequireNoDataAsync(guard, context.CancellationToken);
-            var warrant = ClusterService.Signed(request.By, request.Why is "" ? "restored a backup" : request.Why);
-            var write = backup.Continuation(new(options.Node.Id, state.Disk), options.Topology, warrant);
+            var audit = ClusterService.Signed(request.By, request.Why is "" ? "restored a backup" : request.Why);
+            var write = backup.Continuation(new(options.Node.Id, state.Disk), options.Topology, audit);
             await CommitAsync(write, isCommitted: true, context);
 
             // etcd comes last: once it has the log the restore counts as done, and is not repeated.
@@ -115,7 +115,7 @@ internal sealed class RestoreService(NodeOptions options, StatusFeed feed, StopS
     private static Entry FirstEntryOf(V1.RestoreTarget? target) =>
         target is not null
         && EntryCodec.TryDecode(target.FirstEntry.Span, out var entry, out _)
-        && entry is { Index.Value: 1, Payload: EntryPayload.Founded }
+        && entry is { Index.Value: 1, Payload: EntryPayload.Bootstrapped }
             ? entry
             : throw new RpcException(
                 new(StatusCode.InvalidArgument, "first_entry is not the first entry of a cluster")
@@ -123,7 +123,7 @@ internal sealed class RestoreService(NodeOptions options, StatusFeed feed, StopS
 
     private static RestoreGuard GuardOf(V1.RestoreTarget target) =>
         new(
-            ((EntryPayload.Founded)FirstEntryOf(target).Payload).Cluster,
+            ((EntryPayload.Bootstrapped)FirstEntryOf(target).Payload).Cluster,
             (new((long)target.LastTerm), new((long)target.LastIndex)),
             target.Discard
         );
@@ -139,7 +139,7 @@ internal sealed class RestoreService(NodeOptions options, StatusFeed feed, StopS
         var status = await feed.ReadAsync().WaitAsync(stop);
         if (options.Etcd is not { } settings)
         {
-            return (status.Cluster, guard.OfServer(status.Cluster, status.LastIndex, status.Book), default);
+            return (status.Cluster, guard.OfServer(status.Cluster, status.LastIndex, status.State), default);
         }
 
         try
@@ -147,11 +147,11 @@ internal sealed class RestoreService(NodeOptions options, StatusFeed feed, StopS
             using var etcd = new EtcdConnection(settings);
             var read = new StoreRequest.Read(null, default, WithSignals: false);
             var loaded = (StoreEvent.Loaded)await LogIn(etcd).ExecuteAsync(read, stop);
-            var book = await BlockingCall.StartAsync(() =>
+            var state = await BlockingCall.StartAsync(() =>
                 BackupLog.Replay((loaded.Snapshot?.Entries ?? []).Concat(loaded.Entries))
             );
-            var inStore = loaded.Head is { } head ? (head, book) : default((StoreHead, IncidentBook)?);
-            var found = guard.OfServerOnStore(status.Cluster, status.LastIndex, status.Book, inStore);
+            var inStore = loaded.Head is { } head ? (head, state) : default((StoreHead, ClusterState)?);
+            var found = guard.OfServerOnStore(status.Cluster, status.LastIndex, status.State, inStore);
             return (status.Cluster, found, loaded.Head?.Cluster ?? default);
         }
         catch (EtcdException error)

@@ -12,7 +12,7 @@ internal static class CheckProof
     /// <returns>Null: the node is proven in its current boot.</returns>
     public static AwaitedChecks? Missing(NodeStatus status, NodeId node, ConfigurationBoard reports)
     {
-        var boot = status.Book.Lives.GetValueOrDefault(node)?.Current.Boot ?? default;
+        var boot = status.State.NodeBoots.GetValueOrDefault(node)?.Current.Id ?? default;
         if (reports.Find(node, boot) is not { } report)
         {
             return AwaitedChecks.Unreported;

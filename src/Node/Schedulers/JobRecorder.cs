@@ -25,19 +25,19 @@ internal sealed class JobRecorder(IWorkloads workloads, IEvidenceSink sink)
         long nowUnixMs
     )
     {
-        var (book, oldest) = (status.Book, nowUnixMs - ListWithinMs);
+        var (state, oldest) = (status.State, nowUnixMs - ListWithinMs);
         if (!status.IsReady)
         {
             return [];
         }
 
         var faults =
-            from record in book.Conditions.Active
+            from record in state.Conditions.Active
             where record.SinceUnixMs > oldest
             where record.Condition is { Severity: ConditionSeverity.Critical, Type: not Condition.Quarantine }
-            select book.Incidents[record.Incident];
+            select state.Incidents[record.Incident];
         var failures =
-            from incident in book.Open.Keys.Select(book.OpenFatal).OfType<Incident>()
+            from incident in state.Open.Keys.Select(state.OpenFatal).OfType<Incident>()
             where incident.OpenedUnixMs > oldest && !incident.IsDrill && Casualties.Of(incident) is null
             where
                 SchedulerView.KindOf(incident) is { } kind

@@ -21,7 +21,7 @@ internal sealed class MasterClusterAccess(
     ArchiveAccess archive,
     DeathQuestions deaths,
     SerialConsolesService consoles
-) : IClusterState
+) : IClusterAccess
 {
     private static long Now => ClusterTime.UnixMs;
 
@@ -55,7 +55,7 @@ internal sealed class MasterClusterAccess(
     {
         var status = await feed.ReadAsync().WaitAsync(stop);
         if (
-            status.Book.Incidents.GetValueOrDefault(IdOf(incident)) is { } found
+            status.State.Incidents.GetValueOrDefault(IdOf(incident)) is { } found
             && SchedulerView.ActionOf(found, SchedulerView.MarkAction) is null
             && SchedulerView.ActionOf(found, SchedulerView.UnmarkedAction) is null
         )
@@ -69,7 +69,7 @@ internal sealed class MasterClusterAccess(
     {
         var status = await feed.ReadAsync().WaitAsync(stop);
         if (
-            status.Book.Incidents.GetValueOrDefault(IdOf(incident)) is not { } found
+            status.State.Incidents.GetValueOrDefault(IdOf(incident)) is not { } found
             || RunningTask.Of(found) is not { } task
             || SchedulerView.ActionOf(found, SchedulerView.MarkAction) is not { Casualties: { } lost } mark
         )
@@ -89,19 +89,19 @@ internal sealed class MasterClusterAccess(
     public async Task BeginHoldAsync(Step hold, CancellationToken stop)
     {
         var status = await feed.ReadAsync().WaitAsync(stop);
-        var incident = status.Book.Incidents.GetValueOrDefault(IdOf(hold.Incident))
+        var incident = status.State.Incidents.GetValueOrDefault(IdOf(hold.Incident))
             ?? throw new SchedulerException($"incident {hold.Incident} has expired");
         if (SchedulerView.ActionOf(incident, SchedulerView.HoldAction) is not null)
         {
             return;
         }
 
-        var warrant = new Warrant("scheduler controller", $"a repeat suspect in incident {hold.Incident}", Now);
+        var audit = new AuditDetails("scheduler controller", $"a repeat suspect in incident {hold.Incident}", Now);
         var begun = Action(SchedulerView.HoldAction, $"holding job {hold.Job}") with
         {
             State = AttachmentStates.Incomplete,
         };
-        var refusal = await sink.AuditAsync("hold", incident.Victim, $"job {hold.Job}", warrant, stop)
+        var refusal = await sink.AuditAsync("hold", incident.Victim, $"job {hold.Job}", audit, stop)
             ?? await sink.AttachAsync(incident.Id, begun, null, stop);
         if (refusal is not null)
         {
@@ -141,9 +141,9 @@ internal sealed class MasterClusterAccess(
     {
         var status = await feed.ReadAsync().WaitAsync(stop);
         return view.Of(
-            status.Book.Incidents.GetValueOrDefault(IdOf(incident))
+            status.State.Incidents.GetValueOrDefault(IdOf(incident))
                 ?? throw new SchedulerException($"incident {incident} has expired"),
-            status.Book.KnownIssues
+            status.State.KnownIssues
         );
     }
 
@@ -175,7 +175,7 @@ internal sealed class MasterClusterAccess(
     )
     {
         var numbers = listed.Select(static target => target.Mark?.Incident).OfType<ulong>().ToHashSet();
-        if (!status.IsReady || numbers.All(number => status.Book.Incidents.ContainsKey(IdOf(number))))
+        if (!status.IsReady || numbers.All(number => status.State.Incidents.ContainsKey(IdOf(number))))
         {
             return null;
         }

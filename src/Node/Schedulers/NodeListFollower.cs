@@ -20,7 +20,7 @@ internal sealed class NodeListFollower(StatusFeed feed, NodeOrders orders, Sched
 
     internal static List<InventoryAgent> AgentsOf(NodeStatus status, long nowUnixMs)
     {
-        var (site, book) = (status.Nodes, status.Book);
+        var (site, state) = (status.Nodes, status.State);
         return [.. site.Agents.Active.Keys.Concat(site.Agents.Expected.Keys).Select(Describe)];
 
         InventoryAgent Describe(NodeId node)
@@ -45,12 +45,12 @@ internal sealed class NodeListFollower(StatusFeed feed, NodeOrders orders, Sched
 
         string? KeptBecause(NodeId node)
         {
-            if (book.Conditions.IsQuarantined(node))
+            if (state.Conditions.IsQuarantined(node))
             {
                 return "it is quarantined";
             }
 
-            return book.NoticeRules.IsInMaintenance(node, nowUnixMs) ? "it is in maintenance" : null;
+            return state.NotificationRules.IsInMaintenance(node, nowUnixMs) ? "it is in maintenance" : null;
         }
     }
 
@@ -122,5 +122,5 @@ internal sealed class NodeListFollower(StatusFeed feed, NodeOrders orders, Sched
     }
 
     private static Order NewOrder(OrderKind kind, string why) =>
-        NodeOrders.New(kind, new Warrant("scheduler controller", why, ClusterTime.UnixMs));
+        NodeOrders.New(kind, new AuditDetails("scheduler controller", why, ClusterTime.UnixMs));
 }

@@ -122,7 +122,7 @@ internal sealed class SchedulerController : IDisposable
 
     private static IEnumerable<Incident> DueMarks(NodeStatus status, SchedulerSettings current) =>
         SchedulerView
-            .Unmarked(status.Book)
+            .Unmarked(status.State)
             .Where(incident =>
                 status.IsReady && SchedulerView.KindOf(incident) is { } kind && current.Mark.Contains(kind)
             );
@@ -238,23 +238,23 @@ internal sealed class SchedulerController : IDisposable
     {
         public static Inputs Of(NodeStatus status, Plan? plan, ConfigurationBoard reports)
         {
-            var book = status.Book;
+            var state = status.State;
             var returned = plan?.Obstacles.Count(obstacle =>
                 status.Nodes.FindNode(obstacle.Node) is { } node && status.StateOf(node.Id).IsRunning()
             );
             var proven = plan
                 ?.Unproven.Select(static one => one.Node)
                 .Where(name => status.Nodes.IdOf(name) is { } id && CheckProof.Missing(status, id, reports) is null);
-            var unmarked = SchedulerView.Unmarked(book).Sum(static incident => (int)incident.Kind);
+            var unmarked = SchedulerView.Unmarked(state).Sum(static incident => (int)incident.Kind);
             return new(
                 status.Term,
-                book.Conditions,
-                book.Open,
-                book.Lives,
-                book.NoticeRules.Mutes,
-                book.LostHistory,
+                state.Conditions,
+                state.Open,
+                state.NodeBoots,
+                state.NotificationRules.Mutes,
+                state.LostHistory,
                 unmarked,
-                book.Open.Keys.Count(node => book.OpenFatal(node) is { } open && RunningTask.Of(open) is not null),
+                state.Open.Keys.Count(node => state.OpenFatal(node) is { } open && RunningTask.Of(open) is not null),
                 returned ?? 0,
                 string.Join(' ', proven ?? [])
             );

@@ -32,12 +32,12 @@ internal static class SchedulerView
         IReadOnlyDictionary<ulong, NodeId>? archived = null
     )
     {
-        var (site, lost) = (status.Nodes, status.Book.LostHistory);
-        var repeats = new RepeatSuspects(status.Book);
+        var (site, lost) = (status.Nodes, status.State.LostHistory);
+        var repeats = new RepeatSuspects(status.State);
         var cluster = new ClusterSnapshot((ulong)status.CommitIndex.Value, now, [])
         {
-            History = HistoryId.Of(status.Book),
-            UnnamedMarksBelow = UnnamedMarksBelow(status.Book),
+            History = HistoryId.Of(status.State),
+            UnnamedMarksBelow = UnnamedMarksBelow(status.State),
             IsLossUnconfirmed = lost.IsUnconfirmed,
             IsLossRecent = lost.UnixMs > now - HourMs,
         };
@@ -51,8 +51,8 @@ internal static class SchedulerView
         // One order is recorded in each of the node's faults, with the same time.
         var reboots =
             from node in nodes
-            from record in status.Book.Conditions.HistoryOf(node.Id)
-            let at = RebootedAt(status.Book, record)
+            from record in status.State.Conditions.HistoryOf(node.Id)
+            let at = RebootedAt(status.State, record)
             where at > now - HourMs
             select (node.Id, at);
         return cluster with
@@ -66,15 +66,15 @@ internal static class SchedulerView
             {
                 AwaitedChecks = CheckProof.Missing(status, node, reports),
                 IsForeignIncident = number =>
-                    VictimOf(status.Book, archived, number) is not { } victim
+                    VictimOf(status.State, archived, number) is not { } victim
                     || site.NameOf(victim) != site.NameOf(node),
             };
     }
 
     /// <summary>The open failures for which no node has been marked yet.</summary>
-    public static IEnumerable<Incident> Unmarked(IncidentBook book) =>
-        book
-            .Open.Keys.Select(book.OpenFatal)
+    public static IEnumerable<Incident> Unmarked(ClusterState state) =>
+        state
+            .Open.Keys.Select(state.OpenFatal)
             .OfType<Incident>()
             .Where(static incident => incident.Hold.State == HoldState.None && ActionOf(incident, MarkAction) is null);
 
@@ -90,44 +90,45 @@ internal static class SchedulerView
 
     private static ClusterNode NodeOf(NodeStatus status, TopologyNode node, RepeatSuspects repeats, long now)
     {
-        var book = status.Book;
+        var state = status.State;
         var known = ClusterNode.Of(NodeMessages.Of(status, node, ownVersion: ""));
-        var open = book.OpenFatal(node.Id);
-        var crash = book.OutagesOf(node.Id)
+        var open = state.OpenFatal(node.Id);
+        var crash = state
+            .OutagesOf(node.Id)
             .LastOrDefault(incident => incident.OpenedUnixMs > now - CrashIsNewsMs && IsCrash(incident));
-        var rebootedFor = book
+        var rebootedFor = state
             .Conditions.HistoryOf(node.Id)
-            .Where(record => RebootedAt(book, record) is { } at && (record.IsActive || at > now - SameFaultMs))
+            .Where(record => RebootedAt(state, record) is { } at && (record.IsActive || at > now - SameFaultMs))
             .Select(static record => record.Condition.Type)
             .ToList();
 
         // An earlier crash may have had its hold, and an administrator's release, in lost history.
-        var isCrashComplete = crash?.Id.Index.Value >= book.LostHistory.ResumedAt.Value;
+        var isCrashComplete = crash?.Id.Index.Value >= state.LostHistory.ResumedAt.Value;
         return known with
         {
             Failure = open is { Hold.State: HoldState.None } ? FailureOf(open) : null,
             Crash = crash is null ? null : FailureOf(crash),
             FindSuspect = () => isCrashComplete ? JobToHold(crash!, repeats) : null,
             Conditions = [.. known.Conditions.Select(one => one with { HadReboot = rebootedFor.Contains(one.Type) })],
-            InMaintenance = book.NoticeRules.IsInMaintenance(node.Id, now),
-            SurvivingQuarantines = [.. SurvivingQuarantines(book, node.Id)],
+            InMaintenance = state.NotificationRules.IsInMaintenance(node.Id, now),
+            SurvivingQuarantines = [.. SurvivingQuarantines(state, node.Id)],
         };
     }
 
-    private static NodeId? VictimOf(IncidentBook book, IReadOnlyDictionary<ulong, NodeId>? archived, ulong number) =>
+    private static NodeId? VictimOf(ClusterState state, IReadOnlyDictionary<ulong, NodeId>? archived, ulong number) =>
         archived is not null && archived.TryGetValue(number, out var victim)
             ? victim
-            : book.Incidents.GetValueOrDefault(new(new((long)number)))?.Victim;
+            : state.Incidents.GetValueOrDefault(new(new((long)number)))?.Victim;
 
     // A new cluster starts at this level, so it takes no mark of an earlier cluster for its own, even if the number and the node agree.
-    private static ulong UnnamedMarksBelow(IncidentBook book) =>
-        book.FeatureLevel < FeatureLevels.HistoryLoss ? ulong.MaxValue : (ulong)book.FeatureLevelRaisedAt.Value;
+    private static ulong UnnamedMarksBelow(ClusterState state) =>
+        state.FeatureLevel < FeatureLevels.HistoryLoss ? ulong.MaxValue : (ulong)state.FeatureLevelRaisedAt.Value;
 
-    private static IEnumerable<ulong> SurvivingQuarantines(IncidentBook book, NodeId node) =>
-        from record in book.Conditions.HistoryOf(node)
+    private static IEnumerable<ulong> SurvivingQuarantines(ClusterState state, NodeId node) =>
+        from record in state.Conditions.HistoryOf(node)
         let number = record.Incident.Index.Value
-        let resumedAt = book.LostHistory.ResumedAt.Value
-        where record.Condition.Type == Condition.Quarantine && number < resumedAt && !book.LostHistory.IsLost(number)
+        let resumedAt = state.LostHistory.ResumedAt.Value
+        where record.Condition.Type == Condition.Quarantine && number < resumedAt && !state.LostHistory.IsLost(number)
         where record.IsActive || (record.ClearedBy.Length > 0 && record.Index.Value >= resumedAt)
         select (ulong)number;
 
@@ -161,8 +162,8 @@ internal static class SchedulerView
         };
     }
 
-    private static long? RebootedAt(IncidentBook book, ConditionRecord record) =>
-        book.Incidents.GetValueOrDefault(record.Incident) is { } incident
+    private static long? RebootedAt(ClusterState state, ConditionRecord record) =>
+        state.Incidents.GetValueOrDefault(record.Incident) is { } incident
             ? ActionOf(incident, RebootAction)?.UnixMs
             : null;
 

@@ -13,7 +13,7 @@ internal sealed class Authenticator(
     AgentLogin agents,
     TokenLogin tokens,
     FirstCatchUp catchUp,
-    CurrentMap map,
+    CurrentTopology currentTopology,
     NodeOptions options
 )
 {
@@ -153,7 +153,7 @@ internal sealed class Authenticator(
     private bool IsOutsider(Credential credential, HttpContext context) =>
         credential.Role == AccessRole.Node
         && credential.Name != options.Node.Name
-        && map.Topology.FindNode(credential.Name) is null
+        && currentTopology.Topology.FindNode(credential.Name) is null
         && !context.Request.Path.StartsWithSegments("/clusterras.v1.Link");
 
     /// <summary>Unlike <c>Request.IsHttps</c>, this does not depend on the scheme that the client sent.</summary>

@@ -4,7 +4,7 @@ namespace ClusterRas.Node.Security;
 
 /// <summary>Tells whether this process has had all that the cluster had committed when it started.</summary>
 /// <remarks>Until then a token may have been revoked while the server was down.</remarks>
-internal sealed class FirstCatchUp(StatusFeed feed, ClusterClient cluster, CurrentMap map)
+internal sealed class FirstCatchUp(StatusFeed feed, ClusterClient cluster, CurrentTopology currentTopology)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
@@ -15,7 +15,7 @@ internal sealed class FirstCatchUp(StatusFeed feed, ClusterClient cluster, Curre
     /// <summary>With a master it is a matter of moments, so a request waits a little instead of being refused.</summary>
     public async ValueTask<bool> IsDoneSoonAsync(CancellationToken stop)
     {
-        if (!Done.IsCompleted && map.Master is not null)
+        if (!Done.IsCompleted && currentTopology.Master is not null)
         {
             await Done.WaitAsync(Patience, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }

@@ -20,7 +20,7 @@ internal enum CallerGroup
 }
 
 /// <summary>Sorts new connections into groups, so that a site-wide boot competes only with itself. It grants no access.</summary>
-internal sealed class KnownAddresses(CurrentMap map)
+internal sealed class KnownAddresses(CurrentTopology currentTopology)
 {
     private const int ClientsMax = 4096;
 
@@ -30,7 +30,7 @@ internal sealed class KnownAddresses(CurrentMap map)
 
     public CallerGroup GroupOf(CallerConnection connection)
     {
-        var (topology, address) = (map.Topology, connection.Address);
+        var (topology, address) = (currentTopology.Topology, connection.Address);
         if (topology.Tuning[ClusterOption.AgentPort] == 0)
         {
             return CallerGroup.Known;
@@ -45,7 +45,7 @@ internal sealed class KnownAddresses(CurrentMap map)
         }
 
         return connection.IsLocal || peers.ContainsKey(address) || clients.ContainsKey(address) ? CallerGroup.Known
-            : map.Book.Agents.At(AgentCall.HostOf(address)).IsEmpty ? CallerGroup.Unknown
+            : currentTopology.State.Agents.At(AgentCall.HostOf(address)).IsEmpty ? CallerGroup.Unknown
             : CallerGroup.Agent;
     }
 

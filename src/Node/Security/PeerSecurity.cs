@@ -8,14 +8,21 @@ using Grpc.Core;
 namespace ClusterRas.Node.Security;
 
 /// <summary>Mutual TLS on peer links: each end must hold the certificate of the node that it claims to be.</summary>
-internal sealed class PeerSecurity(CertificateWatcher certificates, CurrentMap map, NodeOptions options) : ILinkSecurity
+internal sealed class PeerSecurity(
+    CertificateWatcher certificates,
+    CurrentTopology currentTopology,
+    NodeOptions options
+) : ILinkSecurity
 {
     public async Task<Stream> ConnectAsync(NodeId peer, Func<Task<Stream>> connect, CancellationToken cancel)
     {
         var own = certificates.Current;
         var tcp = await connect();
         var tls = new WatchedStream(tcp);
-        if (await TlsClient.HandshakeAsync(tls, own.Trust, own.Context, map.Name(peer), cancel) is not { } server)
+        if (
+            await TlsClient.HandshakeAsync(tls, own.Trust, own.Context, currentTopology.Name(peer), cancel)
+            is not { } server
+        )
         {
             return options.IsInsecure
                 ? await connect()
@@ -41,7 +48,7 @@ internal sealed class PeerSecurity(CertificateWatcher certificates, CurrentMap m
         }
 
         // A node of a newer topology may bring it, but under neither a name nor an id that is taken here.
-        var topology = map.Topology;
+        var topology = currentTopology.Topology;
         return topology.FindNode(credential.Name) == topology.Nodes.FirstOrDefault(node => node.Id.Value == peer)
             ? null
             : $"the certificate of {credential.Name} cannot speak for node id {peer}";

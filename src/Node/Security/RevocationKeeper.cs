@@ -41,18 +41,18 @@ internal sealed class RevocationKeeper
     public RevocationSet Known => known;
 
     /// <summary>Refuses what the log has revoked, from the next request on. Called after each step of the core, so it does no I/O.</summary>
-    public void Follow(IncidentBook book)
+    public void Follow(ClusterState state)
     {
-        var endUnixMs = book.LostHistory.CredentialsEndedUnixMs;
-        if (ReferenceEquals(book.Revocations, logged) && endUnixMs == loggedEndUnixMs)
+        var endUnixMs = state.LostHistory.CredentialsEndedUnixMs;
+        if (ReferenceEquals(state.Revocations, logged) && endUnixMs == loggedEndUnixMs)
         {
             return;
         }
 
         lock (gate)
         {
-            (logged, loggedEndUnixMs) = (book.Revocations, endUnixMs);
-            Use(known.With(book, ClusterTime.UnixMs));
+            (logged, loggedEndUnixMs) = (state.Revocations, endUnixMs);
+            Use(known.With(state, ClusterTime.UnixMs));
         }
     }
 
@@ -63,7 +63,7 @@ internal sealed class RevocationKeeper
         lock (gate)
         {
             var now = ClusterTime.UnixMs;
-            var live = known.With(IncidentBook.Empty, now);
+            var live = known.With(ClusterState.Empty, now);
             if (live.Sessions.Keys.Count(one => !logged.Sessions.Contains(one)) >= PendingSignOutsMax)
             {
                 return false;

@@ -8,9 +8,9 @@ namespace ClusterRas.Node.Security;
 internal static class RevocationMerge
 {
     /// <summary>The union of both. Only sessions that have expired are dropped.</summary>
-    public static RevocationSet With(this RevocationSet saved, IncidentBook book, long nowUnixMs)
+    public static RevocationSet With(this RevocationSet saved, ClusterState state, long nowUnixMs)
     {
-        var logged = book.Revocations;
+        var logged = state.Revocations;
         var sessions = saved.Sessions.SetItems(
             logged
                 .Sessions.Entries.Where(end => !saved.Sessions.ContainsKey(end.Session))
@@ -22,7 +22,7 @@ internal static class RevocationMerge
             Serials = saved.Serials.Union(logged.Serials),
             TokenSerials = saved.TokenSerials.Union(logged.TokenSerials),
             Sessions = sessions.RemoveRange(expired),
-            TokensEndedUnixMs = Math.Max(saved.TokensEndedUnixMs, book.LostHistory.CredentialsEndedUnixMs),
+            TokensEndedUnixMs = Math.Max(saved.TokensEndedUnixMs, state.LostHistory.CredentialsEndedUnixMs),
         };
     }
 

@@ -12,7 +12,7 @@ internal sealed class RevocationPublisher(
     CertificateWatcher certificates,
     RevocationKeeper revocations,
     FirstCatchUp catchUp,
-    CurrentMap map,
+    CurrentTopology currentTopology,
     StatusFeed feed,
     ClusterClient cluster,
     ILogger log
@@ -51,7 +51,7 @@ internal sealed class RevocationPublisher(
                 .Chunk(RevocationRecord.BatchMax)
                 .Select(batch => new EntryPayload.Revoked([.. batch])
                 {
-                    Warrant = new(by, "listed in ca.crl", nowUnixMs),
+                    Audit = new(by, "listed in ca.crl", nowUnixMs),
                 }),
             .. missing.Sessions.Select(one => new EntryPayload.SessionEnded(
                 one.Key,
@@ -62,7 +62,7 @@ internal sealed class RevocationPublisher(
         ];
 
         EntryPayload.OrderRequested Order(OrderKind kind, string subject, long unixMs) =>
-            new(NodeOrders.New(kind, new Warrant(by, Repeated, unixMs)) with { Subject = subject }, commit);
+            new(NodeOrders.New(kind, new AuditDetails(by, Repeated, unixMs)) with { Subject = subject }, commit);
     }
 
     public async Task RunAsync(CancellationToken stop)
@@ -110,8 +110,8 @@ internal sealed class RevocationPublisher(
             return false;
         }
 
-        var missing = unlogged.MissingFrom(status.Book.Revocations, now);
-        var room = RevocationRecord.CountMax - status.Book.Revocations.Count;
+        var missing = unlogged.MissingFrom(status.State.Revocations, now);
+        var room = RevocationRecord.CountMax - status.State.Revocations.Count;
         isLedgerFull = missing.Serials.Count + missing.TokenSerials.Count + missing.Holders.Count > room;
         var wasRefused = false;
         foreach (var request in Requests(missing, room, $"rasd@{status.OwnName()}", status.CommitIndex, now))
@@ -129,7 +129,7 @@ internal sealed class RevocationPublisher(
 
     private RevocationSet Unlogged()
     {
-        var logged = map.Book.Revocations;
+        var logged = currentTopology.State.Revocations;
         var unlogged = revocations.Known.MissingFrom(logged, ClusterTime.UnixMs);
         var listed = certificates
             .Current.Trust.Listed.Where(serial => RevocationRecord.IsSerial(serial) && !logged.Serials.Contains(serial))

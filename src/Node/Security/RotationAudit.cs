@@ -52,8 +52,8 @@ internal sealed class RotationAudit(CertificateWatcher certificates, ClusterClie
             return true;
         }
 
-        var warrant = new Warrant($"rasd@{options.Node.Name}", "", ClusterTime.UnixMs);
-        var entry = new EntryPayload.Audited("rotate", options.Node.Id, FreeText.Clip(changes), warrant);
+        var audit = new AuditDetails($"rasd@{options.Node.Name}", "", ClusterTime.UnixMs);
+        var entry = new EntryPayload.Audited("rotate", options.Node.Id, FreeText.Clip(changes), audit);
         return (await cluster.CommitAsync(entry, CommitPolicy.Repeatable, stop)).IsCommitted;
     }
 

@@ -15,7 +15,7 @@ internal static class SecurityRegistration
                 .AddProblemSource(_ => _ => TlsProblems.OfInsecure(options))
                 .AddSingleton(provider => new CertificateWatcher(certificate, provider.Logger("tls")))
                 .AddSingleton(provider => new CallerLimits(
-                    new KnownAddresses(provider.GetRequiredService<CurrentMap>()),
+                    new KnownAddresses(provider.GetRequiredService<CurrentTopology>()),
                     ProcessLimits.ConnectionsPerAddress(),
                     provider.Logger("auth")
                 ))
@@ -82,7 +82,7 @@ internal static class SecurityRegistration
                 provider.GetRequiredService<CertificateWatcher>(),
                 provider.GetRequiredService<RevocationKeeper>(),
                 provider.GetRequiredService<FirstCatchUp>(),
-                provider.GetRequiredService<CurrentMap>(),
+                provider.GetRequiredService<CurrentTopology>(),
                 provider.GetRequiredService<StatusFeed>(),
                 provider.GetRequiredService<ClusterClient>(),
                 provider.Logger("tls")

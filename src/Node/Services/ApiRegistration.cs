@@ -23,19 +23,19 @@ internal static class ApiRegistration
         return services
             .AddSingleton<FailureInterceptor>()
             .AddSingleton(provider => new StatusView(
-                provider.GetRequiredService<CurrentMap>().Name,
+                provider.GetRequiredService<CurrentTopology>().Name,
                 RasdHost.Version,
                 provider.GetRequiredService<NodeLinks>().Describe
             ))
             .AddSingleton(provider => new Drain(
                 provider.GetRequiredService<StatusFeed>(),
                 provider.GetRequiredService<ClusterClient>(),
-                provider.GetRequiredService<CurrentMap>().Name
+                provider.GetRequiredService<CurrentTopology>().Name
             ))
-            .AddSingleton<MapDoor>()
-            .AddSingleton<MuteDoor>()
+            .AddSingleton<TopologyOperations>()
+            .AddSingleton<MuteOperations>()
             .AddSingleton<DeathQuestions>()
-            .AddSingleton<RecoveryDoor>()
+            .AddSingleton<RecoveryOperations>()
             .AddSingleton<ClusterService>()
             .AddSingleton<NodesService>()
             .AddSingleton<Triage.TriageService>()
@@ -44,9 +44,9 @@ internal static class ApiRegistration
             .AddSingleton<Security.TokensService>()
             .AddSingleton(provider => new EventsService(
                 provider.GetRequiredService<NodeOptions>().Node.Id,
-                provider.GetRequiredService<CurrentMap>(),
+                provider.GetRequiredService<CurrentTopology>(),
                 provider.GetRequiredService<StatusView>(),
-                provider.GetRequiredService<WordDesk>(),
+                provider.GetRequiredService<ReportSubmitter>(),
                 provider.GetRequiredService<ClusterClient>(),
                 provider.GetRequiredService<HandlerRoster>(),
                 new SubscribedHandlers(TimeProvider.System)

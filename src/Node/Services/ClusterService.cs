@@ -10,17 +10,17 @@ namespace ClusterRas.Node.Services;
 internal sealed class ClusterService(
     StatusFeed feed,
     StatusView view,
-    CurrentMap map,
-    MapDoor maps,
+    CurrentTopology currentTopology,
+    TopologyOperations topologies,
     ClusterClient cluster,
     Handover handover,
     Drain drain,
-    RecoveryDoor recovery,
-    MuteDoor mutes,
+    RecoveryOperations recovery,
+    MuteOperations mutes,
     DeathQuestions deaths,
     LedgerRpcs ledger,
     Archive.RecordRpcs record,
-    WordDesk words
+    ReportSubmitter submitter
 ) : V1.Cluster.ClusterBase
 {
     private const int ByCharsMax = 128;
@@ -54,7 +54,12 @@ internal sealed class ClusterService(
     public override Task<V1.ConfirmDeathReply> ConfirmDeath(
         V1.ConfirmDeathRequest request,
         ServerCallContext context
-    ) => deaths.AskAsync(map.Nodes.Monitored(request.NodeName).Id, request.MaxAgeMs, context.CancellationToken);
+    ) =>
+        deaths.AskAsync(
+            currentTopology.Nodes.Monitored(request.NodeName).Id,
+            request.MaxAgeMs,
+            context.CancellationToken
+        );
 
     /// <inheritdoc />
     public override async Task<V1.CloseIncidentReply> CloseIncident(
@@ -69,19 +74,19 @@ internal sealed class ClusterService(
         );
         var shown = incident is null
             ? await record.GetIncidentAsync(request.Id, context.CancellationToken)
-            : view.Of(incident, (await feed.ReadAsync()).Book.KnownIssues);
+            : view.Of(incident, (await feed.ReadAsync()).State.KnownIssues);
         return new V1.CloseIncidentReply { Incident = shown, Unchanged = !isChange };
     }
 
     /// <inheritdoc />
     public override async Task<V1.DrillReply> Drill(V1.DrillRequest request, ServerCallContext context)
     {
-        var victim = map.Nodes.Monitored(request.VictimNodeName);
+        var victim = currentTopology.Nodes.Monitored(request.VictimNodeName);
         var kind = EventsService.Kind(request.Kind);
         var windowMs = EventsService.Window(request.HasWindowMs, request.WindowMs);
-        var ending = await words.SayAsync(
+        var ending = await submitter.SayAsync(
             kind,
-            ReportDoor.Drill,
+            ReportOrigin.Drill,
             victim.Id,
             null,
             null,
@@ -113,7 +118,9 @@ internal sealed class ClusterService(
     public override async Task<V1.TransferReply> Transfer(V1.TransferRequest request, ServerCallContext context)
     {
         var to =
-            request.ToNodeName.Length == 0 ? null : map.Nodes.Server(request.ToNodeName, "only a server can be master");
+            request.ToNodeName.Length == 0
+                ? null
+                : currentTopology.Nodes.Server(request.ToNodeName, "only a server can be master");
         var (refusal, after) = await handover.MoveAsync(
             to?.Id,
             Signed(request.By, request.Why),
@@ -135,7 +142,7 @@ internal sealed class ClusterService(
     /// <inheritdoc />
     public override async Task<V1.DrainReply> Drain(V1.DrainRequest request, ServerCallContext context)
     {
-        var node = map.Nodes.Server(
+        var node = currentTopology.Nodes.Server(
             request.NodeName,
             "only servers are drained; for planned work use rasctl maintenance"
         );
@@ -196,12 +203,12 @@ internal sealed class ClusterService(
     )
     {
         var status = await feed.ReadAsync();
-        if (!status.Book.Handlers.ContainsKey(request.Name))
+        if (!status.State.Handlers.ContainsKey(request.Name))
         {
             throw new RpcException(new Status(StatusCode.NotFound, $"no handler \"{request.Name}\" on this node"));
         }
 
-        var drop = new EntryPayload.HandlerDropped(request.Name) { Warrant = Signed(request.By, request.Why) };
+        var drop = new EntryPayload.HandlerDropped(request.Name) { Audit = Signed(request.By, request.Why) };
         await cluster.CommitOrThrowAsync(drop, context.CancellationToken);
 
         return new V1.DropHandlerReply();
@@ -209,7 +216,7 @@ internal sealed class ClusterService(
 
     /// <inheritdoc />
     public override Task<V1.ListActsReply> ListActs(V1.ListActsRequest request, ServerCallContext context) =>
-        record.ListActsAsync(request, context.CancellationToken);
+        record.ListAuditEntriesAsync(request, context.CancellationToken);
 
     /// <inheritdoc />
     public override Task<V1.Survivor> GetSurvivor(V1.GetSurvivorRequest request, ServerCallContext context) =>
@@ -218,7 +225,7 @@ internal sealed class ClusterService(
     /// <inheritdoc />
     public override Task<V1.InitReply> Init(V1.InitRequest request, ServerCallContext context) =>
         recovery.FoundAsync(
-            [.. request.WithoutNodeNames.Select(name => map.Nodes.Server(name, "only servers vote").Id)],
+            [.. request.WithoutNodeNames.Select(name => currentTopology.Nodes.Server(name, "only servers vote").Id)],
             request.StartEmpty,
             Signed(request.By, request.Why),
             context.CancellationToken
@@ -235,13 +242,13 @@ internal sealed class ClusterService(
         recovery.RecoverAsync(request, Signed(request.By, request.Why), context.CancellationToken);
 
     public override Task<V1.GetTopologyReply> GetTopology(V1.GetTopologyRequest request, ServerCallContext context) =>
-        maps.ReadAsync();
+        topologies.ReadAsync();
 
     /// <inheritdoc />
     public override Task<V1.ApplyTopologyReply> ApplyTopology(
         V1.ApplyTopologyRequest request,
         ServerCallContext context
-    ) => maps.ApplyAsync(request, Signed(request.By, request.Why), context.CancellationToken);
+    ) => topologies.ApplyAsync(request, Signed(request.By, request.Why), context.CancellationToken);
 
     /// <inheritdoc />
     public override Task BackupLedger(
@@ -281,7 +288,7 @@ internal sealed class ClusterService(
     }
 
     /// <summary>As the log will have it, for by that a wish is known as granted.</summary>
-    internal static Warrant Signed(string by, string why) => new(By(by), FreeText.Clip(why), ClusterTime.UnixMs);
+    internal static AuditDetails Signed(string by, string why) => new(By(by), FreeText.Clip(why), ClusterTime.UnixMs);
 
     private static string By(string given) =>
         Security.Caller.AuditName ?? (given.Length is > 0 and <= ByCharsMax ? given : "operator");
@@ -289,7 +296,7 @@ internal sealed class ClusterService(
     private async Task<Incident> FindAsync(ulong id)
     {
         var status = await feed.ReadAsync();
-        return status.Book.Incidents.GetValueOrDefault(new IncidentId(new LogIndex((long)id)))
+        return status.State.Incidents.GetValueOrDefault(new IncidentId(new LogIndex((long)id)))
             ?? throw new RpcException(new Status(StatusCode.NotFound, $"this server has no incident {id}"));
     }
 }

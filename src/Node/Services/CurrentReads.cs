@@ -23,7 +23,7 @@ internal static class CurrentReads
     /// <summary>For an action that has waited for this server to catch up: its caller may be among the revocations that came meanwhile.</summary>
     /// <exception cref="RpcException">There are new revocations.</exception>
     public static NodeStatus StillAdmitted(NodeStatus admitted, NodeStatus now) =>
-        now.Book.Revocations.Generation > admitted.Book.Revocations.Generation
+        now.State.Revocations.Generation > admitted.State.Revocations.Generation
             ? throw new RpcException(
                 new(
                     StatusCode.FailedPrecondition,

@@ -20,7 +20,7 @@ internal sealed class DeathQuestions(StatusFeed feed, ClusterClient cluster)
         }
 
         var status = await feed.ReadAsync().WaitAsync(stop);
-        if (status.Book.OpenFatal(node) is not { } incident)
+        if (status.State.OpenFatal(node) is not { } incident)
         {
             var isHeard =
                 status.HeardAgo(node) <= (node.IsAgent ? AgentTiming.SilentAfter : status.Options.SilentAfter);
@@ -29,7 +29,7 @@ internal sealed class DeathQuestions(StatusFeed feed, ClusterClient cluster)
                 Reason =
                     isHeard || node == status.Node ? "it still sends heartbeats"
                     : status.Master is null
-                        ? $"{status.Map.Topology.FindNode(status.Node)?.Name} has no contact with a master"
+                        ? $"{status.TopologyStatus.Topology.FindNode(status.Node)?.Name} has no contact with a master"
                     : "its current boot has no open failure",
             };
         }

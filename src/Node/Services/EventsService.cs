@@ -11,9 +11,9 @@ namespace ClusterRas.Node.Services;
 /// <summary>What programs say to the node they run on: events go in, calls to handlers come out.</summary>
 internal sealed class EventsService(
     NodeId self,
-    CurrentMap map,
+    CurrentTopology currentTopology,
     StatusView view,
-    WordDesk words,
+    ReportSubmitter submitter,
     ClusterClient cluster,
     HandlerRoster roster,
     SubscribedHandlers subscribed
@@ -53,7 +53,11 @@ internal sealed class EventsService(
         var (node, eid, cna) = Victim(request);
         var detail = Detail(request, kind);
         var victim = node
-            ?? (eid is { } known ? map.Topology.FindDie(known)?.Node : map.Topology.FindNode(cna!.Value))?.Id;
+            ?? (
+                eid is { } known
+                    ? currentTopology.Topology.FindDie(known)?.Node
+                    : currentTopology.Topology.FindNode(cna!.Value)
+            )?.Id;
         if (detail is EventDetail.OutOfMemory { Sync: true } && victim != self)
         {
             throw Refused(
@@ -70,9 +74,9 @@ internal sealed class EventsService(
             request.Nonce.Length == 0
                 ? null
                 : System.Buffers.Binary.BinaryPrimitives.ReadUInt128BigEndian(request.Nonce.Span);
-        var ending = await words.SayAsync(
+        var ending = await submitter.SayAsync(
             kind,
-            request.Drill ? ReportDoor.Drill : ReportDoor.Said,
+            request.Drill ? ReportOrigin.Drill : ReportOrigin.Said,
             // By whichever address: a word of this node on itself names its boot.
             victim == self
                 ? self
@@ -150,7 +154,7 @@ internal sealed class EventsService(
             : throw Refused($"kind {kind} cannot carry {its} details; use matching details, text, or none");
     }
 
-    private static V1.ReportReply Reply(WordEnding ending)
+    private static V1.ReportReply Reply(ReportOutcome ending)
     {
         var reply = new V1.ReportReply();
         if (ending.LeftMs is { } left)
@@ -181,12 +185,12 @@ internal sealed class EventsService(
         switch (request.VictimCase)
         {
             case V1.ReportRequest.VictimOneofCase.NodeName:
-                return map.Nodes.FindNode(request.NodeName) is { } node
+                return currentTopology.Nodes.FindNode(request.NodeName) is { } node
                     ? (node.Id, null, null)
                     : throw new RpcException(
                         new Status(
                             StatusCode.NotFound,
-                            $"no node \"{request.NodeName}\" in the topology{(map.Nodes.Agents.Active.IsEmpty ? "" : " or among the agents")}"
+                            $"no node \"{request.NodeName}\" in the topology{(currentTopology.Nodes.Agents.Active.IsEmpty ? "" : " or among the agents")}"
                         )
                     );
             case V1.ReportRequest.VictimOneofCase.Eid:
@@ -235,36 +239,36 @@ internal sealed class EventsService(
             Kind = (V1.EventKind)call.Kind,
             DeadlineMs = (ulong)Math.Max(0, call.Deadline.TotalMilliseconds),
             Term = (ulong)call.Term.Value,
-            Drill = call.Words is { IsDrill: true },
+            Drill = call.Report is { IsDrill: true },
             Message = call.Message,
             Cause = call.Cause,
             Signature = call.Signature,
             Dumping = call.IsDumping,
             Condition = Codec.ConditionEntries.Write(call.Condition),
         };
-        if (call.Words is { } words)
+        if (call.Report is { } report)
         {
             message.Words = new V1.CallWords
             {
-                WitnessNodeName = view.Name(words.Id.Witness),
-                Door = (V1.ReportDoor)words.Id.Door,
-                VictimEid = words.VictimEid?.ToString() ?? "",
+                WitnessNodeName = view.Name(report.Id.Witness),
+                Door = (V1.ReportDoor)report.Id.Origin,
+                VictimEid = report.VictimEid?.ToString() ?? "",
                 VictimBoot =
-                    words.VictimBoot == default
+                    report.VictimBoot == default
                         ? ""
-                        : words.VictimBoot.Value.ToString("x32", CultureInfo.InvariantCulture),
+                        : report.VictimBoot.Value.ToString("x32", CultureInfo.InvariantCulture),
             };
-            if (words.VictimCna is { } cna)
+            if (report.VictimCna is { } cna)
             {
                 message.Words.VictimCna = cna.Value;
             }
 
-            if (words.WindowMs is { } window)
+            if (report.WindowMs is { } window)
             {
                 message.Words.WindowMs = (ulong)window;
             }
 
-            DetailView.Write(words.Detail, message.Words);
+            DetailView.Write(report.Detail, message.Words);
         }
 
         return message;

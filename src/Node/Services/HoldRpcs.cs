@@ -9,7 +9,7 @@ internal sealed class HoldRpcs(StatusFeed feed, ClusterClient cluster)
 {
     public async Task<V1.ReleaseActionsReply> ReleaseAsync(
         V1.ReleaseActionsRequest request,
-        Warrant warrant,
+        AuditDetails audit,
         CancellationToken stop
     )
     {
@@ -25,21 +25,21 @@ internal sealed class HoldRpcs(StatusFeed feed, ClusterClient cluster)
         }
 
         List<IncidentId> ids = request.All
-            ? [.. ActionHold.HeldIn(status.Book).Select(static incident => incident.Id)]
-            : [.. request.Incidents.Distinct().Select(id => Releasable(status.Book, id))];
+            ? [.. ActionHold.HeldIn(status.State).Select(static incident => incident.Id)]
+            : [.. request.Incidents.Distinct().Select(id => Releasable(status.State, id))];
         foreach (var part in ids.Chunk(EntryPayload.HoldDecided.IncidentsMax))
         {
-            var release = new EntryPayload.HoldDecided([.. part], IsHeld: false, warrant);
+            var release = new EntryPayload.HoldDecided([.. part], IsHeld: false, audit);
             await cluster.CommitOrThrowAsync(release, stop);
         }
 
-        var after = (await feed.ReadAsync().WaitAsync(stop)).Book;
+        var after = (await feed.ReadAsync().WaitAsync(stop)).State;
         var released = ids.Where(id => after.Incidents.GetValueOrDefault(id)?.Hold.LiftedAt is not null);
         return new() { Incidents = { released.Select(static id => (ulong)id.Index.Value) } };
     }
 
-    private static IncidentId Releasable(IncidentBook book, ulong id) =>
-        book.Incidents.GetValueOrDefault(new IncidentId(new LogIndex((long)Math.Min(id, long.MaxValue)))) switch
+    private static IncidentId Releasable(ClusterState state, ulong id) =>
+        state.Incidents.GetValueOrDefault(new IncidentId(new LogIndex((long)Math.Min(id, long.MaxValue)))) switch
         {
             null => throw Refused(StatusCode.NotFound, $"incident {id} is closed or unknown, so nothing was released"),
             { IsHeld: false, Hold.LiftedAt: null } => throw Refused(

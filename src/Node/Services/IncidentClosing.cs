@@ -9,26 +9,30 @@ internal sealed class IncidentClosing(StatusFeed feed, ClusterClient cluster)
 {
     /// <returns>The incident afterwards, and whether this call has closed it. Null: the core, which drops only closed ones, lacks it.</returns>
     /// <exception cref="RpcException">The master refuses.</exception>
-    public async Task<(Incident? Incident, bool IsChange)> CloseAsync(ulong id, Warrant warrant, CancellationToken stop)
+    public async Task<(Incident? Incident, bool IsChange)> CloseAsync(
+        ulong id,
+        AuditDetails audit,
+        CancellationToken stop
+    )
     {
-        var book = (await feed.ReadCurrentAsync(cluster, stop)).Book;
-        var incident = Find(book, id);
+        var state = (await feed.ReadCurrentAsync(cluster, stop)).State;
+        var incident = Find(state, id);
         if (incident is not { IsOpen: true })
         {
             return (incident, false);
         }
 
-        var entry = new EntryPayload.Closed(incident.Id, CloseReason.Operator, warrant.By)
+        var entry = new EntryPayload.Closed(incident.Id, CloseReason.Operator, audit.By)
         {
-            Why = warrant.Why,
+            Why = audit.Why,
             Request = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)),
         };
         await cluster.CommitOrThrowAsync(entry, stop);
 
-        book = (await feed.ReadAsync().WaitAsync(stop)).Book;
-        return (Find(book, id), book.Audit.Find(entry) is not null);
+        state = (await feed.ReadAsync().WaitAsync(stop)).State;
+        return (Find(state, id), state.Audit.Find(entry) is not null);
     }
 
-    private static Incident? Find(IncidentBook book, ulong id) =>
-        book.Incidents.GetValueOrDefault(new(new LogIndex((long)Math.Min(id, long.MaxValue))));
+    private static Incident? Find(ClusterState state, ulong id) =>
+        state.Incidents.GetValueOrDefault(new(new LogIndex((long)Math.Min(id, long.MaxValue))));
 }

@@ -19,7 +19,7 @@ internal sealed class NodeOrders(StatusFeed feed, ClusterClient cluster, Conditi
         }
 
         var order = New(OrderKind.Quarantine, request.By, request.Why);
-        var (by, why, _) = order.Warrant;
+        var (by, why, _) = order.Audit;
         var condition = ConditionBounds.Fit(Condition.OfQuarantine($"by {by}{(why.Length > 0 ? $": {why}" : "")}"));
         return SendAsync(request.Hosts, order with { Reason = condition.Reason }, stop);
     }
@@ -75,7 +75,7 @@ internal sealed class NodeOrders(StatusFeed feed, ClusterClient cluster, Conditi
         await feed.ReadCurrentAsync(cluster, stop);
 
         // Right after an election or a start, the entry with the cluster's level may still be on its way.
-        return await feed.WatchAsync(stop).FirstAsync(static one => one.Book.Lives.ContainsKey(one.Node), stop);
+        return await feed.WatchAsync(stop).FirstAsync(static one => one.State.NodeBoots.ContainsKey(one.Node), stop);
     }
 
     /// <param name="status">From which the order was made.</param>
@@ -88,8 +88,8 @@ internal sealed class NodeOrders(StatusFeed feed, ClusterClient cluster, Conditi
     {
         await cluster.CommitOrThrowAsync(new EntryPayload.OrderRequested(order, status.CommitIndex), stop);
 
-        var book = (await feed.ReadAsync().WaitAsync(stop)).Book;
-        if (book.Orders.Find(order.Id) is not { Payload: EntryPayload.Ordered decision } entry)
+        var state = (await feed.ReadAsync().WaitAsync(stop)).State;
+        if (state.Orders.Find(order.Id) is not { Payload: EntryPayload.Ordered decision } entry)
         {
             throw new RpcException(
                 new(StatusCode.Unknown, "the master has decided, but its decision is no longer here; see rasctl audit")
@@ -101,8 +101,8 @@ internal sealed class NodeOrders(StatusFeed feed, ClusterClient cluster, Conditi
             : throw Refused(decision, NodeResolver.Shown(decision.Order.Nodes.Select(status.Nodes.NameOf)));
     }
 
-    internal static Order New(OrderKind kind, Warrant warrant) =>
-        new(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)), kind, [], warrant);
+    internal static Order New(OrderKind kind, AuditDetails audit) =>
+        new(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)), kind, [], audit);
 
     /// <summary>Checks what is not in the log. The master checks for quarantines.</summary>
     internal static EquatableArray<NodeId> Removable(NodeStatus status, V1.RemoveNodesRequest request)
@@ -227,7 +227,7 @@ internal sealed class NodeOrders(StatusFeed feed, ClusterClient cluster, Conditi
     /// <summary>Fails, naming the members that hold the feature level back, until the cluster has the level of a feature.</summary>
     public static void RequireLevel(NodeStatus status, int needed)
     {
-        var level = status.Book.FeatureLevel;
+        var level = status.State.FeatureLevel;
         if (level < needed)
         {
             var behind = NodeResolver.Shown(status.Features.HeldBackBy(level).Select(status.Nodes.NameOf));

@@ -15,7 +15,7 @@ internal sealed class Watcher(StatusView view, int closedIncidents)
     private readonly Dictionary<string, V1.HandlerView> handlers = [];
 
     // The book's own: what it forgets is forgotten here.
-    private IncidentBook? book;
+    private ClusterState? state;
     private V1.MasterView? master;
     private V1.Status? own;
     private ulong sequence;
@@ -25,7 +25,7 @@ internal sealed class Watcher(StatusView view, int closedIncidents)
     {
         var now = view.Of(status);
         var isFirst = sequence == 0;
-        V1.Incident MessageOf(Incident incident) => view.Of(incident, status.Book.KnownIssues);
+        V1.Incident MessageOf(Incident incident) => view.Of(incident, status.State.KnownIssues);
         var updates = new List<V1.WatchUpdate>();
         List<Incident> following = [];
         if (isFirst)
@@ -41,12 +41,12 @@ internal sealed class Watcher(StatusView view, int closedIncidents)
         }
 
         Compare(now, updates);
-        foreach (var incident in status.Book.ChangedSince(book ?? status.Book))
+        foreach (var incident in status.State.ChangedSince(state ?? status.State))
         {
             updates.Add(new V1.WatchUpdate { Incident = MessageOf(incident) });
         }
 
-        book = status.Book;
+        state = status.State;
         if (isFirst)
         {
             // All of it was in the state.
@@ -64,8 +64,8 @@ internal sealed class Watcher(StatusView view, int closedIncidents)
 
     private IEnumerable<Incident> FirstIncidents(NodeStatus status) =>
         status
-            .Book.Incidents.Values.Where(incident => incident.IsOpen)
-            .Concat(status.Book.NewestFirst().Where(incident => !incident.IsOpen).Take(closedIncidents))
+            .State.Incidents.Values.Where(incident => incident.IsOpen)
+            .Concat(status.State.NewestFirst().Where(incident => !incident.IsOpen).Take(closedIncidents))
             .OrderBy(incident => incident.Id);
 
     private void Compare(V1.Status now, List<V1.WatchUpdate> updates)
@@ -124,16 +124,16 @@ internal sealed class Watcher(StatusView view, int closedIncidents)
         }
     }
 
-    private static bool Differs<TKey, TView>(Dictionary<TKey, TView> told, TKey key, TView now)
+    private static bool Differs<TKey, TView>(Dictionary<TKey, TView> reported, TKey key, TView now)
         where TKey : notnull
         where TView : class
     {
-        if (told.TryGetValue(key, out var known) && known.Equals(now))
+        if (reported.TryGetValue(key, out var known) && known.Equals(now))
         {
             return false;
         }
 
-        told[key] = now;
+        reported[key] = now;
         return true;
     }
 }

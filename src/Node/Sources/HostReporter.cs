@@ -6,7 +6,7 @@ using ClusterRas.Views;
 namespace ClusterRas.Node.Sources;
 
 /// <summary>Passes the reports of host sources to the core.</summary>
-internal sealed class HostReporter(NodeOptions options, WordDesk reports) : IHostReporter
+internal sealed class HostReporter(NodeOptions options, ReportSubmitter reports) : IHostReporter
 {
     /// <inheritdoc />
     public async Task<bool> ReportAsync(HostReport report, CancellationToken stop)

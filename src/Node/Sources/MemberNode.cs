@@ -12,7 +12,7 @@ internal sealed class MemberNode(
     NodeOptions options,
     ImmutableArray<HostPort> listening,
     StatusFeed feed,
-    CurrentMap map,
+    CurrentTopology currentTopology,
     PanicReportingTracker tracker,
     ShutdownWait shutdown,
     ClusterClient cluster
@@ -28,7 +28,7 @@ internal sealed class MemberNode(
     {
         get
         {
-            var topology = map.Topology;
+            var topology = currentTopology.Topology;
             return topology.TimeoutsOf(topology.FindNode(options.Node.Name) ?? options.Node);
         }
     }
@@ -56,7 +56,7 @@ internal sealed class MemberNode(
     public async Task<(NodeId Node, BootId Boot, BootDetails? Recorded)> ReadBootAsync(CancellationToken stop)
     {
         var status = await feed.WatchAsync(stop).FirstAsync(static status => status.IsBootRegistered, stop);
-        return (status.Node, status.Life.Boot, status.Book.Boots.Of(status.Node, status.Life.Boot)?.Details);
+        return (status.Node, status.Boot.Id, status.State.Boots.Of(status.Node, status.Boot.Id)?.Details);
     }
 
     public async Task<string> RequestAsync(Func<EntryPayload> create, CancellationToken stop)

@@ -14,12 +14,12 @@ internal static class SourceRegistration
         var shutdown = new ShutdownWait();
         return services
             .AddSingleton(shutdown)
-            .AddSingleton(new CoreObserver("quorum check for shutdowns", fact =>
+            .AddSingleton(new CoreObserver("quorum check for shutdowns", diagnostic =>
                 {
                     // After the signal, this node closes its own links.
                     if (!signal.Received.IsCompleted)
                     {
-                        shutdown.Note(fact);
+                        shutdown.Note(diagnostic);
                     }
                 }));
     }

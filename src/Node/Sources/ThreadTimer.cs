@@ -20,14 +20,14 @@ internal sealed unsafe class ThreadTimer : IDisposable
     /// <returns>Null: see <paramref name="errno"/>.</returns>
     public static ThreadTimer? Start(int signal, TimeSpan every, out int errno)
     {
-        var notice = new SignalEvent
+        var notification = new SignalEvent
         {
             Signal = signal,
             Notify = ToThread,
             Thread = LibC.ThreadNumber(),
         };
         int number;
-        if (LibC.syscall(Calls.Create, MonotonicClock, (nint)(&notice), (nint)(&number), 0) != 0)
+        if (LibC.syscall(Calls.Create, MonotonicClock, (nint)(&notification), (nint)(&number), 0) != 0)
         {
             errno = Marshal.GetLastPInvokeError();
             return null;

@@ -7,14 +7,14 @@ namespace ClusterRas.Node.Sources;
 
 /// <summary>This node, as the one who says what its kernel was told.</summary>
 /// <param name="Node">Who.</param>
-/// <param name="Life">Its present life.</param>
-internal sealed record Witness(NodeId Node, Life Life)
+/// <param name="BootIdentity">Its present life.</param>
+internal sealed record Witness(NodeId Node, BootIdentity BootIdentity)
 {
     // The local reporters add 5 s to a setting of at most one hour; more than that no kernel says.
     private const int WindowMsMax = Limits.WindowMsMax + 5000;
 
     /// <summary>Its present boot, part of every id, so that two boots never collide.</summary>
-    public BootId Boot => Life.Boot;
+    public BootId Boot => BootIdentity.Id;
 
     /// <summary>The kind that a record claims.</summary>
     public static EventKind KindOf(DeviceRecord record) =>
@@ -45,22 +45,22 @@ internal sealed record Witness(NodeId Node, Life Life)
     /// <summary>This node's word of a record, also if its window is over: that is for the core to judge.</summary>
     public Report Report(DeviceRecord record, Instant now)
     {
-        var (windowMs, tag) = WindowOf(record);
+        var (windowMs, bootCounter) = WindowOf(record);
         var raisedAt = RaisedAt(record.StartSendTimeNs, now);
         var isRemote = record is DeviceRecord.Panic or DeviceRecord.KernelReboot;
-        var words = new Words(
+        var report = new EventReport(
             Name(record),
             EidOf(record) is { } eid && eid != Eid.None ? eid : null,
             CnaOf(record) is { IsValid: true } cna ? cna : null,
             isRemote ? null : Node,
             isRemote ? default : Boot,
-            isRemote ? tag : Life.Tag,
+            isRemote ? bootCounter : BootIdentity.Counter,
             WaiterOf(record),
             windowMs,
             DetailOf(record)
         );
         Instant? ends = windowMs is { } window ? raisedAt + TimeSpan.FromMilliseconds(window) : null;
-        return new Report(words, raisedAt, ends);
+        return new Report(report, raisedAt, ends);
     }
 
     /// <summary>How long the kernel waits, and the life that armed it.</summary>
@@ -69,7 +69,7 @@ internal sealed record Witness(NodeId Node, Life Life)
     /// else made reads alike: 1500 is 1 s of a life with tag 500. Under 1 s no kernel sends, but a program at a FIFO
     /// may: its window is taken as it stands. Windows of this node's own events carry no tag: their life is known.
     /// </remarks>
-    private static (long? WindowMs, int Tag) WindowOf(DeviceRecord record)
+    private static (long? WindowMs, int BootCounter) WindowOf(DeviceRecord record)
     {
         if (record.TimeoutMs is not { } timeout)
         {
@@ -78,7 +78,7 @@ internal sealed record Witness(NodeId Node, Life Life)
 
         if (record is DeviceRecord.Panic or DeviceRecord.KernelReboot && ArmedTimeout.TryRead(timeout, out var armed))
         {
-            return (armed.Seconds * 1000L, armed.Tag);
+            return (armed.Seconds * 1000L, armed.BootCounter);
         }
 
         return ((long)Math.Min(timeout, WindowMsMax), 0);

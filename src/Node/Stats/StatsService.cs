@@ -11,7 +11,7 @@ namespace ClusterRas.Node.Stats;
 /// <summary>Answers from this server's own archive, so it needs no master.</summary>
 internal sealed class StatsService(
     StatusFeed feed,
-    ArchiveKeeper keeper,
+    ArchiveWorker worker,
     ArchiveAccess archive,
     Triage.SiteRuleNotes siteRules
 ) : V1.Statistics.StatisticsBase
@@ -30,9 +30,9 @@ internal sealed class StatsService(
         var stop = context.CancellationToken;
         var status = await feed.ReadAsync().WaitAsync(stop);
         var index = request.Term == 0 ? status.CommitIndex.Value : request.LogIndex;
-        var hasIndex = await keeper.SyncAsync(index, stop);
+        var hasIndex = await worker.SyncAsync(index, stop);
         var followsMaster = status.Master is not null && (ulong)status.Term.Value == request.Term;
-        if (request.Term != 0 && !(followsMaster && hasIndex && !keeper.IsAheadOfLog))
+        if (request.Term != 0 && !(followsMaster && hasIndex && !worker.IsAheadOfLog))
         {
             throw new RpcException(new(StatusCode.FailedPrecondition, "this server's archive is not current"));
         }
@@ -47,8 +47,8 @@ internal sealed class StatsService(
         );
         while (await ReadAsync(parts.MoveNext))
         {
-            keeper.NoteDamaged(reader.Damaged);
-            parts.Current.Summary?.Problem = keeper.Problem ?? "";
+            worker.NoteDamaged(reader.Damaged);
+            parts.Current.Summary?.Problem = worker.Problem ?? "";
             await responseStream.WriteAsync(parts.Current, stop);
             if (request.SummaryOnly)
             {
@@ -62,7 +62,7 @@ internal sealed class StatsService(
             {
                 return await BlockingCall.StartAsync(read);
             }
-            catch (Exception error) when (ArchiveKeeper.IsFileError(error))
+            catch (Exception error) when (ArchiveWorker.IsFileError(error))
             {
                 throw archive.Unavailable(status, error);
             }
@@ -117,7 +117,7 @@ internal sealed class StatsService(
             foreach (var row in built.Signatures)
             {
                 var last = record.Find(row.LastIncident);
-                if (status.Book.KnownIssues.BySignature.TryGetValue(row.Signature, out var issue))
+                if (status.State.KnownIssues.BySignature.TryGetValue(row.Signature, out var issue))
                 {
                     var state = Views.TriageView.Of(issue, issue.IsRegression(new(new(row.LastIncident)))).State;
                     (row.KnownIssue, row.KnownIssueLink) = (issue.Details.Note, issue.Details.Link);

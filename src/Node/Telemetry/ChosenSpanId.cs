@@ -16,11 +16,11 @@ internal static class ChosenSpanId
     private static bool Try()
     {
         using var span = new Activity("clusterras.trial").SetIdFormat(ActivityIdFormat.W3C).Start();
-        var wished = ActivitySpanId.CreateFromString("0123456789abcdef");
+        var requested = ActivitySpanId.CreateFromString("0123456789abcdef");
         try
         {
-            Set(span, wished);
-            return span.SpanId == wished;
+            Set(span, requested);
+            return span.SpanId == requested;
         }
         catch (MissingFieldException)
         {

@@ -15,7 +15,7 @@ namespace ClusterRas.Node.Telemetry;
 /// <param name="isRooted">False: span ids cannot be chosen here (<see cref="ChosenSpanId"/>). Spans are then beside each other in their trace.</param>
 internal sealed class IncidentTracing(
     NodeId self,
-    CurrentMap map,
+    CurrentTopology currentTopology,
     ActivitySource source,
     bool isRooted,
     TimeProvider clock
@@ -37,30 +37,30 @@ internal sealed class IncidentTracing(
     private readonly Recent<Term, NodeId> led = new(RememberedMax);
 
     /// <summary>Takes in what the core tells.</summary>
-    public void Note(Fact fact)
+    public void Note(DiagnosticEvent diagnostic)
     {
         var now = clock.GetUtcNow();
-        switch (fact)
+        switch (diagnostic)
         {
-            case Fact.MasterChanged changed when changed.Master == self:
+            case DiagnosticEvent.MasterChanged changed when changed.Master == self:
                 led.Add(changed.Term, self);
                 break;
-            case Fact.WordRaised word:
-                raised.Add(word.Words.Id, now);
+            case DiagnosticEvent.ReportRaised report:
+                raised.Add(report.Report.Id, now);
                 break;
-            case Fact.WordReceived word:
-                received.Add(word.Report, now);
+            case DiagnosticEvent.ReportReceived report:
+                received.Add(report.Report, now);
                 break;
-            case Fact.ReleaseDone done:
+            case DiagnosticEvent.ReleaseDone done:
                 letGo.Add(done.Report, now);
                 break;
-            case Fact.AnswerSent sent:
+            case DiagnosticEvent.AnswerSent sent:
                 TellAnswer(sent, now);
                 break;
-            case Fact.EntryCommitted committed:
+            case DiagnosticEvent.EntryCommitted committed:
                 Note(committed.Entry, now);
                 break;
-            case Fact.IncidentClosed closed when led.TryGet(closed.Term, out _):
+            case DiagnosticEvent.IncidentClosed closed when led.TryGet(closed.Term, out _):
                 if (incidents.TryGet(closed.Incident, out var ended))
                 {
                     using var span = Begin("clusterras.open", closed.Incident, ended, ended.OpenedAt, now);
@@ -79,7 +79,7 @@ internal sealed class IncidentTracing(
         var payload = (EntryPayload.Opened)opened.Payload;
         var name = string.Create(
             CultureInfo.InvariantCulture,
-            $"{cluster}/{opened.Index.Value}/{opened.Term.Value}/{payload.Victim.Value}/{payload.Life.Boot.Value}"
+            $"{cluster}/{opened.Index.Value}/{opened.Term.Value}/{payload.Victim.Value}/{payload.Boot.Id.Value}"
         );
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes(name)).AsSpan();
         return new ActivityContext(
@@ -96,7 +96,12 @@ internal sealed class IncidentTracing(
         {
             case EntryPayload.Opened opened:
                 var id = new IncidentId(entry.Index);
-                var known = new Known(RootOf(map.Topology.Cluster, entry), opened.Kind, map.Name(opened.Victim), now);
+                var known = new Known(
+                    RootOf(currentTopology.Topology.Cluster, entry),
+                    opened.Kind,
+                    currentTopology.Name(opened.Victim),
+                    now
+                );
                 incidents.Add(id, known);
                 if (isOurs)
                 {
@@ -128,7 +133,8 @@ internal sealed class IncidentTracing(
     /// <summary>Told when the incident begins and not when it ends: that may be days away, and until then viewers would miss it.</summary>
     private void TellRoot(IncidentId id, EntryPayload.Opened opened, Known known, DateTimeOffset now)
     {
-        var appendedAt = opened.Words is { } words && received.TryGet(words.Id, out var receivedAt) ? receivedAt : now;
+        var appendedAt =
+            opened.Report is { } report && received.TryGet(report.Id, out var receivedAt) ? receivedAt : now;
         var age = TimeSpan.FromMilliseconds(Math.Clamp(opened.AgeMs, 0, (long)AgeMax.TotalMilliseconds));
         var noParent = new ActivityContext(known.Root.TraceId, default, ActivityTraceFlags.Recorded);
         using var span = Begin("clusterras.incident", id, known, noParent, appendedAt - age, now);
@@ -138,7 +144,7 @@ internal sealed class IncidentTracing(
         }
     }
 
-    private void TellAnswer(Fact.AnswerSent sent, DateTimeOffset now)
+    private void TellAnswer(DiagnosticEvent.AnswerSent sent, DateTimeOffset now)
     {
         if (
             sent.Incident is { } id
@@ -148,7 +154,7 @@ internal sealed class IncidentTracing(
         {
             using var span = Begin("clusterras.decide", id, known, receivedAt, now);
             span?.SetTag("clusterras.verdict", EnumNames.ConsoleValue(sent.Verdict));
-            span?.SetTag("clusterras.witness", map.Name(sent.Report.Witness));
+            span?.SetTag("clusterras.witness", currentTopology.Name(sent.Report.Witness));
         }
     }
 

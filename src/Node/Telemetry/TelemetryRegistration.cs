@@ -23,7 +23,7 @@ internal static class TelemetryRegistration
                 "tracing of incidents",
                 new IncidentTracing(
                     options.Node.Id,
-                    provider.GetRequiredService<CurrentMap>(),
+                    provider.GetRequiredService<CurrentTopology>(),
                     source,
                     ChosenSpanId.IsPossible,
                     ClusterTime.Clock

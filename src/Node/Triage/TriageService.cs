@@ -31,7 +31,7 @@ internal sealed class TriageService(StatusFeed feed, NodeOrders orders, ArchiveA
     )
     {
         var status = await feed.ReadAsync().WaitAsync(context.CancellationToken);
-        var issues = status.Book.KnownIssues.BySignature.Values.OrderByDescending(static one => one.Index.Value);
+        var issues = status.State.KnownIssues.BySignature.Values.OrderByDescending(static one => one.Index.Value);
         var (listed, warning) = await ListAsync(status, issues, context.CancellationToken);
         string?[] warnings =
         [
@@ -70,7 +70,7 @@ internal sealed class TriageService(StatusFeed feed, NodeOrders orders, ArchiveA
         var (decision, _) = await orders.DecideAsync(status, order, stop);
 
         var after = await feed.ReadAsync().WaitAsync(stop);
-        if (!after.Book.Incidents.ContainsKey(incident.Id))
+        if (!after.State.Incidents.ContainsKey(incident.Id))
         {
             await archive.SyncAsync(after, 0, stop);
         }
@@ -82,7 +82,7 @@ internal sealed class TriageService(StatusFeed feed, NodeOrders orders, ArchiveA
     /// <summary>With all its notes up to the status's commit index.</summary>
     private async Task<Incident> FindAsync(NodeStatus status, long id, CancellationToken stop)
     {
-        if (status.Book.Incidents.TryGetValue(new(new(id)), out var current))
+        if (status.State.Incidents.TryGetValue(new(new(id)), out var current))
         {
             return current;
         }
@@ -118,11 +118,11 @@ internal sealed class TriageService(StatusFeed feed, NodeOrders orders, ArchiveA
         var before = await orders.ReadyAsync(stop);
         var (decision, index) = await orders.DecideAsync(before, order, stop);
         var after = await feed.ReadAsync().WaitAsync(stop);
-        var issue = (kind == OrderKind.ForgetIssue ? before : after).Book.KnownIssues.BySignature.GetValueOrDefault(
+        var issue = (kind == OrderKind.ForgetIssue ? before : after).State.KnownIssues.BySignature.GetValueOrDefault(
             details.Signature
         )
             // Another operator has changed it in the same moment.
-            ?? new(new((long)index), decision.Order.Issue ?? details, kind == OrderKind.MarkFixed, order.Warrant);
+            ?? new(new((long)index), decision.Order.Issue ?? details, kind == OrderKind.MarkFixed, order.Audit);
         var (listed, _) = await ListAsync(after, [issue], stop);
         return new() { Issue = listed[0], Changed = decision.IsChange };
     }

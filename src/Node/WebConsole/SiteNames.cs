@@ -4,7 +4,7 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Node;
 
 /// <summary>The names under which a console without TLS answers. Refusing all others stops DNS rebinding.</summary>
-internal sealed class SiteNames(CurrentMap map, NodeOptions options)
+internal sealed class SiteNames(CurrentTopology currentTopology, NodeOptions options)
 {
     private const int RereadAfterMs = 10_000;
 
@@ -13,7 +13,7 @@ internal sealed class SiteNames(CurrentMap map, NodeOptions options)
     /// <summary>Host names, and HOST:PORT for those of nodes.</summary>
     public IReadOnlySet<string> All()
     {
-        var (topology, now) = (map.Topology, Environment.TickCount64);
+        var (topology, now) = (currentTopology.Topology, Environment.TickCount64);
         if (cached is not var (of, at, names) || !ReferenceEquals(of, topology) || now - at > RereadAfterMs)
         {
             cached = new(topology, now, names = Collect(topology));
@@ -31,7 +31,7 @@ internal sealed class SiteNames(CurrentMap map, NodeOptions options)
             .. Fields("/etc/resolv.conf").Where(line => line[0] is "search" or "domain").SelectMany(line => line[1..]),
             .. host.Split('.', 2)[1..],
         ];
-        var names = new HashSet<string>(map.Hosts(), StringComparer.OrdinalIgnoreCase);
+        var names = new HashSet<string>(currentTopology.Hosts(), StringComparer.OrdinalIgnoreCase);
         foreach (var node in topology.Nodes)
         {
             string[] labels = node.Id == options.Node.Id ? [node.Name, host.Split('.')[0]] : [node.Name];

@@ -61,7 +61,7 @@ internal static class CheckMembers
         """["/usr/sbin/nhc", "MARK_OFFLINE=0"]"""
     );
 
-    public static JsonType<ImmutableArray<Said<object>>> Checks { get; } =
+    public static JsonType<ImmutableArray<Located<object>>> Checks { get; } =
         ListOf(
                 ObjectOf(
                     "check",

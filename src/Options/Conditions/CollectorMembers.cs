@@ -25,7 +25,7 @@ internal static class CollectorMembers
         """["/usr/bin/nvidia-bug-report.sh"]"""
     );
 
-    public static JsonType<ImmutableArray<Said<object>>> Collectors { get; } =
+    public static JsonType<ImmutableArray<Located<object>>> Collectors { get; } =
         ListOf(ObjectOf("collector", [Condition, Program, Timeout]), max: CollectorSetting.CountMax)
             .Unique("collector for", collector => collector.Value.Find(Condition))
             .Build(collector => new CollectorSetting(collector.Get(Condition), collector.Get(Program))

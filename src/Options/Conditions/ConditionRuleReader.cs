@@ -15,7 +15,7 @@ internal sealed class ConditionRuleReader(IReadOnlyDictionary<string, ConditionR
         + "conntrack-full files-full pids-full process-crash"
     ).Split(' ');
 
-    private readonly List<Said<string>> references = [];
+    private readonly List<Located<string>> references = [];
 
     public SiteRule Read(SiteRule rule, MemberValues written)
     {

@@ -55,7 +55,7 @@ internal static class RuleMembers
         "The vendor's manual"
     );
 
-    public static readonly JsonMember<ImmutableArray<Said<string>>> Samples = new(
+    public static readonly JsonMember<ImmutableArray<Located<string>>> Samples = new(
         "samples",
         "messages that the pattern must match",
         ListOf(
@@ -77,11 +77,11 @@ internal static class RuleMembers
         "the least urgent syslog level to match",
         Number(0, 7, example: 3)
     );
-    public static readonly JsonMember<ImmutableArray<Said<string>>> Recovers = Types(
+    public static readonly JsonMember<ImmutableArray<Located<string>>> Recovers = Types(
         "recovers",
         "the conditions that a match ends"
     );
-    public static readonly JsonMember<ImmutableArray<Said<string>>> Follows = Types(
+    public static readonly JsonMember<ImmutableArray<Located<string>>> Follows = Types(
         "follows",
         "the faults whose outcome a match reports"
     );
@@ -180,7 +180,7 @@ internal static class RuleMembers
             fallback: ""
         );
 
-    private static JsonMember<ImmutableArray<Said<string>>> Types(string name, string what) =>
+    private static JsonMember<ImmutableArray<Located<string>>> Types(string name, string what) =>
         new(name, what, NonEmptyList(Text("a type", ""), "a list of condition types", "[\"fs-failed\"]"), fallback: []);
 
     private static void Check(MemberValues rule)

@@ -9,7 +9,7 @@ internal sealed record JsonInput(JsonTree Tree, string Owner, JsonMemberForm For
     public bool IsItem { get; init; }
 
     /// <summary>The result with the value's position; null if <paramref name="parse"/> throws <see cref="BadValueException"/>.</summary>
-    public Said<T>? Parse<T>(Func<T> parse)
+    public Located<T>? Parse<T>(Func<T> parse)
     {
         try
         {

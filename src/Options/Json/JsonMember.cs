@@ -15,7 +15,7 @@ internal abstract class JsonMember(JsonMemberForm form, bool isSecret)
 
     public abstract JsonObject Schema();
 
-    /// <summary>Returns a <see cref="Said{T}"/>, or null if the value is invalid.</summary>
+    /// <summary>Returns a <see cref="Located{T}"/>, or null if the value is invalid.</summary>
     public abstract object? Read(JsonInput input);
 }
 

@@ -11,13 +11,13 @@ internal sealed record JsonType<T>(
     string Expected,
     string Example,
     Func<JsonObject> Schema,
-    Func<JsonInput, Said<T>?> Read
+    Func<JsonInput, Located<T>?> Read
 )
 {
     /// <param name="convert">May throw <see cref="BadValueException"/>.</param>
     public JsonType<TResult> Select<TResult>(Func<T, TResult> convert) =>
         new(Expected, Example, Schema, input =>
-            Read(input) is { } said ? input.Parse(() => convert(said.Value)) : null
+            Read(input) is { } located ? input.Parse(() => convert(located.Value)) : null
         );
 
     public JsonType<T> Where(Func<T, bool> isValid) =>

@@ -53,7 +53,7 @@ internal static class JsonTypes
             );
 
     /// <summary>A program and its arguments.</summary>
-    public static JsonType<ImmutableArray<Said<string>>> Command(JsonType<string> word, string example) =>
+    public static JsonType<ImmutableArray<Located<string>>> Command(JsonType<string> word, string example) =>
         NonEmptyList(word, "a list of strings: the program's path and its arguments", example);
 
     /// <summary>Some kinds of incidents.</summary>
@@ -66,7 +66,7 @@ internal static class JsonTypes
             .Select(ValuesOf);
 
     /// <summary>Invalid items are reported and left out.</summary>
-    public static JsonType<ImmutableArray<Said<T>>> ListOf<T>(
+    public static JsonType<ImmutableArray<Located<T>>> ListOf<T>(
         JsonType<T> item,
         string expected = "a list",
         string example = "[]",
@@ -76,7 +76,7 @@ internal static class JsonTypes
         var array = Of<JsonTree.Array>(expected, example, () => SchemaParts.ListOf("", item.Schema(), 0, max));
         return new(expected, example, array.Schema, input => array.Read(input) is { } list ? Items(input, list) : null);
 
-        Said<ImmutableArray<Said<T>>> Items(JsonInput input, Said<JsonTree.Array> list)
+        Located<ImmutableArray<Located<T>>> Items(JsonInput input, Located<JsonTree.Array> list)
         {
             if (list.Value.Items.Count > max)
             {
@@ -87,12 +87,12 @@ internal static class JsonTypes
                 .Value.Items.Take(max ?? int.MaxValue)
                 .TakeWhile(_ => !input.Problems.IsFull)
                 .Select(tree => item.Read(input with { Tree = tree, IsItem = true }));
-            return new([.. items.OfType<Said<T>>()], list.At);
+            return new([.. items.OfType<Located<T>>()], list.At);
         }
     }
 
     /// <summary>One invalid item makes the whole list invalid.</summary>
-    public static JsonType<ImmutableArray<Said<T>>> NonEmptyList<T>(
+    public static JsonType<ImmutableArray<Located<T>>> NonEmptyList<T>(
         JsonType<T> item,
         string expected = "a list",
         string example = "[]",
@@ -113,10 +113,10 @@ internal static class JsonTypes
 
     /// <summary>Reports and leaves out an item whose key repeats an earlier one's.</summary>
     /// <param name="noun">What errors call the key.</param>
-    public static JsonType<ImmutableArray<Said<T>>> Unique<T, TKey>(
-        this JsonType<ImmutableArray<Said<T>>> list,
+    public static JsonType<ImmutableArray<Located<T>>> Unique<T, TKey>(
+        this JsonType<ImmutableArray<Located<T>>> list,
         string noun,
-        Func<Said<T>, Said<TKey>?> keyOf
+        Func<Located<T>, Located<TKey>?> keyOf
     )
         where TKey : notnull
     {
@@ -125,7 +125,7 @@ internal static class JsonTypes
             Read = input => list.Read(input) is { } read ? new([.. Firsts(read.Value, input)], read.At) : null,
         };
 
-        IEnumerable<Said<T>> Firsts(ImmutableArray<Said<T>> items, JsonInput input)
+        IEnumerable<Located<T>> Firsts(ImmutableArray<Located<T>> items, JsonInput input)
         {
             Dictionary<TKey, Place> seen = [];
             foreach (var item in items.TakeWhile(_ => !input.Problems.IsFull))
@@ -153,7 +153,7 @@ internal static class JsonTypes
             type.Read(input) is { } tree ? Read(input, tree) : null
         );
 
-        Said<MemberValues> Read(JsonInput input, Said<JsonTree.Object> tree)
+        Located<MemberValues> Read(JsonInput input, Located<JsonTree.Object> tree)
         {
             var owner = tree.Value.Members.Find(member => member.Name == "name")?.Value switch
             {
@@ -168,15 +168,20 @@ internal static class JsonTypes
     }
 
     /// <summary>Converts each object that has valid values for its required members.</summary>
-    public static JsonType<ImmutableArray<Said<object>>> Build(
-        this JsonType<ImmutableArray<Said<MemberValues>>> list,
+    public static JsonType<ImmutableArray<Located<object>>> Build(
+        this JsonType<ImmutableArray<Located<MemberValues>>> list,
         Func<MemberValues, object> build
     ) =>
-        list.Select<ImmutableArray<Said<object>>>(items =>
-            [.. items.Where(item => item.Value.IsComplete).Select(item => new Said<object>(build(item.Value), item.At))]
+        list.Select<ImmutableArray<Located<object>>>(items =>
+            [
+                .. items
+                    .Where(item => item.Value.IsComplete)
+                    .Select(item => new Located<object>(build(item.Value), item.At)),
+            ]
         );
 
-    public static ImmutableArray<T> ValuesOf<T>(ImmutableArray<Said<T>> items) => [.. items.Select(item => item.Value)];
+    public static ImmutableArray<T> ValuesOf<T>(ImmutableArray<Located<T>> items) =>
+        [.. items.Select(item => item.Value)];
 
     public static string? DidYouMean(string word, IEnumerable<string> known) =>
         Spelling.Closest(word, known) is { } guess ? $"did you mean \"{guess}\"?" : null;

@@ -36,10 +36,10 @@ internal sealed class MemberValues
     public bool IsComplete { get; }
 
     /// <summary>The valid members that are strings, by name.</summary>
-    public IEnumerable<KeyValuePair<string, Said<string>>> Texts =>
+    public IEnumerable<KeyValuePair<string, Located<string>>> Texts =>
         values
-            .Where(one => one.Value is Said<string>)
-            .Select(one => KeyValuePair.Create(one.Key.Name, (Said<string>)one.Value));
+            .Where(one => one.Value is Located<string>)
+            .Select(one => KeyValuePair.Create(one.Key.Name, (Located<string>)one.Value));
 
     /// <summary>Whether the member is written, valid or not.</summary>
     public bool Has(JsonMember member) => ValueOf(member) is not null;
@@ -47,9 +47,9 @@ internal sealed class MemberValues
     /// <summary>The member's value as it is written, valid or not.</summary>
     public JsonTree? ValueOf(JsonMember member) => Tree.Members.Find(one => one.Name == member.Name)?.Value;
 
-    public Said<T>? Find<T>(JsonMember<T> member) => (Said<T>?)values.GetValueOrDefault(member);
+    public Located<T>? Find<T>(JsonMember<T> member) => (Located<T>?)values.GetValueOrDefault(member);
 
-    public T Get<T>(JsonMember<T> member) => Find(member) is { } said ? said.Value : member.Default;
+    public T Get<T>(JsonMember<T> member) => Find(member) is { } located ? located.Value : member.Default;
 
     /// <summary>Reports a broken rule between members, at the object.</summary>
     /// <param name="fault">Follows the object's name.</param>

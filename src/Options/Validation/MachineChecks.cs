@@ -73,7 +73,7 @@ public static class MachineChecks
                     .Items(ConditionOptions.CollectorsOption)
                     .Select(one => one.Text with { Value = one.Value.Command[0] })
             );
-        foreach (var path in files.Select(values.TextOf).OfType<Said<string>>().Concat(programs))
+        foreach (var path in files.Select(values.TextOf).OfType<Located<string>>().Concat(programs))
         {
             if (!Path.Exists(path.Value))
             {

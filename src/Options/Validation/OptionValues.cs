@@ -53,18 +53,18 @@ public sealed class OptionValues
     /// <summary>Each of them keeps rasd from starting here, whatever its severity on another machine or with other flags.</summary>
     public List<TopologyProblem> Problems { get; } = [];
 
-    public static Said<T> FromFlag<T>(T value) => new(value, CommandLine);
+    public static Located<T> FromFlag<T>(T value) => new(value, CommandLine);
 
     public T Get<T>(ValueOption<T> option) =>
         entries.GetValueOrDefault(option.Declaration)?.Valid is [.., var last] ? (T)last.Value : option.Default;
 
     public ImmutableArray<T> Get<T>(ListOption<T> option) => [.. Items(option).Select(item => item.Value)];
 
-    public IEnumerable<(T Value, Said<string> Text)> Items<T>(ListOption<T> option) =>
+    public IEnumerable<(T Value, Located<string> Text)> Items<T>(ListOption<T> option) =>
         (entries.GetValueOrDefault(option.Declaration)?.Valid ?? []).Select(item => ((T)item.Value, item.Text));
 
     /// <summary>The first value as it was written, valid or not, with a relative path resolved; null: there is none.</summary>
-    public Said<string>? TextOf(NodeOption option) => entries.GetValueOrDefault(option)?.First;
+    public Located<string>? TextOf(NodeOption option) => entries.GetValueOrDefault(option)?.First;
 
     /// <summary>A switch that is false is not set.</summary>
     public bool IsSet(NodeOption option) =>
@@ -103,7 +103,7 @@ public sealed class OptionValues
         NodeOption option,
         string fault,
         string? expected = null,
-        Said<string>? value = null,
+        Located<string>? value = null,
         TopologyProblemCode code = Option
     )
     {
@@ -120,7 +120,7 @@ public sealed class OptionValues
     }
 
     /// <summary>Refuses for a reason that may not hold on another machine.</summary>
-    public void RefuseHere(NodeOption option, string fault, string? expected = null, Said<string>? value = null) =>
+    public void RefuseHere(NodeOption option, string fault, string? expected = null, Located<string>? value = null) =>
         Refuse(option, fault, expected, value, CheckOnNode);
 
     public void Add(Place at, TopologyProblemCode code, string found, string expected, string? advice = null)
@@ -134,7 +134,7 @@ public sealed class OptionValues
 
     private void Read(NodeOption option, ImmutableArray<string> flags)
     {
-        List<(object? Parsed, Said<string> Text)> given = flags.IsEmpty
+        List<(object? Parsed, Located<string> Text)> given = flags.IsEmpty
             ? [.. InFile(option)]
             : [.. flags.Select(text => ((object?)null, FromFlag(text)))];
         if (given is [])
@@ -177,7 +177,7 @@ public sealed class OptionValues
     }
 
     /// <summary>The file's values in the form of flags. Those that are objects come parsed.</summary>
-    private IEnumerable<(object? Parsed, Said<string> Text)> InFile(NodeOption option)
+    private IEnumerable<(object? Parsed, Located<string> Text)> InFile(NodeOption option)
     {
         if (!file.Values.TryGetValue(option.Name, out var items))
         {
@@ -189,7 +189,7 @@ public sealed class OptionValues
             : items.Select(item => FromFile(item, isPath: option.Kind is NodeOptionKind.Path or NodeOptionKind.Paths));
     }
 
-    private (object?, Said<string>) FromFile(Said<object> item, bool isPath)
+    private (object?, Located<string>) FromFile(Located<object> item, bool isPath)
     {
         switch (item.Value)
         {
@@ -214,7 +214,7 @@ public sealed class OptionValues
             case ListenSetting listen:
                 return (listen, new($"{listen.Die.Value}={listen.Address.Value}", listen.Address.At));
             default:
-                var text = new Said<string>((string)item.Value, item.At);
+                var text = new Located<string>((string)item.Value, item.At);
                 return (null, isPath ? Resolve(text) : text);
         }
     }
@@ -222,7 +222,7 @@ public sealed class OptionValues
     private ImmutableArray<string> WithFullPath(ImmutableArray<string> command) =>
         command.SetItem(0, Path.GetFullPath(Path.Combine(folder, command[0])));
 
-    private Said<string> Resolve(Said<string> path) => path with { Value = Path.Combine(folder, path.Value) };
+    private Located<string> Resolve(Located<string> path) => path with { Value = Path.Combine(folder, path.Value) };
 
-    private sealed record Entry(Said<string> First, List<(object Value, Said<string> Text)> Valid);
+    private sealed record Entry(Located<string> First, List<(object Value, Located<string> Text)> Valid);
 }

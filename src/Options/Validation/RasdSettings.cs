@@ -266,16 +266,20 @@ public sealed class RasdSettings
         var isForEveryNode = Values.TextOf(CoreOptions.Node) is null && HostName is null;
         List<TopologyNode> nodes = [.. topology.Nodes.Where(node => isForEveryNode || node == Node)];
         Listening.Check(Values, nodes, canResolve: HostName is not null);
-        var transports = Values.Get(CoreOptions.Wires);
+        var transports = Values.Get(CoreOptions.Transports);
         if (transports.Contains("urma") && topology.Ub.Jetty is null)
         {
-            Values.Refuse(CoreOptions.Wires, "has urma, but the topology has no jetty", "\"jetty\" in the topology");
+            Values.Refuse(
+                CoreOptions.Transports,
+                "has urma, but the topology has no jetty",
+                "\"jetty\" in the topology"
+            );
         }
 
         if (transports.Contains("uvb") && nodes.Find(node => node.Cna is null) is { } lacking)
         {
             Values.Refuse(
-                CoreOptions.Wires,
+                CoreOptions.Transports,
                 $"has uvb, but {lacking.Name} has no CNA",
                 "\"cna\" on each node of the topology"
             );

@@ -31,12 +31,12 @@ public sealed class ProofIndex
 
     /// <returns>Why the master refuses the request; empty: it is in the log.</returns>
     internal static MasterReply Decide(
-        IncidentBook appended,
+        ClusterState appended,
         EntryPayload.AccessChecked request,
         Func<EntryPayload, bool> propose
     )
     {
-        if (!appended.Lives.ContainsKey(request.Node))
+        if (!appended.NodeBoots.ContainsKey(request.Node))
         {
             return "the node has never joined";
         }
@@ -63,9 +63,9 @@ public sealed class ProofIndex
         return new(records.SetItem(change.Node, [.. kept.TakeLast(PerNodeMax - 1), new(index, change.Proof)]));
     }
 
-    internal ProofIndex RetainedBy(IncidentBook book)
+    internal ProofIndex RetainedBy(ClusterState state)
     {
-        var gone = records.Keys.Where(node => !book.Lives.ContainsKey(node)).ToList();
+        var gone = records.Keys.Where(node => !state.NodeBoots.ContainsKey(node)).ToList();
         return gone.Count == 0 ? this : new(records.RemoveRange(gone));
     }
 

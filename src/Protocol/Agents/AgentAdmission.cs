@@ -6,12 +6,12 @@ namespace ClusterRas.Protocol;
 /// <see cref="RefusedJoins"/> current.</summary>
 /// <remarks>Repeated attempts are noted only in memory, so a machine that stays refused costs one entry.</remarks>
 internal sealed class AgentAdmission(
-    ClusterState state,
-    MapInForce map,
+    StateVersions states,
+    ActiveTopology activeTopology,
     IReplicatedLog log,
     ILiveness liveness,
     EntryClock clock,
-    Outlet outlet
+    StepContext step
 )
 {
     // Refusals must leave room in the log for panics.
@@ -35,13 +35,13 @@ internal sealed class AgentAdmission(
     /// <summary>Why the master refuses a join; null: it does not.</summary>
     public MasterReply? Refusal(EntryPayload.AgentJoinRequested request)
     {
-        if (AgentRules.Holds(state.Appended, request))
+        if (AgentRules.Holds(states.Appended, request))
         {
             return null;
         }
 
         NoteCaller(request);
-        var refusal = AgentRules.Refusal(state.Appended, map.Topology, request, PresenceOf);
+        var refusal = AgentRules.Refusal(states.Appended, activeTopology.Topology, request, PresenceOf);
         if (refusal is null)
         {
             return null;
@@ -52,7 +52,7 @@ internal sealed class AgentAdmission(
             return MasterReply.Undecided;
         }
 
-        _ = Record(new(request, refusal, clock.UnixMs(outlet.Now) ?? 0));
+        _ = Record(new(request, refusal, clock.UnixMs(step.Now) ?? 0));
         return refusal.Reason;
     }
 
@@ -60,13 +60,13 @@ internal sealed class AgentAdmission(
     /// <returns>Why the join must wait; null: it need not.</returns>
     public MasterReply? RemoveFormerName(EntryPayload.AgentJoinRequested request)
     {
-        if (RenameRules.FormerSelf(state.Appended, request) is not { } former)
+        if (RenameRules.FormerSelf(states.Appended, request) is not { } former)
         {
             return null;
         }
 
-        var warrant = new Warrant("rasd", $"renamed to {request.Name}", clock.UnixMs(outlet.Now) ?? 0);
-        return log.Propose(new EntryPayload.AgentsRemoved([former.Node], warrant))
+        var audit = new AuditDetails("rasd", $"renamed to {request.Name}", clock.UnixMs(step.Now) ?? 0);
+        return log.Propose(new EntryPayload.AgentsRemoved([former.Node], audit))
             ? (MasterReply?)null
             : MasterReply.Outdated;
     }
@@ -78,8 +78,8 @@ internal sealed class AgentAdmission(
         if (refused.Refusal.Cause != JoinRefusalCause.Token)
         {
             if (
-                AgentRules.Holds(state.Appended, refused.Request)
-                || state.Appended.RefusedJoins.IsApproved(refused.Request)
+                AgentRules.Holds(states.Appended, refused.Request)
+                || states.Appended.RefusedJoins.IsApproved(refused.Request)
             )
             {
                 return "the machine has been approved or has joined since";
@@ -94,13 +94,13 @@ internal sealed class AgentAdmission(
     /// <summary>What the servers know of the machine that last joined as this agent.</summary>
     public AgentPresence PresenceOf(NodeId node)
     {
-        var book = state.Appended;
-        if (book.Lives.GetValueOrDefault(node) is not { } lives)
+        var state = states.Appended;
+        if (state.NodeBoots.GetValueOrDefault(node) is not { } boots)
         {
             return AgentPresence.Gone;
         }
 
-        if (lives.Current != liveness.ToldLife(node))
+        if (boots.Current != liveness.AnnouncedBoot(node))
         {
             return AgentPresence.Undecided;
         }
@@ -113,16 +113,16 @@ internal sealed class AgentAdmission(
         return liveness.Silence(node) switch
         {
             SilenceVerdict.Heard => AgentPresence.Undecided,
-            SilenceVerdict.AgentDown when book.OpenFatal(node) is null && !HasLostAddress(book.Agents.Active[node]) =>
+            SilenceVerdict.AgentDown when state.OpenFatal(node) is null && !HasLostAddress(state.Agents.Active[node]) =>
                 AgentPresence.Answers,
             _ => AgentPresence.Gone,
         };
 
         bool HasLostAddress(AgentRecord agent)
         {
-            var livedAt = liveness.LivedAt(node, lives.Current) ?? lives.JoinedAt;
+            var livedAt = liveness.LivedAt(node, boots.Current) ?? boots.JoinedAt;
             return agent.Addresses.Any(address =>
-                !book.Agents.Has(node, address.Host)
+                !state.Agents.Has(node, address.Host)
                 || (callers.TryGetValue(address.Host, out var last) && last.Name != agent.Name && last.At > livedAt)
             );
         }
@@ -131,7 +131,7 @@ internal sealed class AgentAdmission(
     /// <summary>As master, about once a second: ends the records of machines that no longer ask.</summary>
     public void Review()
     {
-        var now = outlet.Now;
+        var now = step.Now;
         budget = EntriesPerReview;
         leading = leading.Term == log.Term ? leading : (log.Term, now);
         if (now < sweepAt)
@@ -142,7 +142,7 @@ internal sealed class AgentAdmission(
         sweepAt = now + SweepEvery;
         Prune(attempts, static at => at);
         Prune(callers, static caller => caller.At);
-        foreach (var refused in now - leading.At > AttemptLasts ? state.Appended.RefusedJoins.All : [])
+        foreach (var refused in now - leading.At > AttemptLasts ? states.Appended.RefusedJoins.All : [])
         {
             if (!attempts.ContainsKey(KeyOf(refused)) && !TryAppend(refused with { IsOver = true }))
             {
@@ -160,13 +160,13 @@ internal sealed class AgentAdmission(
     {
         if (callers.Count < CallersMax || callers.ContainsKey(request.Source))
         {
-            callers[request.Source] = (request.Name, outlet.Now);
+            callers[request.Source] = (request.Name, step.Now);
         }
     }
 
     private MasterReply Record(EntryPayload.JoinRefused refused)
     {
-        var all = state.Appended.RefusedJoins;
+        var all = states.Appended.RefusedJoins;
         var known = all.Find(refused.Request);
         var isFull =
             all.Count >= RefusedJoins.CountMax || all.Of(refused.Request.Name).Count() >= RefusedJoins.PerNameMax;
@@ -178,7 +178,7 @@ internal sealed class AgentAdmission(
         var isRecorded = all.Holds(refused) || TryAppend(refused with { SinceUnixMs = (known ?? refused).SinceUnixMs });
         if (isRecorded || known is not null)
         {
-            attempts[KeyOf(refused)] = outlet.Now;
+            attempts[KeyOf(refused)] = step.Now;
         }
 
         return isRecorded ? "" : MasterReply.Outdated;
@@ -200,7 +200,7 @@ internal sealed class AgentAdmission(
     {
         foreach (var (key, value) in table)
         {
-            if (outlet.Now - timeOf(value) > AttemptLasts)
+            if (step.Now - timeOf(value) > AttemptLasts)
             {
                 table.Remove(key);
             }

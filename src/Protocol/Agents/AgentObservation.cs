@@ -42,50 +42,50 @@ public enum AgentState
 
 /// <summary>One agent in an observation.</summary>
 /// <param name="HeardAgoMs">Since the last heartbeat of its current boot; null: none has reached this process.</param>
-public readonly record struct AgentSight(NodeId Node, AgentState State, long? HeardAgoMs);
+public readonly record struct AgentContact(NodeId Node, AgentState State, long? HeardAgoMs);
 
 /// <summary>One server's view of all agents. It lists only the exceptions, so it is empty on a healthy site.</summary>
 /// <param name="Covers">It says nothing about boots that joined after this entry.</param>
-/// <param name="Sights">By ascending node. Every other agent was heard within <see cref="AgentTiming.LateAfter"/>.</param>
-public sealed record AgentObservation(LogIndex Covers, EquatableArray<AgentSight> Sights)
+/// <param name="Contacts">By ascending node. Every other agent was heard within <see cref="AgentTiming.LateAfter"/>.</param>
+public sealed record AgentObservation(LogIndex Covers, EquatableArray<AgentContact> Contacts)
 {
     /// <summary>The agent's sight; null: it is not listed.</summary>
-    public AgentSight? Find(NodeId node)
+    public AgentContact? Find(NodeId node)
     {
-        for (var (low, high) = (0, Sights.Count - 1); low <= high; )
+        for (var (low, high) = (0, Contacts.Count - 1); low <= high; )
         {
             var middle = (low + high) / 2;
-            if (Sights[middle].Node == node)
+            if (Contacts[middle].Node == node)
             {
-                return Sights[middle];
+                return Contacts[middle];
             }
 
-            (low, high) = Sights[middle].Node.Value < node.Value ? (middle + 1, high) : (low, middle - 1);
+            (low, high) = Contacts[middle].Node.Value < node.Value ? (middle + 1, high) : (low, middle - 1);
         }
 
         return null;
     }
 
     /// <summary>How an agent looks from the observing server.</summary>
-    /// <param name="lives">The agent's boots; null: it has none.</param>
-    public NodeHealth HealthOf(NodeId node, NodeLives? lives) =>
-        !Knows(lives) ? NodeHealth.Unknown
-        : Find(node) is not { } sight ? NodeHealth.Up
-        : sight.State switch
+    /// <param name="boots">The agent's boots; null: it has none.</param>
+    public NodeHealth HealthOf(NodeId node, NodeBoots? boots) =>
+        !Knows(boots) ? NodeHealth.Unknown
+        : Find(node) is not { } contact ? NodeHealth.Up
+        : contact.State switch
         {
             AgentState.Degraded => NodeHealth.Degraded,
-            AgentState.Late when sight.HeardAgoMs <= AgentTiming.SilentAfter.TotalMilliseconds => NodeHealth.Up,
+            AgentState.Late when contact.HeardAgoMs <= AgentTiming.SilentAfter.TotalMilliseconds => NodeHealth.Up,
             AgentState.Late => NodeHealth.Unknown,
             AgentState.Refused or AgentState.Accepted => NodeHealth.AgentDown,
             _ => NodeHealth.Unheard,
         };
 
     /// <summary>The agent's last heartbeat came at most this long before the observation; null: none is known.</summary>
-    public TimeSpan? HeardAgo(NodeId node, NodeLives? lives) =>
-        !Knows(lives) ? null
-        : Find(node) is not { } sight ? AgentTiming.LateAfter
-        : sight.HeardAgoMs is { } ms ? TimeSpan.FromMilliseconds(ms)
+    public TimeSpan? HeardAgo(NodeId node, NodeBoots? boots) =>
+        !Knows(boots) ? null
+        : Find(node) is not { } contact ? AgentTiming.LateAfter
+        : contact.HeardAgoMs is { } ms ? TimeSpan.FromMilliseconds(ms)
         : null;
 
-    internal bool Knows(NodeLives? lives) => lives?.CurrentIndex.Value <= Covers.Value;
+    internal bool Knows(NodeBoots? boots) => boots?.CurrentIndex.Value <= Covers.Value;
 }

@@ -6,51 +6,51 @@ namespace ClusterRas.Protocol;
 public static class AgentRules
 {
     /// <summary>Why the state rules out a join; null: it does not. Any server can check this before it asks the master.</summary>
-    public static string? WhyNot(IncidentBook book, Topology members, EntryPayload.AgentJoinRequested request) =>
-        Refusal(book, members, request)?.Reason;
+    public static string? WhyNot(ClusterState state, Topology members, EntryPayload.AgentJoinRequested request) =>
+        Refusal(state, members, request)?.Reason;
 
     /// <summary>The same with its cause. Only the master knows whether other nodes are down, so this assumes that they are.</summary>
-    public static JoinRefusal? Refusal(IncidentBook book, Topology members, EntryPayload.AgentJoinRequested request) =>
-        Refusal(book, members, request, static _ => AgentPresence.Gone);
+    public static JoinRefusal? Refusal(ClusterState state, Topology members, EntryPayload.AgentJoinRequested request) =>
+        Refusal(state, members, request, static _ => AgentPresence.Gone);
 
     internal static JoinRefusal? Refusal(
-        IncidentBook book,
+        ClusterState state,
         Topology members,
         EntryPayload.AgentJoinRequested request,
         Func<NodeId, AgentPresence> presenceOf
     ) =>
-        Misconfiguration(book, members, request) is { } reason
+        Misconfiguration(state, members, request) is { } reason
             ? new(JoinRefusalCause.Configuration, reason)
-            : IdentityRules.Refusal(book, request, presenceOf);
+            : IdentityRules.Refusal(state, request, presenceOf);
 
     /// <summary>The state shows what was requested.</summary>
-    public static bool Holds(IncidentBook book, EntryPayload.AgentJoinRequested join) =>
-        book.Agents.Find(join.Name) is { } agent
+    public static bool Holds(ClusterState state, EntryPayload.AgentJoinRequested join) =>
+        state.Agents.Find(join.Name) is { } agent
         && agent.Node == (join.Holder ?? agent.Node)
         && agent.Addresses == join.Addresses
         && agent.Addresses.Any(address => address.Host == join.Source)
-        && book.Lives.GetValueOrDefault(agent.Node)?.Current.Boot == join.Boot;
+        && state.NodeBoots.GetValueOrDefault(agent.Node)?.Current.Id == join.Boot;
 
     /// <summary>The agent whose current boot this join would end; null: none.</summary>
-    internal static NodeId? EndsBootOf(IncidentBook book, Topology members, EntryPayload.AgentJoinRequested join) =>
-        book.Agents.Find(join.Name) is { } agent
-        && book.Lives.GetValueOrDefault(agent.Node) is { } lives
-        && lives.Current.Boot != join.Boot
-        && lives.CurrentIndex == join.After
-        && WhyNot(book, members, join) is null
+    internal static NodeId? EndsBootOf(ClusterState state, Topology members, EntryPayload.AgentJoinRequested join) =>
+        state.Agents.Find(join.Name) is { } agent
+        && state.NodeBoots.GetValueOrDefault(agent.Node) is { } boots
+        && boots.Current.Id != join.Boot
+        && boots.CurrentIndex == join.After
+        && WhyNot(state, members, join) is null
             ? agent.Node
             : null;
 
     /// <returns>Why the master refuses the request; empty: it is appended.</returns>
     internal static MasterReply Decide(
-        ClusterState state,
+        StateVersions states,
         Topology members,
         IReplicatedLog log,
         EntryPayload.AgentJoinRequested join
-    ) => Holds(state.Appended, join) ? "" : WhyNot(state.Appended, members, join) ?? Join(state, log, join);
+    ) => Holds(states.Appended, join) ? "" : WhyNot(states.Appended, members, join) ?? Join(states, log, join);
 
     private static string? Misconfiguration(
-        IncidentBook book,
+        ClusterState state,
         Topology members,
         EntryPayload.AgentJoinRequested request
     )
@@ -66,7 +66,7 @@ public static class AgentRules
             return $"{name} is a server of this cluster: give the agent another name";
         }
 
-        if (name == "localhost" && book.Agents.Find(name) is null)
+        if (name == "localhost" && state.Agents.Find(name) is null)
         {
             return "localhost is not a node's name: set the host name before the agent starts, or upgrade the agent";
         }
@@ -76,20 +76,20 @@ public static class AgentRules
             return $"{name} connects from {request.Source}, which is not one of its addresses: agents cannot join through NAT";
         }
 
-        return book.Agents.IdOf(name) is null && book.Agents.Count >= Limits.AgentCountMax
+        return state.Agents.IdOf(name) is null && state.Agents.Count >= Limits.AgentCountMax
             ? $"the cluster has {Limits.AgentCountMax} agents, which is the limit"
             : null;
     }
 
-    private static MasterReply Join(ClusterState state, IReplicatedLog log, EntryPayload.AgentJoinRequested request)
+    private static MasterReply Join(StateVersions states, IReplicatedLog log, EntryPayload.AgentJoinRequested request)
     {
-        var known = state.Appended.Agents.Find(request.Name);
-        var node = state.Appended.Agents.IdOf(request.Name) ?? state.Appended.Agents.NextId;
-        var lives = state.Appended.Lives.GetValueOrDefault(node);
-        var isNewBoot = lives?.Current.Boot != request.Boot;
+        var known = states.Appended.Agents.Find(request.Name);
+        var node = states.Appended.Agents.IdOf(request.Name) ?? states.Appended.Agents.NextId;
+        var boots = states.Appended.NodeBoots.GetValueOrDefault(node);
+        var isNewBoot = boots?.Current.Id != request.Boot;
 
         // A delayed request must not end the boot that has joined since.
-        if (isNewBoot && (lives?.CurrentIndex ?? default) != request.After)
+        if (isNewBoot && (boots?.CurrentIndex ?? default) != request.After)
         {
             return MasterReply.Outdated;
         }
@@ -99,7 +99,7 @@ public static class AgentRules
         var isRegistered =
             known?.Addresses == request.Addresses
             && known.Terms == terms
-            && known.Addresses.All(address => state.Appended.Agents.Has(node, address.Host));
+            && known.Addresses.All(address => states.Appended.Agents.Has(node, address.Host));
         if (
             !isRegistered
             && !log.Propose(
@@ -111,8 +111,8 @@ public static class AgentRules
         }
 
         // The master counts the boots, so an agent's "disk" never changes.
-        var life = new Life(request.Boot, ((lives?.Current.Tag ?? 0) % Life.TagMax) + 1);
-        return !isNewBoot || log.Propose(new EntryPayload.Joined(node, life, new DiskId((UInt128)node.Value)))
+        var boot = new BootIdentity(request.Boot, ((boots?.Current.Counter ?? 0) % BootIdentity.CounterMax) + 1);
+        return !isNewBoot || log.Propose(new EntryPayload.Joined(node, boot, new DiskId((UInt128)node.Value)))
             ? ""
             : MasterReply.Outdated;
     }

@@ -26,12 +26,12 @@ internal static class IdentityRules
 
     /// <returns>Null: the machine may have the name and the addresses.</returns>
     public static JoinRefusal? Refusal(
-        IncidentBook book,
+        ClusterState state,
         EntryPayload.AgentJoinRequested request,
         Func<NodeId, AgentPresence> presenceOf
     )
     {
-        var known = book.Agents.Find(request.Name);
+        var known = state.Agents.Find(request.Name);
         if (request.Holder is { } holder && known?.Node != holder)
         {
             return new(
@@ -40,11 +40,11 @@ internal static class IdentityRules
             );
         }
 
-        request = book.RefusedJoins.IsApproved(request) ? request with { IsApproved = true } : request;
-        return RenameRules.Refusal(book, request, presenceOf)
-            ?? (known is null ? InventoryRules.Refusal(book, request) : NameRefusal(book, known, request, presenceOf))
+        request = state.RefusedJoins.IsApproved(request) ? request with { IsApproved = true } : request;
+        return RenameRules.Refusal(state, request, presenceOf)
+            ?? (known is null ? InventoryRules.Refusal(state, request) : NameRefusal(state, known, request, presenceOf))
             ?? request
-                .Addresses.Select(address => AddressRefusal(book, known, request, address.Host, presenceOf))
+                .Addresses.Select(address => AddressRefusal(state, known, request, address.Host, presenceOf))
                 .FirstOrDefault(static refusal => refusal is not null);
     }
 
@@ -53,14 +53,14 @@ internal static class IdentityRules
         request.Holder is null ? request.Terms : known!.Terms;
 
     private static JoinRefusal? NameRefusal(
-        IncidentBook book,
+        ClusterState state,
         AgentRecord known,
         EntryPayload.AgentJoinRequested request,
         Func<NodeId, AgentPresence> presenceOf
     )
     {
-        var (name, lives) = (known.Name, book.Lives.GetValueOrDefault(known.Node));
-        var isCurrentBoot = lives?.Current.Boot == request.Boot;
+        var (name, boots) = (known.Name, state.NodeBoots.GetValueOrDefault(known.Node));
+        var isCurrentBoot = boots?.Current.Id == request.Boot;
         if (request.IsApproved)
         {
             return presenceOf(known.Node) switch
@@ -71,7 +71,7 @@ internal static class IdentityRules
             };
         }
 
-        if (!isCurrentBoot && lives?.Previous?.Boot == request.Boot)
+        if (!isCurrentBoot && boots?.Previous?.Id == request.Boot)
         {
             return new(
                 JoinRefusalCause.Duplicate,
@@ -79,7 +79,7 @@ internal static class IdentityRules
             );
         }
 
-        if (!isCurrentBoot && book.RefusedJoins.IsDuplicate(request))
+        if (!isCurrentBoot && state.RefusedJoins.IsDuplicate(request))
         {
             return JoinRefusal.OfDuplicate(name);
         }
@@ -91,7 +91,7 @@ internal static class IdentityRules
         }
 
         // A duplicate that has rebooted has another boot id, so it is known by its address.
-        var duplicates = isCurrentBoot ? [] : book.RefusedJoins.DuplicatesOf(name).ToList();
+        var duplicates = isCurrentBoot ? [] : state.RefusedJoins.DuplicatesOf(name).ToList();
         if (duplicates.Exists(duplicate => duplicate.Source == request.Source))
         {
             return JoinRefusal.OfDuplicate(name);
@@ -127,14 +127,14 @@ internal static class IdentityRules
     }
 
     private static JoinRefusal? AddressRefusal(
-        IncidentBook book,
+        ClusterState state,
         AgentRecord? known,
         EntryPayload.AgentJoinRequested request,
         string host,
         Func<NodeId, AgentPresence> presenceOf
     )
     {
-        var owners = book.Agents.At(host);
+        var owners = state.Agents.At(host);
 
         // A node with a credential may move to an address that another has left, since its call comes from there.
         var isProven = request.Holder is not null && host == request.Source;
@@ -157,8 +157,8 @@ internal static class IdentityRules
             }
         }
 
-        var owner = book.Agents.Active[owners[^1]].Name;
-        owner += book.Conditions.IsQuarantined(owners[^1]) ? ", whose quarantine stays with that name" : "";
+        var owner = state.Agents.Active[owners[^1]].Name;
+        owner += state.Conditions.IsQuarantined(owners[^1]) ? ", whose quarantine stays with that name" : "";
         return new(
             JoinRefusalCause.AddressTaken,
             $"{host} belongs to another node, {owner}: once that is down, run rasctl nodes approve {request.Name}"

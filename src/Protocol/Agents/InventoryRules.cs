@@ -6,23 +6,23 @@ namespace ClusterRas.Protocol;
 public static class InventoryRules
 {
     /// <summary>Why the cluster cannot take this many further agents; null: it can.</summary>
-    public static string? WhyNot(IncidentBook book, Topology members, int count)
+    public static string? WhyNot(ClusterState state, Topology members, int count)
     {
         if (members.Tuning[ClusterOption.AgentPort] == 0)
         {
             return "this cluster takes no agents: set limits.agent_port in its topology";
         }
 
-        var total = book.Agents.Count + count;
+        var total = state.Agents.Count + count;
         return total > Limits.AgentCountMax
             ? $"the cluster would have {total} agents, and the limit is {Limits.AgentCountMax}"
             : null;
     }
 
     /// <summary>A name that was declared with IP addresses is bound to them, as if it had joined from there.</summary>
-    internal static JoinRefusal? Refusal(IncidentBook book, EntryPayload.AgentJoinRequested request)
+    internal static JoinRefusal? Refusal(ClusterState state, EntryPayload.AgentJoinRequested request)
     {
-        var declared = book.Agents.IdOf(request.Name) is { } node ? book.Agents.Listed(node)!.Addresses : [];
+        var declared = state.Agents.IdOf(request.Name) is { } node ? state.Agents.Listed(node)!.Addresses : [];
         var isBound = declared.Count > 0 && !declared.Any(static address => address.IsName);
         if (!isBound || request.IsApproved || request.Terms.HasDynamicAddresses || declared.Any(IsSource))
         {
@@ -38,66 +38,66 @@ public static class InventoryRules
         bool IsSource(HostPort one) => one.Host == request.Source;
     }
 
-    internal static bool Holds(IncidentBook book, Topology members, EntryPayload.NodesDeclared request) =>
+    internal static bool Holds(ClusterState state, Topology members, EntryPayload.NodesDeclared request) =>
         IsCorrection(request)
-            ? AreExpected(book, request)
+            ? AreExpected(state, request)
                 && request
                     .Ids()
                     .Zip(request.Nodes)
-                    .All(one => book.Agents.Expected[one.First].Addresses == one.Second.Addresses)
-            : !Missing(book, members, request).Any();
+                    .All(one => state.Agents.Expected[one.First].Addresses == one.Second.Addresses)
+            : !Missing(state, members, request).Any();
 
     /// <summary>Gives ids to the nodes that the cluster does not have. One may have joined since the request was made.</summary>
     /// <returns>Why the master refuses the request; empty: it is appended.</returns>
     internal static MasterReply Decide(
-        ClusterState state,
+        StateVersions states,
         Topology members,
         IReplicatedLog log,
         EntryPayload.NodesDeclared request
     )
     {
-        var book = state.Appended;
+        var state = states.Appended;
         if (IsCorrection(request))
         {
-            if (!AreExpected(book, request))
+            if (!AreExpected(state, request))
             {
                 return "one of the nodes has just joined or been removed; repeat the command";
             }
 
-            return Holds(book, members, request) || log.Propose(request) ? "" : MasterReply.Outdated;
+            return Holds(state, members, request) || log.Propose(request) ? "" : MasterReply.Outdated;
         }
 
-        EquatableArray<DeclaredNode> added = [.. Missing(book, members, request).DistinctBy(static node => node.Name)];
+        EquatableArray<DeclaredNode> added = [.. Missing(state, members, request).DistinctBy(static node => node.Name)];
         if (added.Count == 0)
         {
             return "";
         }
 
-        if ((WhyNot(state.Committed, members, 0) ?? WhyNot(book, members, added.Count)) is { } refusal)
+        if ((WhyNot(states.Committed, members, 0) ?? WhyNot(state, members, added.Count)) is { } refusal)
         {
             return refusal;
         }
 
-        return log.Propose(request with { First = book.Agents.NextId, Nodes = added }) ? "" : MasterReply.Outdated;
+        return log.Propose(request with { First = state.Agents.NextId, Nodes = added }) ? "" : MasterReply.Outdated;
     }
 
     private static bool IsCorrection(EntryPayload.NodesDeclared request) => request.First.IsAgent;
 
-    private static bool AreExpected(IncidentBook book, EntryPayload.NodesDeclared request) =>
+    private static bool AreExpected(ClusterState state, EntryPayload.NodesDeclared request) =>
         request
             .Ids()
             .Zip(request.Nodes)
-            .All(one => book.Agents.Expected.GetValueOrDefault(one.First)?.Name == one.Second.Name);
+            .All(one => state.Agents.Expected.GetValueOrDefault(one.First)?.Name == one.Second.Name);
 
     private static IEnumerable<DeclaredNode> Missing(
-        IncidentBook book,
+        ClusterState state,
         Topology members,
         EntryPayload.NodesDeclared request
     )
     {
-        var removed = request.KeepsRemovals ? book.Agents.Former.Values.Select(static agent => agent.Name) : [];
+        var removed = request.KeepsRemovals ? state.Agents.Former.Values.Select(static agent => agent.Name) : [];
         return request
-            .Nodes.Where(node => members.FindNode(node.Name) is null && book.Agents.IdOf(node.Name) is null)
+            .Nodes.Where(node => members.FindNode(node.Name) is null && state.Agents.IdOf(node.Name) is null)
             .ExceptBy(removed, static node => node.Name);
     }
 }

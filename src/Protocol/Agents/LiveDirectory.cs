@@ -3,14 +3,15 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>The directory that follows the topology in force and the committed agents.</summary>
-internal sealed class LiveDirectory(MapInForce map, ClusterState state) : INodeDirectory
+internal sealed class LiveDirectory(ActiveTopology activeTopology, StateVersions states) : INodeDirectory
 {
     /// <summary>The same instance until a node changes.</summary>
     public SiteDirectory Current =>
         field =
-            ReferenceEquals(field?.Members, map.Topology) && ReferenceEquals(field.Agents, state.Committed.Agents)
+            ReferenceEquals(field?.Members, activeTopology.Topology)
+            && ReferenceEquals(field.Agents, states.Committed.Agents)
                 ? field
-                : new SiteDirectory(map.Topology, map.Former, state.Committed.Agents);
+                : new SiteDirectory(activeTopology.Topology, activeTopology.Former, states.Committed.Agents);
 
     public IReadOnlyCollection<TopologyNode> Nodes => Current.Nodes;
 

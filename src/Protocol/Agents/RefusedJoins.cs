@@ -73,7 +73,7 @@ public sealed record RefusedJoins
             _ when Count == 0 => this,
             EntryPayload.Joined joined when agents.Active.TryGetValue(joined.Node, out var agent) => Without(
                 agent.Name,
-                known => known.Refusal.Cause != JoinRefusalCause.Duplicate || known.Request.Boot == joined.Life.Boot
+                known => known.Refusal.Cause != JoinRefusalCause.Duplicate || known.Request.Boot == joined.Boot.Id
             ),
             EntryPayload.AgentRegistered agent => Without(agent.Name, known =>
                 agent.Addresses.Any(address => address.Host == known.Request.Source)

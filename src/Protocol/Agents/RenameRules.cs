@@ -5,36 +5,36 @@ internal static class RenameRules
 {
     /// <summary>The node that has this join's boot and one of its addresses; null: none.</summary>
     /// <remarks>The boot id alone is not enough, because all copies of a virtual machine's memory share it.</remarks>
-    public static AgentRecord? FormerSelf(IncidentBook book, EntryPayload.AgentJoinRequested request)
+    public static AgentRecord? FormerSelf(ClusterState state, EntryPayload.AgentJoinRequested request)
     {
-        if (book.Agents.Find(request.Name) is { } known && HasBoot(known))
+        if (state.Agents.Find(request.Name) is { } known && HasBoot(known))
         {
             return null;
         }
 
         return request
-            .Addresses.SelectMany(address => book.Agents.At(address.Host).TakeLast(1))
-            .Select(node => book.Agents.Active[node])
+            .Addresses.SelectMany(address => state.Agents.At(address.Host).TakeLast(1))
+            .Select(node => state.Agents.Active[node])
             .FirstOrDefault(HasBoot);
 
-        bool HasBoot(AgentRecord agent) => book.Lives.GetValueOrDefault(agent.Node)?.Current.Boot == request.Boot;
+        bool HasBoot(AgentRecord agent) => state.NodeBoots.GetValueOrDefault(agent.Node)?.Current.Id == request.Boot;
     }
 
     /// <returns>Null: it is no rename, or it may go ahead.</returns>
     public static JoinRefusal? Refusal(
-        IncidentBook book,
+        ClusterState state,
         EntryPayload.AgentJoinRequested request,
         Func<Fabric.NodeId, AgentPresence> presenceOf
     )
     {
-        if (FormerSelf(book, request) is not { Name: var old, Node: var node })
+        if (FormerSelf(state, request) is not { Name: var old, Node: var node })
         {
             return null;
         }
 
         var name = request.Name;
-        var staysQuarantined = book.Agents.IdOf(name) is { } renamed && book.Conditions.IsQuarantined(renamed);
-        if (book.Conditions.IsQuarantined(node) && !staysQuarantined)
+        var staysQuarantined = state.Agents.IdOf(name) is { } renamed && state.Conditions.IsQuarantined(renamed);
+        if (state.Conditions.IsQuarantined(node) && !staysQuarantined)
         {
             return Refused($"{old} is quarantined: release it, or add and quarantine {name}, before you approve");
         }

@@ -26,14 +26,14 @@ public static class AttachmentRules
             && (current.State.Length == 0 || current.Size >= next.Size)
         );
 
-    internal static bool Holds(IncidentBook book, EntryPayload request) =>
+    internal static bool Holds(ClusterState state, EntryPayload request) =>
         request is EntryPayload.Attached attached
-            ? book.Incidents.TryGetValue(attached.Incident, out var incident)
+            ? state.Incidents.TryGetValue(attached.Incident, out var incident)
                 && Current(incident, attached.Attachment)?.Attachment == attached.Attachment
-            : book.Audit.Find(request) is not null;
+            : state.Audit.Find(request) is not null;
 
     /// <returns>Why the request is refused; empty: it is in the log.</returns>
-    internal static MasterReply Decide(IncidentBook appended, EntryPayload request, Func<EntryPayload, bool> propose) =>
+    internal static MasterReply Decide(ClusterState appended, EntryPayload request, Func<EntryPayload, bool> propose) =>
         Holds(appended, request) ? ""
         : request is EntryPayload.Attached attached && Refusal(appended, attached) is { } refusal ? refusal
         : propose(request) ? ""
@@ -50,9 +50,9 @@ public static class AttachmentRules
             ],
         };
 
-    private static MasterReply? Refusal(IncidentBook book, EntryPayload.Attached request)
+    private static MasterReply? Refusal(ClusterState state, EntryPayload.Attached request)
     {
-        if (!book.Incidents.TryGetValue(request.Incident, out var incident))
+        if (!state.Incidents.TryGetValue(request.Incident, out var incident))
         {
             return $"no incident {request.Incident}";
         }

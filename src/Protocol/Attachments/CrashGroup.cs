@@ -15,7 +15,7 @@ public sealed record CrashGroup(int Count, EquatableArray<NodeId> Nodes, Equatab
     public string Model { get; init; } = "";
 
     /// <summary>The group of an incident, itself or its crash included; null: it has no signature.</summary>
-    public static CrashGroup? Of(IncidentBook book, Incident incident)
+    public static CrashGroup? Of(ClusterState state, Incident incident)
     {
         if (incident.IsDrill || Diagnosis.Of(incident).Signature is not { Length: > 0 } signature)
         {
@@ -23,7 +23,8 @@ public sealed record CrashGroup(int Count, EquatableArray<NodeId> Nodes, Equatab
         }
 
         var same = OnePerCrash(
-            book.Incidents.Values.Where(other =>
+            state
+                .Incidents.Values.Where(other =>
                     other.Attachments.Count > 0 && !other.IsDrill && Diagnosis.Of(other).Signature == signature
                 )
                 .Reverse()
@@ -37,7 +38,7 @@ public sealed record CrashGroup(int Count, EquatableArray<NodeId> Nodes, Equatab
 
         string Shared(Func<BootDetails, string> select)
         {
-            var values = same.Select(other => book.Boots.Of(other) is { } boot ? select(boot.Details) : "");
+            var values = same.Select(other => state.Boots.Of(other) is { } boot ? select(boot.Details) : "");
             return values.Distinct().Take(2).ToList() is [var only] ? only : "";
         }
     }
@@ -47,10 +48,10 @@ public sealed record CrashGroup(int Count, EquatableArray<NodeId> Nodes, Equatab
     public static List<Incident> OnePerCrash(IEnumerable<Incident> incidents)
     {
         var same = incidents.ToList();
-        var crashedBoots = same.Where(static one => one.Condition is null && one.Life.Boot != default)
-            .Select(static one => (one.Victim, one.Life.Boot))
+        var crashedBoots = same.Where(static one => one.Condition is null && one.Boot.Id != default)
+            .Select(static one => (one.Victim, one.Boot.Id))
             .ToHashSet();
-        same.RemoveAll(one => one.Condition is not null && crashedBoots.Contains((one.Victim, one.Life.Boot)));
+        same.RemoveAll(one => one.Condition is not null && crashedBoots.Contains((one.Victim, one.Boot.Id)));
         return same;
     }
 }

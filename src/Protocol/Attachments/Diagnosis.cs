@@ -58,7 +58,7 @@ public sealed record Diagnosis(
         attachments.FindLast(static attachment => attachment.Type == AttachmentTypes.Dump) is { } dump
             ? dump.State == AttachmentStates.Incomplete
             : attachments.Exists(static attachment => attachment.Type == AttachmentTypes.CrashKernel)
-                || incident.Reports.Exists(static report => report.Words.Id.Door == ReportDoor.CrashKernel);
+                || incident.Reports.Exists(static report => report.Report.Id.Origin == ReportOrigin.CrashKernel);
 
     /// <summary>Kernel text and hardware errors say why; a hypervisor, watchdog or power state only says that the node was down.</summary>
     private static int Rank(Attachment attachment) =>

@@ -52,7 +52,7 @@ public sealed record MissingEvidence(string Type, string Hint)
         if (
             !Has(AttachmentTypes.KernelLog)
             && incident.Reports.Exists(report =>
-                report.Words.Id is { Door: ReportDoor.KernelModule, Kind: EventKind.Panic }
+                report.Report.Id is { Origin: ReportOrigin.KernelModule, Kind: EventKind.Panic }
             )
         )
         {

@@ -21,7 +21,7 @@ public sealed record RepeatSuspect(
 
 /// <summary>Finds repeat suspects. Having been on the failed nodes never makes one: a large job is on most.</summary>
 /// <remarks>It reads the book once, and only when asked about an incident that has a suspect. Thread-safe.</remarks>
-public sealed class RepeatSuspects(IncidentBook book)
+public sealed class RepeatSuspects(ClusterState state)
 {
     // Job numbers are used again, and a service is replaced under the same name.
     private const long GapMsMax = 7 * TimeSpan.MillisecondsPerDay;
@@ -29,16 +29,16 @@ public sealed class RepeatSuspects(IncidentBook book)
     // Slurm resets SubmitTime when the job's epilogs have ended, and by its own clock.
     private const long RequeueMsMax = 15 * TimeSpan.MillisecondsPerMinute;
 
-    private readonly Lazy<Dictionary<IncidentId, RepeatSuspect>> byIncident = new(() => Index(book));
+    private readonly Lazy<Dictionary<IncidentId, RepeatSuspect>> byIncident = new(() => Index(state));
 
     /// <summary>Null: the incident has none.</summary>
     public RepeatSuspect? Of(Incident incident) =>
         KeyOf(incident) is null ? null : byIncident.Value.GetValueOrDefault(incident.Id);
 
-    private static Dictionary<IncidentId, RepeatSuspect> Index(IncidentBook book)
+    private static Dictionary<IncidentId, RepeatSuspect> Index(ClusterState state)
     {
         var index = new Dictionary<IncidentId, RepeatSuspect>();
-        foreach (var same in book.Incidents.Values.GroupBy(KeyOf).Where(static same => same.Key is not null))
+        foreach (var same in state.Incidents.Values.GroupBy(KeyOf).Where(static same => same.Key is not null))
         {
             foreach (var series in Series(same))
             {

@@ -45,7 +45,7 @@ internal abstract class Backend
     /// <summary>The committed log shows that the drain request has taken effect.</summary>
     public abstract bool IsDrainDone(EntryPayload.StopPlanned request);
 
-    public abstract void OnBootstrapOrdered(Input.FoundingOrdered ordered);
+    public abstract void OnBootstrapOrdered(Input.BootstrapOrdered ordered);
 
     public abstract void OnRecoveryOrdered(Input.RecoveryOrdered ordered);
 
@@ -112,7 +112,7 @@ internal abstract class Backend
             null,
             new([
                 .. context
-                    .Map.Topology.Nodes.Select(node => node.Id)
+                    .ActiveTopology.Topology.Nodes.Select(node => node.Id)
                     .Union(others)
                     .Where(node => node != context.Self && context.Peers.Links.IsHeard(now, node)),
             ]),

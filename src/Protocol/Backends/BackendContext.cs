@@ -6,11 +6,11 @@ namespace ClusterRas.Protocol;
 internal sealed record BackendContext(
     NodeIdentity Identity,
     DiskId Disk,
-    MapInForce Map,
+    ActiveTopology ActiveTopology,
     ProtocolOptions Options,
-    ClusterState State,
+    StateVersions States,
     PeerView Peers,
-    Outlet Outlet,
+    StepContext Step,
     IBackendHost Host
 )
 {
@@ -20,12 +20,12 @@ internal sealed record BackendContext(
 
     /// <summary>How much longer than the election timeout a master may be unheard, unless it is reported to be going down.</summary>
     /// <remarks>With much of a site down, every server is busy, and an election only adds to the work of the next master.</remarks>
-    public TimeSpan MasterGrace => State.Committed.Open.Count > AgentTurns.PerRound ? GraceInAStorm : TimeSpan.Zero;
+    public TimeSpan MasterGrace => States.Committed.Open.Count > AgentTurns.PerRound ? GraceInAStorm : TimeSpan.Zero;
 
     /// <summary>How much longer than usual a server may take to answer a probe, unless it is reported to be going down.</summary>
     /// <remarks>A server that is short of memory stops for a second or more to compact the state of a large site.</remarks>
     public TimeSpan ProbeGrace(NodeId server) =>
-        State.Committed.Agents.Active.Count > AgentTurns.PerRound && State.Appended.OpenFatal(server) is null
+        States.Committed.Agents.Active.Count > AgentTurns.PerRound && States.Appended.OpenFatal(server) is null
             ? GraceInAStorm
             : TimeSpan.Zero;
 }

@@ -29,7 +29,7 @@ internal sealed class BootstrapGuard(BackendContext context)
     /// <summary><see cref="Loss"/> as a reason to wait.</summary>
     public string? LossReason => Loss is { } loss ? $"the ledger was lost on {Names(loss.Lost)}" : null;
 
-    private IEnumerable<NodeId> Servers => context.Map.Topology.Nodes.Select(static node => node.Id);
+    private IEnumerable<NodeId> Servers => context.ActiveTopology.Topology.Nodes.Select(static node => node.Id);
 
     private IEnumerable<NodeId> Unreachable =>
         Servers.Where(node => node != context.Self && !(peers.Hellos.ContainsKey(node) && peers.IsHeard(node)));
@@ -37,7 +37,7 @@ internal sealed class BootstrapGuard(BackendContext context)
     /// <summary>Logs the reason once it has lasted longer than a normal start, and again when it changes.</summary>
     public void NoteWait(string? reason)
     {
-        var now = context.Outlet.Now;
+        var now = context.Step.Now;
         if (reason != wait.Reason)
         {
             wait = (reason, now, false);
@@ -46,14 +46,14 @@ internal sealed class BootstrapGuard(BackendContext context)
         if (reason is not null && !wait.IsLogged && now - wait.Since >= FirstStartTakes)
         {
             wait.IsLogged = true;
-            context.Outlet.Note(new Fact.FirstStartWaits(reason));
+            context.Step.Note(new DiagnosticEvent.FirstStartWaits(reason));
         }
     }
 
     /// <summary>Why an operator's order to bootstrap is refused; null: only the back end's own rules remain.</summary>
-    public string? WhyNotOrdered(Input.FoundingOrdered order, ClusterId cluster)
+    public string? WhyNotOrdered(Input.BootstrapOrdered order, ClusterId cluster)
     {
-        var self = context.Map.Name(context.Self);
+        var self = context.ActiveTopology.Name(context.Self);
         if (!cluster.IsNone)
         {
             return $"{self} already belongs to cluster {cluster}";
@@ -84,7 +84,7 @@ internal sealed class BootstrapGuard(BackendContext context)
             : null;
     }
 
-    public string Names(IEnumerable<NodeId> nodes) => string.Join(", ", nodes.Select(context.Map.Name));
+    public string Names(IEnumerable<NodeId> nodes) => string.Join(", ", nodes.Select(context.ActiveTopology.Name));
 
     private bool HasLostLedger(NodeId node) =>
         node == context.Self

@@ -41,5 +41,5 @@ internal interface IReplicatedLog
     void AwaitSuccessor();
 
     /// <summary>Starts a handover to that node, or to any; false: none can take over.</summary>
-    bool TransferAway(NodeId? wished = null);
+    bool TransferAway(NodeId? requested = null);
 }

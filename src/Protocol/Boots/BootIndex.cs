@@ -19,15 +19,15 @@ public sealed class BootIndex
     public BootRecord? Of(NodeId node, BootId boot) => records.GetValueOrDefault((node, boot));
 
     /// <summary>The boot that an incident is about; null: it was not described.</summary>
-    public BootRecord? Of(Incident incident) => Of(incident.Victim, incident.Life.Boot);
+    public BootRecord? Of(Incident incident) => Of(incident.Victim, incident.Boot.Id);
 
     /// <returns>Why the master refuses the request; empty: it is in the log.</returns>
     internal static MasterReply Decide(
-        IncidentBook appended,
+        ClusterState appended,
         EntryPayload.BootDescribed request,
         Func<EntryPayload, bool> propose
     ) =>
-        appended.Lives.GetValueOrDefault(request.Node)?.Current.Boot != request.Boot ? "the boot is not registered"
+        appended.NodeBoots.GetValueOrDefault(request.Node)?.Current.Id != request.Boot ? "the boot is not registered"
         : appended.Boots.Holds(request) || propose(request) ? ""
         : MasterReply.Outdated;
 
@@ -42,13 +42,13 @@ public sealed class BootIndex
             )
         );
 
-    internal BootIndex RetainedBy(IncidentBook book)
+    internal BootIndex RetainedBy(ClusterState state)
     {
         var unused = records.Keys.ToHashSet();
-        unused.ExceptWith(book.Incidents.Values.Select(static incident => (incident.Victim, incident.Life.Boot)));
-        foreach (var (node, lives) in book.Lives)
+        unused.ExceptWith(state.Incidents.Values.Select(static incident => (incident.Victim, incident.Boot.Id)));
+        foreach (var (node, boots) in state.NodeBoots)
         {
-            unused.ExceptWith([(node, lives.Current.Boot), (node, lives.Previous?.Boot ?? default)]);
+            unused.ExceptWith([(node, boots.Current.Id), (node, boots.Previous?.Id ?? default)]);
         }
 
         return unused.Count == 0 ? this : new(records.RemoveRange(unused));

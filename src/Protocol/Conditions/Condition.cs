@@ -136,7 +136,7 @@ public sealed record ConditionRecord(
         && (
             IsActive
             || Index.Value > failure.Id.Index.Value
-            || (Condition.Boot != default && Condition.Boot == failure.Life.Boot)
+            || (Condition.Boot != default && Condition.Boot == failure.Boot.Id)
         );
 
     internal ConditionRecord After(Entry entry, EntryPayload.ConditionChanged change) =>

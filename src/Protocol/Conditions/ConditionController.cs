@@ -5,8 +5,8 @@ namespace ClusterRas.Protocol;
 /// <summary>The master's part in conditions: it commits changes, quarantines nodes and cleans up after removed ones.</summary>
 /// <param name="open">Proposes an incident, with its handlers.</param>
 internal sealed class ConditionController(
-    ClusterState state,
-    MapInForce map,
+    StateVersions states,
+    ActiveTopology activeTopology,
     INodeDirectory nodes,
     IReplicatedLog log,
     Func<EntryPayload.Opened, bool> open
@@ -22,21 +22,21 @@ internal sealed class ConditionController(
     private (ConditionIndex? Of, int Count) quarantined;
     private long lastUnixMs;
 
-    private ConditionIndex Conditions => state.Appended.Conditions;
+    private ConditionIndex Conditions => states.Appended.Conditions;
 
     /// <summary>Entries that can wait should.</summary>
     public bool IsBusy => log.AwaitsSuccessor || log.UncommittedCount >= UncommittedMax;
 
     /// <summary>The state shows what was requested.</summary>
-    public static bool Holds(IncidentBook book, EntryPayload.ConditionRequested request) =>
-        book.Conditions.Find(request.Node, request.Condition.Key)?.Condition
+    public static bool Holds(ClusterState state, EntryPayload.ConditionRequested request) =>
+        state.Conditions.Find(request.Node, request.Condition.Key)?.Condition
         == (request.IsCleared ? null : request.Condition);
 
     /// <returns>Why the request is refused; empty: it is appended.</returns>
     public MasterReply Decide(EntryPayload.ConditionRequested request)
     {
         var (node, wanted) = (request.Node, request.Condition);
-        if (Holds(state.Appended, request))
+        if (Holds(states.Appended, request))
         {
             return "";
         }
@@ -66,7 +66,7 @@ internal sealed class ConditionController(
     /// <summary>Notes the nodes that a committed entry may have made due for <see cref="Review"/>.</summary>
     public void OnCommitted(Entry entry)
     {
-        var book = state.Committed;
+        var state = states.Committed;
         lastUnixMs = entry.UnixMs ?? lastUnixMs;
         if (
             entry.Payload is EntryPayload.Joined or EntryPayload.ConditionChanged { IsCleared: true }
@@ -80,9 +80,11 @@ internal sealed class ConditionController(
 
         switch (entry.Payload)
         {
-            case EntryPayload.NoOp or EntryPayload.MapChanged or EntryPayload.AgentsRemoved:
-                toReview.UnionWith(book.Conditions.Active.Select(static record => record.Node));
-                toReview.UnionWith(QuarantineRule.IsEnabled(map.Topology.Tuning) ? book.Lives.Keys : []);
+            case EntryPayload.NoOp or EntryPayload.TopologyChanged or EntryPayload.AgentsRemoved:
+                toReview.UnionWith(state.Conditions.Active.Select(static record => record.Node));
+                toReview.UnionWith(
+                    QuarantineRule.IsEnabled(activeTopology.Topology.Tuning) ? state.NodeBoots.Keys : []
+                );
                 break;
             case EntryPayload.Joined joined:
                 toReview.Add(joined.Node);
@@ -94,7 +96,7 @@ internal sealed class ConditionController(
             or EntryPayload.Reported
             or EntryPayload.FellSilent
             or EntryPayload.Closed
-                when book.Incidents.GetValueOrDefault(IncidentBook.IncidentOf(entry)!.Value) is { } incident
+                when state.Incidents.GetValueOrDefault(ClusterState.IncidentOf(entry)!.Value) is { } incident
                     && incident.Kind.IsFatal():
                 toReview.Add(incident.Victim);
                 break;
@@ -113,7 +115,7 @@ internal sealed class ConditionController(
     }
 
     private bool IsRemoved(NodeId node) =>
-        nodes.FindNode(node) is null && !state.Committed.Agents.Expected.ContainsKey(node);
+        nodes.FindNode(node) is null && !states.Committed.Agents.Expected.ContainsKey(node);
 
     private bool TrySettle(NodeId node)
     {
@@ -123,7 +125,7 @@ internal sealed class ConditionController(
             return Conditions.ActiveOf(node).All(record => Clear(record, ""));
         }
 
-        if (QuarantineRule.Reason(state.Appended, map.Topology.Tuning, node, lastUnixMs) is not { } reason)
+        if (QuarantineRule.Reason(states.Appended, activeTopology.Topology.Tuning, node, lastUnixMs) is not { } reason)
         {
             return true;
         }
@@ -138,7 +140,7 @@ internal sealed class ConditionController(
             quarantined = (Conditions, QuarantineCap.Used(Conditions));
         }
 
-        return quarantined.Count < QuarantineCap.Of(state.Appended, map.Topology);
+        return quarantined.Count < QuarantineCap.Of(states.Appended, activeTopology.Topology);
     }
 
     private string? Refusal(EntryPayload.ConditionRequested request, ConditionRecord? current)
@@ -160,7 +162,7 @@ internal sealed class ConditionController(
 
     private EntryPayload.Opened Opening(NodeId node, Condition condition)
     {
-        var boot = state.Appended.Lives.GetValueOrDefault(node)?.Current ?? default;
+        var boot = states.Appended.NodeBoots.GetValueOrDefault(node)?.Current ?? default;
         return new(node, boot, 0, EventKind.Condition, null, 0, null, []) { Condition = condition };
     }
 

@@ -11,27 +11,30 @@ internal static class QuarantineRule
         tuning[ClusterOption.QuarantineFailures] > 0 || tuning[ClusterOption.QuarantineBoots] > 0;
 
     /// <summary>Why the node must be quarantined now; null: it need not be, or is already.</summary>
-    public static string? Reason(IncidentBook book, Tuning tuning, NodeId node, long nowUnixMs)
+    public static string? Reason(ClusterState state, Tuning tuning, NodeId node, long nowUnixMs)
     {
         var (limit, hours) = (tuning[ClusterOption.QuarantineFailures], tuning[ClusterOption.QuarantineHours]);
-        var last = book.Conditions.LastQuarantineOf(node);
+        var last = state.Conditions.LastQuarantineOf(node);
         if (!IsEnabled(tuning) || last is { IsActive: true })
         {
             return null;
         }
 
-        var failures = book.OutagesOf(node).Where(incident => IsRecent(incident) && IsStrike(book, incident)).ToList();
+        var failures = state
+            .OutagesOf(node)
+            .Where(incident => IsRecent(incident) && IsStrike(state, incident))
+            .ToList();
         if (limit > 0 && failures.Count >= limit)
         {
             return $"{failures.Count} failure{(failures.Count == 1 ? "" : "s")} in {hours} h, the latest in incident {failures[^1].Id}";
         }
 
         var boots = tuning[ClusterOption.QuarantineBoots];
-        var conditions = book
+        var conditions = state
             .Conditions.HistoryOf(node)
             .Where(static record => RepeatedFaults.Counts(record.Condition))
-            .Select(record => book.Incidents[record.Incident])
-            .Where(incident => IsRecent(incident) && !WasInMaintenance(book, incident));
+            .Select(record => state.Incidents[record.Incident])
+            .Where(incident => IsRecent(incident) && !WasInMaintenance(state, incident));
         return boots > 0 && RepeatedFaults.Find(conditions, boots) is { } latest
             ? $"{latest.Condition!.Condition.Type} in {boots} successive boot{(boots == 1 ? "" : "s")}, the latest in incident {latest.Id}"
             : null;
@@ -42,8 +45,8 @@ internal static class QuarantineRule
     }
 
     /// <summary>A failure that counts towards quarantine: it is confirmed, and no administrator was working on the node.</summary>
-    private static bool IsStrike(IncidentBook book, Incident incident) =>
-        incident.IsFailure(inMaintenance: false) && IsConfirmed(incident) && !WasInMaintenance(book, incident);
+    private static bool IsStrike(ClusterState state, Incident incident) =>
+        incident.IsFailure(inMaintenance: false) && IsConfirmed(incident) && !WasInMaintenance(state, incident);
 
     /// <summary>A panic counts once the node has stopped, and a silence once it has ended in a reboot.</summary>
     private static bool IsConfirmed(Incident incident) =>
@@ -55,16 +58,19 @@ internal static class QuarantineRule
         };
 
     /// <summary>A maintenance that was ended early remains only in the audit log.</summary>
-    private static bool WasInMaintenance(IncidentBook book, Incident incident)
+    private static bool WasInMaintenance(ClusterState state, Incident incident)
     {
-        var earlier = book.Audit.Acts.Where(act => act.Index.Value < incident.Id.Index.Value).ToList();
-        return book.NoticeRules.Covering(incident.Victim, incident.OpenedUnixMs ?? long.MaxValue)
+        var earlier = state.Audit.Entries.Where(entry => entry.Index.Value < incident.Id.Index.Value).ToList();
+        return state
+                .NotificationRules.Covering(incident.Victim, incident.OpenedUnixMs ?? long.MaxValue)
                 .Any(one => one.Index.Value < incident.Id.Index.Value && one.Mute.IsMaintenance)
-            || earlier.Exists(act =>
-                act.Payload is EntryPayload.Muted mute
+            || earlier.Exists(entry =>
+                entry.Payload is EntryPayload.Muted mute
                 && Covers(mute)
                 && !earlier.Exists(later =>
-                    later.Payload is EntryPayload.Unmuted end && end.Mute == act.Index && end.Includes(incident.Victim)
+                    later.Payload is EntryPayload.Unmuted end
+                    && end.Mute == entry.Index
+                    && end.Includes(incident.Victim)
                 )
             );
 

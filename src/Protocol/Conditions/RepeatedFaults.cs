@@ -12,29 +12,30 @@ internal static class RepeatedFaults
     /// <returns>The incident with which one fault reached this many successive boots; null: none did.</returns>
     public static Incident? Find(IEnumerable<Incident> conditions, int boots)
     {
-        Dictionary<(string Type, string Subject, string Signature), (Life Life, int Boots)> runs = [];
-        foreach (var incident in conditions.Where(static incident => incident.Life.Boot != default))
+        Dictionary<(string Type, string Subject, string Signature), (BootIdentity Boot, int Boots)> runs = [];
+        foreach (var incident in conditions.Where(static incident => incident.Boot.Id != default))
         {
             var condition = incident.Condition!.Condition;
             var key = (condition.Type, condition.Subject, condition.Signature);
-            var (life, count) = runs.GetValueOrDefault(key);
-            if (life.Boot == incident.Life.Boot)
+            var (boot, count) = runs.GetValueOrDefault(key);
+            if (boot.Id == incident.Boot.Id)
             {
                 continue;
             }
 
-            count = HasBootBetween(life, incident.Life) ? 1 : count + 1;
+            count = HasBootBetween(boot, incident.Boot) ? 1 : count + 1;
             if (count >= boots)
             {
                 return incident;
             }
 
-            runs[key] = (incident.Life, count);
+            runs[key] = (incident.Boot, count);
         }
 
         return null;
     }
 
     // The boot counter starts again at 1 on a new disk, and then says nothing about the boots before.
-    private static bool HasBootBetween(Life earlier, Life later) => earlier.Tag > 0 && later.Tag > earlier.Tag + 1;
+    private static bool HasBootBetween(BootIdentity earlier, BootIdentity later) =>
+        earlier.Counter > 0 && later.Counter > earlier.Counter + 1;
 }

@@ -25,11 +25,11 @@ internal static class DeathRule
     // A crash kernel that can report has a network, and peers redial every second or two.
     private static readonly TimeSpan CrashKernelAnswersWithin = TimeSpan.FromSeconds(10);
 
-    public static bool IsSignedPanic(Words report) =>
-        report is { Kind: EventKind.Panic, Id.Door: ReportDoor.KernelModule or ReportDoor.CrashKernel };
+    public static bool IsSignedPanic(EventReport report) =>
+        report is { Kind: EventKind.Panic, Id.Origin: ReportOrigin.KernelModule or ReportOrigin.CrashKernel };
 
     public static bool HasSignedPanic(Incident incident) =>
-        incident.Reports.Exists(static report => IsSignedPanic(report.Words));
+        incident.Reports.Exists(static report => IsSignedPanic(report.Report));
 
     public static Attachment? Mark(Incident incident, string name) =>
         incident
@@ -39,11 +39,11 @@ internal static class DeathRule
             ?.Attachment;
 
     /// <summary>Why the log alone rules out a proof.</summary>
-    public static string? LogObjection(IncidentBook book, IncidentId id)
+    public static string? LogObjection(ClusterState state, IncidentId id)
     {
         if (
-            book.Incidents.GetValueOrDefault(id) is not { IsOpen: true, IsDrill: false } incident
-            || incident.Life.Boot != book.Lives.GetValueOrDefault(incident.Victim)?.Current.Boot
+            state.Incidents.GetValueOrDefault(id) is not { IsOpen: true, IsDrill: false } incident
+            || incident.Boot.Id != state.NodeBoots.GetValueOrDefault(incident.Victim)?.Current.Id
         )
         {
             return "its current boot has no open failure";
@@ -56,9 +56,9 @@ internal static class DeathRule
     }
 
     /// <summary>What shows that the time of the crashed kernel and of its crash kernel is over.</summary>
-    public static string? Withdrawal(NodeLives lives, IReadOnlyList<DatedSigns> all)
+    public static string? Withdrawal(NodeBoots boots, IReadOnlyList<DatedSigns> all)
     {
-        var boot = lives.Current.Boot;
+        var boot = boots.Current.Id;
         var own = all.Where(one => one.Signs.Boot == boot).ToList();
         var panic = own.Min(static one => one.NotAfter(one.Signs.PanicAgoMs));
         var crashKernel = own.Min(static one => one.NotAfter(one.Signs.CrashKernelAgoMs));
@@ -71,24 +71,24 @@ internal static class DeathRule
                 ? "a kernel began to answer at its address long after its crash kernel reported"
             : null;
 
-        bool IsLater(BootId other) => other != default && other != boot && other != lives.Previous?.Boot;
+        bool IsLater(BootId other) => other != default && other != boot && other != boots.Previous?.Id;
     }
 
     /// <summary>Why an agent's name or address no longer stands for the boot that has failed.</summary>
-    public static string? Contest(IncidentBook book, NodeId node)
+    public static string? Contest(ClusterState state, NodeId node)
     {
-        if (book.Agents.Active.GetValueOrDefault(node) is not { } agent)
+        if (state.Agents.Active.GetValueOrDefault(node) is not { } agent)
         {
             return null;
         }
 
-        var boot = book.Lives[node].Current.Boot;
-        if (book.RefusedJoins.Of(agent.Name).FirstOrDefault(join => join.Request.Boot != boot) is { } other)
+        var boot = state.NodeBoots[node].Current.Id;
+        if (state.RefusedJoins.Of(agent.Name).FirstOrDefault(join => join.Request.Boot != boot) is { } other)
         {
             return $"another boot has asked to join with its name, from {other.Request.Source}";
         }
 
-        return agent.Addresses.All(address => book.Agents.Has(node, address.Host))
+        return agent.Addresses.All(address => state.Agents.Has(node, address.Host))
             ? null
             : "another node has taken its address";
     }
@@ -104,7 +104,7 @@ internal static class DeathRule
     )
     {
         // Only a process that heard this boot has watched the address ever since.
-        var own = all.Where(one => one.Signs.Boot == incident.Life.Boot).ToList();
+        var own = all.Where(one => one.Signs.Boot == incident.Boot.Id).ToList();
         if (!own.Exists(static one => one.Signs.PanicAgoMs is not null))
         {
             return "no running rasd has watched it since its panic";
@@ -118,7 +118,7 @@ internal static class DeathRule
         if (wasAnswered)
         {
             var hasCrashKernel =
-                incident.Reports.Exists(static report => report.Words.Id.Door == ReportDoor.CrashKernel)
+                incident.Reports.Exists(static report => report.Report.Id.Origin == ReportOrigin.CrashKernel)
                 && own.Exists(static one => one.Signs.CrashKernelAgoMs is not null);
             return !hasCrashKernel ? "a kernel has answered at its address, and no crash kernel has reported"
                 : !own.Exists(static one => one.Signs.AnswersForMs is not null)

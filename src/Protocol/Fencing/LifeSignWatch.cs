@@ -4,7 +4,7 @@ namespace ClusterRas.Protocol;
 
 /// <summary>Remembers signs of life that link health forgets. A sign counts until the node is heard after it.</summary>
 /// <remarks>It does not depend on the log: a node can crash and reboot before its incident is committed here.</remarks>
-internal sealed class LifeSignWatch(ILiveness liveness, Outlet outlet)
+internal sealed class LifeSignWatch(ILiveness liveness, StepContext step)
 {
     // A write to the store is seen later than a heartbeat that left with it.
     private static readonly TimeSpan StoreDelay = TimeSpan.FromSeconds(2);
@@ -12,7 +12,7 @@ internal sealed class LifeSignWatch(ILiveness liveness, Outlet outlet)
     private readonly Dictionary<LinkId, Instant> refusedSince = [];
     private readonly Dictionary<NodeId, Instant> movedOnAt = [];
     private readonly Dictionary<NodeId, (BootId Boot, Instant At)> claims = [];
-    private readonly Dictionary<(NodeId Node, ReportDoor Origin), (BootId Boot, Instant At)> panics = [];
+    private readonly Dictionary<(NodeId Node, ReportOrigin Origin), (BootId Boot, Instant At)> panics = [];
 
     /// <summary>The agents whose kernel has refused the last probe that was noted.</summary>
     public IEnumerable<NodeId> RefusingAgents =>
@@ -24,16 +24,16 @@ internal sealed class LifeSignWatch(ILiveness liveness, Outlet outlet)
         {
             case Input.LinkOpened opened:
                 refusedSince.Remove(opened.Link);
-                MovedOn(opened.Link.Peer, outlet.Now);
+                MovedOn(opened.Link.Peer, step.Now);
                 break;
             case Input.LinkClosed closed:
                 OnClosed(closed.Link, closed.Loss);
                 break;
             case Input.FromStore { News: StoreEvent.Signalled signalled }:
-                MovedOn(signalled.Signal.Node, outlet.Now - StoreDelay);
+                MovedOn(signalled.Signal.Node, step.Now - StoreDelay);
                 break;
             case Input.NameClaimed claimed:
-                claims[claimed.Node] = (claimed.Boot, outlet.Now);
+                claims[claimed.Node] = (claimed.Boot, step.Now);
                 break;
             case Input.Raised raised:
                 Note(raised.Report);
@@ -47,12 +47,12 @@ internal sealed class LifeSignWatch(ILiveness liveness, Outlet outlet)
     public void Note(Report report)
     {
         if (
-            report is { AgeIsAtLeast: false, Words.VictimNode: { } node }
-            && DeathRule.IsSignedPanic(report.Words)
-            && report.Words.VictimBoot == liveness.ToldLife(node)?.Boot
+            report is { AgeIsAtLeast: false, Event.VictimNode: { } node }
+            && DeathRule.IsSignedPanic(report.Event)
+            && report.Event.VictimBoot == liveness.AnnouncedBoot(node)?.Id
         )
         {
-            var (boot, origin) = (report.Words.VictimBoot, report.Id.Door);
+            var (boot, origin) = (report.Event.VictimBoot, report.Id.Origin);
             panics[(node, origin)] = (boot, Earlier(PanicAt(node, boot, origin), report.RaisedAt)!.Value);
         }
     }
@@ -71,17 +71,13 @@ internal sealed class LifeSignWatch(ILiveness liveness, Outlet outlet)
 
     /// <summary>The log has a later boot of an agent. That explains its join and what has answered at its address so far.</summary>
     /// <remarks>A server that catches up may never hear that boot, so no heartbeat would end these signs.</remarks>
-    public void NoteBoot(NodeId agent, NodeLives? before, NodeLives after)
+    public void NoteBoot(NodeId agent, NodeBoots? before, NodeBoots after)
     {
         refusedSince.Remove(ProbeOf(agent));
         movedOnAt.Remove(agent);
         if (
             claims.TryGetValue(agent, out var claim)
-            && (
-                claim.Boot == after.Current.Boot
-                || claim.Boot == after.Previous?.Boot
-                || claim.Boot == before?.Current.Boot
-            )
+            && (claim.Boot == after.Current.Id || claim.Boot == after.Previous?.Id || claim.Boot == before?.Current.Id)
         )
         {
             claims.Remove(agent);
@@ -90,8 +86,8 @@ internal sealed class LifeSignWatch(ILiveness liveness, Outlet outlet)
 
     public LifeSigns Of(NodeId node)
     {
-        var (boot, heard) = (liveness.ToldLife(node)?.Boot ?? default, HeardAt(node));
-        var crashKernel = PanicAt(node, boot, ReportDoor.CrashKernel);
+        var (boot, heard) = (liveness.AnnouncedBoot(node)?.Id ?? default, HeardAt(node));
+        var crashKernel = PanicAt(node, boot, ReportOrigin.CrashKernel);
         Instant? answers = null;
         if (node.IsAgent)
         {
@@ -106,7 +102,7 @@ internal sealed class LifeSignWatch(ILiveness liveness, Outlet outlet)
         }
 
         // A boot can panic so soon after its own join that no heartbeat is known in between.
-        var panic = Earlier(PanicAt(node, boot, ReportDoor.KernelModule), crashKernel);
+        var panic = Earlier(PanicAt(node, boot, ReportOrigin.KernelModule), crashKernel);
         var isClaimed =
             claims.TryGetValue(node, out var claim) && !(heard > claim.At) && !(claim.Boot == boot && panic > claim.At);
         return new LifeSigns(
@@ -128,11 +124,11 @@ internal sealed class LifeSignWatch(ILiveness liveness, Outlet outlet)
         var wasRefused = refusedSince.Remove(link, out var since) && !(HeardAt(link.Peer) > since);
         if (loss == LinkLoss.Refused)
         {
-            refusedSince[link] = wasRefused ? since : outlet.Now;
+            refusedSince[link] = wasRefused ? since : step.Now;
         }
         else if (wasRefused || loss == LinkLoss.Rejected)
         {
-            MovedOn(link.Peer, outlet.Now);
+            MovedOn(link.Peer, step.Now);
         }
     }
 
@@ -140,11 +136,11 @@ internal sealed class LifeSignWatch(ILiveness liveness, Outlet outlet)
         movedOnAt[node] = movedOnAt.TryGetValue(node, out var known) ? Instant.Max(known, at) : at;
 
     private Instant? HeardAt(NodeId node) =>
-        liveness.ToldLife(node) is { } life ? liveness.SpokeNotBefore(node, life) : null;
+        liveness.AnnouncedBoot(node) is { } boot ? liveness.SpokeNotBefore(node, boot) : null;
 
-    private Instant? PanicAt(NodeId node, BootId boot, ReportDoor origin) =>
+    private Instant? PanicAt(NodeId node, BootId boot, ReportOrigin origin) =>
         panics.TryGetValue((node, origin), out var panic) && panic.Boot == boot ? panic.At : null;
 
     private long? Ago(Instant? at) =>
-        at is { } then ? Math.Clamp((long)(outlet.Now - then).TotalMilliseconds, 0, LifeSigns.AgoMsMax) : null;
+        at is { } then ? Math.Clamp((long)(step.Now - then).TotalMilliseconds, 0, LifeSigns.AgoMsMax) : null;
 }

@@ -23,8 +23,8 @@ public sealed record GroupRecord
         ImmutableSortedDictionary<NodeId, (DiskId, LogIndex)>.Empty;
 
     /// <summary>Nodes that are to stop in their present life, with the entry that says so.</summary>
-    public ImmutableSortedDictionary<NodeId, (Life Life, LogIndex Index)> Stops { get; init; } =
-        ImmutableSortedDictionary<NodeId, (Life, LogIndex)>.Empty;
+    public ImmutableSortedDictionary<NodeId, (BootIdentity Boot, LogIndex Index)> Stops { get; init; } =
+        ImmutableSortedDictionary<NodeId, (BootIdentity, LogIndex)>.Empty;
 
     /// <summary>What <see cref="Newest"/> says; null: the group is still the first one.</summary>
     public EntryPayload.GroupChanged? Change => Newest?.Payload as EntryPayload.GroupChanged;
@@ -85,9 +85,9 @@ public sealed record GroupRecord
                 ],
             },
             EntryPayload.StopPlanned { IsOff: true } off => this with { Stops = Stops.Remove(off.Node) },
-            EntryPayload.StopPlanned stop => this with { Stops = Stops.SetItem(stop.Node, (stop.Life, entry.Index)) },
+            EntryPayload.StopPlanned stop => this with { Stops = Stops.SetItem(stop.Node, (stop.Boot, entry.Index)) },
             // Who starts anew has stopped.
-            EntryPayload.Joined joined when Stops.TryGetValue(joined.Node, out var stop) && stop.Life != joined.Life =>
+            EntryPayload.Joined joined when Stops.TryGetValue(joined.Node, out var stop) && stop.Boot != joined.Boot =>
                 this with
                 {
                     Stops = Stops.Remove(joined.Node),

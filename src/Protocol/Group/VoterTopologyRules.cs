@@ -3,12 +3,13 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>Refuses a topology change that would cost the embedded Raft its quorum.</summary>
-internal sealed class VoterTopologyRules(MapInForce map, RaftMachine group, LinkTable links) : ITopologyRules
+internal sealed class VoterTopologyRules(ActiveTopology activeTopology, RaftMachine group, LinkTable links)
+    : ITopologyRules
 {
     public string? WhyNotNow() =>
         group.OpenChange is null ? null : "a voter change is in progress; try again in a second";
 
-    public string? WhyNot(Topology next) => WhyNoSeatMayGo(next) ?? WhyTooQuick(next);
+    public string? WhyNot(Topology next) => WhyNoVoterMayLeave(next) ?? WhyTooQuick(next);
 
     /// <summary>Under elections that the network cannot keep up with there is no master, and so nobody to take the map back.</summary>
     private string? WhyTooQuick(Topology next)
@@ -20,22 +21,22 @@ internal sealed class VoterTopologyRules(MapInForce map, RaftMachine group, Link
             .Where(voter => voter.Ms * 2 > timeoutMs)
             .ToArray();
         var nearCount = group.Voters.Count(group.IsLive) - far.Length;
-        var isQuicker = timeoutMs < map.Topology.Tuning[ClusterOption.ElectionMinMs];
+        var isQuicker = timeoutMs < activeTopology.Topology.Tuning[ClusterOption.ElectionMinMs];
         return isQuicker && far.Length > 0 && nearCount <= group.Voters.Count / 2
-            ? $"the election timeout would be {timeoutMs} ms, but the fastest round trip to {map.Name(far[0].Node)} took {(int?)far[0].Ms} ms; "
+            ? $"the election timeout would be {timeoutMs} ms, but the fastest round trip to {activeTopology.Name(far[0].Node)} took {(int?)far[0].Ms} ms; "
                 + "electing a master needs a majority of voters to answer within half the timeout: choose a slower timing"
             : null;
     }
 
     /// <summary>Seats are not taken before all of the last change are. A map that takes none is no matter, whoever is on his way;
     /// where all that the map has have died, adding somebody may be the only way out.</summary>
-    private string? WhyNoSeatMayGo(Topology next)
+    private string? WhyNoVoterMayLeave(Topology next)
     {
         var leaving = group.Voters.Where(voter => next.FindNode(voter.Node) is null).ToArray();
-        var late = leaving.Where(voter => !map.Has(voter.Node)).ToArray();
+        var late = leaving.Where(voter => !activeTopology.Has(voter.Node)).ToArray();
         return late.Length == leaving.Length ? null
             : late.Length > 0
-                ? $"{map.Name(late[0].Node)} was removed by the last topology change but is still a voter; check rasctl status and try again"
+                ? $"{activeTopology.Name(late[0].Node)} was removed by the last topology change but is still a voter; check rasctl status and try again"
             : WhyNoMajority(next);
     }
 
@@ -51,7 +52,7 @@ internal sealed class VoterTopologyRules(MapInForce map, RaftMachine group, Link
 
         var leaving = group
             .Voters.Where(voter => next.FindNode(voter.Node) is null)
-            .Select(voter => map.Name(voter.Node));
+            .Select(voter => activeTopology.Name(voter.Node));
         return $"only {live} of {staying.Length} remaining voters respond, which is not a majority; "
             + $"remove {string.Join(", ", leaving)} in several steps, or start the others first";
     }

@@ -18,10 +18,10 @@ public enum HoldState
 public readonly record struct ActionHold(HoldState State, LogIndex? LiftedAt = null)
 {
     /// <summary>The open incidents that wait for an operator, oldest first.</summary>
-    public static IEnumerable<Incident> HeldIn(IncidentBook book) =>
-        book
+    public static IEnumerable<Incident> HeldIn(ClusterState state) =>
+        state
             .Open.Values.SelectMany(static ids => ids)
-            .Select(id => book.Incidents[id])
+            .Select(id => state.Incidents[id])
             .Where(static incident => incident.IsHeld)
             .OrderBy(static incident => incident.Id);
 
@@ -35,6 +35,6 @@ public readonly record struct ActionHold(HoldState State, LogIndex? LiftedAt = n
             : incident with
             {
                 Hold = isHeld ? new(HoldState.Held) : incident.Hold.Lifted(index),
-                StandsOn = [.. incident.StandsOn, index],
+                DependsOn = [.. incident.DependsOn, index],
             };
 }

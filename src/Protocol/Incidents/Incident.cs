@@ -7,7 +7,7 @@ namespace ClusterRas.Protocol;
 /// <param name="Index">Its entry.</param>
 /// <param name="AgeMs">Age when the master appended it.</param>
 /// <param name="LeftMs">What was left of its window then; null: no window.</param>
-public sealed record Evidence(LogIndex Index, Words Words, long AgeMs, long? LeftMs);
+public sealed record RecordedReport(LogIndex Index, EventReport Report, long AgeMs, long? LeftMs);
 
 /// <summary>What the master made of all words about one claim. A function of the committed log, but for the three instants.</summary>
 public sealed partial record Incident
@@ -25,10 +25,10 @@ public sealed partial record Incident
     public required NodeId Victim { get; init; }
 
     /// <summary>The life it ends. Boot zero: not registered (yet).</summary>
-    public required Life Life { get; init; }
+    public required BootIdentity Boot { get; init; }
 
     /// <summary>Claims that this life survived before.</summary>
-    public required int Claim { get; init; }
+    public required int SurvivedIncidents { get; init; }
 
     /// <summary>What is claimed; only grows (silent, reboot, panic).</summary>
     public required EventKind Kind { get; init; }
@@ -37,16 +37,16 @@ public sealed partial record Incident
     public required EquatableArray<HandlerDeclaration> Handlers { get; init; }
 
     /// <summary>The words, in order of the log; empty: declared silent and nobody has said anything.</summary>
-    public ImmutableList<Evidence> Reports { get; init; } = [];
+    public ImmutableList<RecordedReport> Reports { get; init; } = [];
 
     /// <summary>The panic message or other report text: the first of the current kind, else the first of any kind; empty: none.</summary>
     public string Message =>
         (
-            Reports.Find(report => report.Words.Kind == Kind && EventDetail.TextOf(report.Words).Length > 0)
-            ?? Reports.Find(static report => EventDetail.TextOf(report.Words).Length > 0)
+            Reports.Find(report => report.Report.Kind == Kind && EventDetail.TextOf(report.Report).Length > 0)
+            ?? Reports.Find(static report => EventDetail.TextOf(report.Report).Length > 0)
         )
             is { } source
-            ? EventDetail.TextOf(source.Words)
+            ? EventDetail.TextOf(source.Report)
             : Condition?.Condition.Summary ?? "";
 
     /// <summary>The condition that it records; null: it is of another kind.</summary>
@@ -100,7 +100,7 @@ public sealed partial record Incident
     /// <summary>Nobody saw this boot end: it ended while the servers were shut down.</summary>
     public bool IsPresumedShutdown
     {
-        get => field || (Reports is [{ Words: var only }] && EventDetail.TextOf(only) == Shutdowns.PresumedText);
+        get => field || (Reports is [{ Report: var only }] && EventDetail.TextOf(only) == Shutdowns.PresumedText);
         init;
     }
 
@@ -125,19 +125,19 @@ public sealed partial record Incident
     private EquatableArray<(LogIndex Index, long? UnixMs)> EntryTimes { get; init; }
 
     /// <summary>Registrations, beside the one that closed it, without which its entries would tell another story: they are kept as long as it is.</summary>
-    public EquatableArray<LogIndex> StandsOn { get; init; }
+    public EquatableArray<LogIndex> DependsOn { get; init; }
 
     /// <summary>When the claim was first made, as this node's clock reckons it. Local: not part of the replicated state.</summary>
-    public Instant ClaimedAt { get; init; }
+    public Instant OccurredAt { get; init; }
 
     /// <summary>When its first word was said, as this node's clock reckons it; null: nobody has said anything. Local.</summary>
-    public Instant? ToldAt { get; init; }
+    public Instant? FirstReportedAt { get; init; }
 
     /// <summary>When its present kind was said last, as this node's clock reckons it. Local.</summary>
-    public Instant KindSaidAt { get; init; }
+    public Instant KindReportedAt { get; init; }
 
     /// <summary>If it is true, the life that it is about is heard no more after this. Local.</summary>
-    internal Instant DeadBy => KindSaidAt + Folding.Slack;
+    internal Instant DeadBy => KindReportedAt + Correlation.Slack;
 
     /// <summary>The log has it that its victim lived on after an operator had closed it.</summary>
     public bool IsOutlived { get; init; }
@@ -157,7 +157,9 @@ public sealed partial record Incident
     /// <summary>Opened as a drill, and nobody has said anything in earnest since: it ends nothing.</summary>
     /// <remarks>Masters of older versions put real words to a drill, and drills to what was real.</remarks>
     public bool IsDrill =>
-        Reports.Count > 0 && Reports[0].Index == Id.Index && Reports.TrueForAll(static said => said.Words.IsDrill);
+        Reports.Count > 0
+        && Reports[0].Index == Id.Index
+        && Reports.TrueForAll(static reported => reported.Report.IsDrill);
 
     /// <summary>The handlers whose kind has come; nobody waits for any other, nor misses him.</summary>
     public IEnumerable<HandlerDeclaration> Called => Handlers.Where(handler => CalledAt(handler) is not null);
@@ -173,7 +175,7 @@ public sealed partial record Incident
     public bool IsAcked => Releases.Exists(release => release.Outcome == ReleaseOutcome.Acked);
 
     /// <summary>Somebody said that the life ends (silence alone is not a word). A power-off counts once it was let go.</summary>
-    public bool IsTold =>
+    public bool IsFailureReported =>
         (Kind.IsFatal() && Reports.Count > 0)
         || (
             Kind == EventKind.PowerOff
@@ -185,7 +187,7 @@ public sealed partial record Incident
         !IsDrill
         && !IsOutlived
         && Closed is null or CloseReason.Rebooted or CloseReason.Operator
-        && (Kind != EventKind.PowerOff || IsTold || Closed == CloseReason.Rebooted);
+        && (Kind != EventKind.PowerOff || IsFailureReported || Closed == CloseReason.Rebooted);
 
     /// <summary>It was reported as a panic, or evidence shows that it was one.</summary>
     public bool IsCrash() =>
@@ -230,7 +232,7 @@ public sealed partial record Incident
     {
         var kind =
             Reports.Count == 0 ? Kind
-            : Reports[0].Index == Id.Index ? Reports[0].Words.Kind
+            : Reports[0].Index == Id.Index ? Reports[0].Report.Kind
             : EventKind.Silent;
         if (handler.Kinds.Contains(kind))
         {
@@ -238,14 +240,14 @@ public sealed partial record Incident
         }
 
         // What was said after it had closed changed nothing.
-        foreach (var said in Reports.TakeWhile(_ => kind != Kind))
+        foreach (var reported in Reports.TakeWhile(_ => kind != Kind))
         {
-            if (said.Words.Kind != kind && kind.MayBecome(said.Words.Kind))
+            if (reported.Report.Kind != kind && kind.MayBecome(reported.Report.Kind))
             {
-                kind = said.Words.Kind;
+                kind = reported.Report.Kind;
                 if (handler.Kinds.Contains(kind))
                 {
-                    return said.Index;
+                    return reported.Index;
                 }
             }
         }

@@ -29,7 +29,7 @@ public sealed partial record Incident
 
         // A power-off that was vetoed, or that nobody waits for any more, ends nothing. Who missed an answer may go at the next.
         var isMissed = released.Outcome is ReleaseOutcome.Overtaken or ReleaseOutcome.Failed;
-        return Kind == EventKind.PowerOff && IsOpen && !next.IsTold && !isMissed
+        return Kind == EventKind.PowerOff && IsOpen && !next.IsFailureReported && !isMissed
             ? next with
             {
                 Closed = CloseReason.Noted,

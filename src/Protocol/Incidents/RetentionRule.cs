@@ -15,33 +15,33 @@ public static class RetentionRule
 
     /// <summary>The newest closed outage before which a snapshot may have dropped others; null: it has dropped none.</summary>
     /// <param name="closedMax">The cluster's <see cref="ProtocolOptions.ClosedIncidentsMax"/>.</param>
-    public static Incident? OldestCertain(IncidentBook book, int closedMax)
+    public static Incident? OldestCertain(ClusterState state, int closedMax)
     {
-        var outages = book.NewestFirst().Where(static one => one.IsOver).ToList();
+        var outages = state.NewestFirst().Where(static one => one.IsOver).ToList();
         var byAge = outages.ElementAtOrDefault((closedMax - 2) / 2);
-        var byShare = IsFair(book) ? OldestCertainByShare(book, outages, Limit(book, closedMax)) : null;
+        var byShare = IsFair(state) ? OldestCertainByShare(state, outages, Limit(state, closedMax)) : null;
         return new[] { byAge, byShare }.MaxBy(static one => one?.Id.Index.Value);
     }
 
     /// <summary>The entry that changes the rule applies the old one a last time, so that all replicas go on from the same incidents.</summary>
-    internal static IEnumerable<IncidentId> DroppedBy(Entry entry, IncidentBook before, int closedMax) =>
+    internal static IEnumerable<IncidentId> DroppedBy(Entry entry, ClusterState before, int closedMax) =>
         entry.Payload is EntryPayload.FeatureLevelRaised { Level: >= FairFromLevel } && !IsFair(before)
             ? before.Surplus(Limit(before, closedMax))
             : [];
 
     /// <summary>The number of closed incidents that this cluster retains.</summary>
-    internal static int Limit(IncidentBook book, int closedMax) =>
-        closedMax + Math.Min(book.Agents.Active.Count, ForAgentsMax);
+    internal static int Limit(ClusterState state, int closedMax) =>
+        closedMax + Math.Min(state.Agents.Active.Count, ForAgentsMax);
 
     /// <summary>The outages and the noted events that are over the limit. Both lists are oldest first.</summary>
     internal static IEnumerable<Incident> Surplus(
-        IncidentBook book,
+        ClusterState state,
         List<Incident> outages,
         List<Incident> noted,
         int limit
     )
     {
-        if (!IsFair(book))
+        if (!IsFair(state))
         {
             // Each sort has half, and what the other leaves.
             var outagesKept = Math.Min(outages.Count, Math.Max(limit / 2, limit - noted.Count));
@@ -55,9 +55,9 @@ public static class RetentionRule
     }
 
     /// <summary>The panics that stay even if they are surplus. The list is oldest first.</summary>
-    internal static IEnumerable<Incident> KeptPanics(IncidentBook book, List<Incident> panics, int limit)
+    internal static IEnumerable<Incident> KeptPanics(ClusterState state, List<Incident> panics, int limit)
     {
-        if (!IsFair(book))
+        if (!IsFair(state))
         {
             return panics.TakeLast(limit);
         }
@@ -66,7 +66,7 @@ public static class RetentionRule
         return panics.TakeLast(recent).Concat(InOrderOfKeeping(panics.SkipLast(recent)).Take(limit - recent));
     }
 
-    private static bool IsFair(IncidentBook book) => book.FeatureLevel >= FairFromLevel;
+    private static bool IsFair(ClusterState state) => state.FeatureLevel >= FairFromLevel;
 
     private static IEnumerable<Incident> InOrderOfKeeping(IEnumerable<Incident> incidents) =>
         FairShare.Order(incidents.OrderByDescending(static one => one.Id.Index.Value), HolderOf);
@@ -76,9 +76,9 @@ public static class RetentionRule
         (incident.Victim.Value, incident.Closed == CloseReason.Noted);
 
     /// <param name="outages">Newest first.</param>
-    private static Incident? OldestCertainByShare(IncidentBook book, List<Incident> outages, int limit)
+    private static Incident? OldestCertainByShare(ClusterState state, List<Incident> outages, int limit)
     {
-        var closed = book.Incidents.Values.Where(static one => !one.IsOngoing).ToList();
+        var closed = state.Incidents.Values.Where(static one => !one.IsOngoing).ToList();
         if (closed.Count < limit || outages.Count == 0)
         {
             return null;

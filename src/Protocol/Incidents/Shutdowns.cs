@@ -52,7 +52,7 @@ public static class Shutdowns
         TextsOf(incident).Any(static text => OfKernel(text) is not null);
 
     private static IEnumerable<string> TextsOf(Incident incident) =>
-        incident.Reports.Select(static report => EventDetail.TextOf(report.Words));
+        incident.Reports.Select(static report => EventDetail.TextOf(report.Report));
 
     private static ShutdownKind? OfKernel(string text) =>
         text switch

@@ -11,42 +11,43 @@ public static class UncleanEnd
 
     /// <summary>The request for the master.</summary>
     /// <param name="ageMs">Since the boot was last known to run.</param>
-    public static EntryPayload.Opened Request(NodeId node, Life ended, long ageMs) =>
+    public static EntryPayload.Opened Request(NodeId node, BootIdentity ended, long ageMs) =>
         new(node, ended, 0, EventKind.Silent, null, ageMs, null, []) { IsFoundAtBoot = true };
 
     /// <summary>The incident that records the end of this boot; null: none.</summary>
-    public static Incident? Find(IncidentBook book, NodeId node, Life ended)
+    public static Incident? Find(ClusterState state, NodeId node, BootIdentity ended)
     {
         // Boot counters restart with each empty data directory.
-        var lives = book.Lives.GetValueOrDefault(node);
-        var registered = lives?.Previous?.Boot == ended.Boot ? lives?.PreviousIndex?.Value : null;
-        return book.OutagesOf(node)
+        var boots = state.NodeBoots.GetValueOrDefault(node);
+        var registered = boots?.Previous?.Id == ended.Id ? boots?.PreviousIndex?.Value : null;
+        return state
+            .OutagesOf(node)
             .LastOrDefault(incident =>
-                (incident.Kind.IsFatal() || incident.IsTold)
+                (incident.Kind.IsFatal() || incident.IsFailureReported)
                 && incident is { IsDrill: false, IsOutlived: false }
                 && incident.Closed is null or CloseReason.Rebooted or CloseReason.Operator
                 && (
-                    incident.Life.Boot == ended.Boot
-                    || (incident.Life.IsOnlyTagOf(ended) && !(incident.ClosedAt?.Value <= registered))
+                    incident.Boot.Id == ended.Id
+                    || (incident.Boot.IsOnlyCounterOf(ended) && !(incident.ClosedAt?.Value <= registered))
                 )
             );
     }
 
-    /// <param name="claim">How many incidents the boot has survived.</param>
+    /// <param name="survivedIncidents">How many incidents the boot has survived.</param>
     /// <returns>Why the request is refused; empty: the log has the incident.</returns>
     internal static MasterReply Decide(
-        IncidentBook appended,
+        ClusterState appended,
         EntryPayload.Opened request,
-        int claim,
+        int survivedIncidents,
         Func<EntryPayload, bool> propose
     )
     {
-        var (node, ended) = (request.Victim, request.Life);
-        return ended.Boot == default || !appended.Lives.TryGetValue(node, out var lives) ? "the boot is unknown"
-            : ended.Boot == lives.Current.Boot ? "the boot has not ended"
-            : node.IsAgent && lives.Previous is null ? "this is the node's first boot; its disk may be a copy"
+        var (node, ended) = (request.Victim, request.Boot);
+        return ended.Id == default || !appended.NodeBoots.TryGetValue(node, out var boots) ? "the boot is unknown"
+            : ended.Id == boots.Current.Id ? "the boot has not ended"
+            : node.IsAgent && boots.Previous is null ? "this is the node's first boot; its disk may be a copy"
             : Find(appended, node, ended) is not null ? ""
-            : propose(Request(node, ended, request.AgeMs) with { Claim = claim }) ? ""
+            : propose(Request(node, ended, request.AgeMs) with { SurvivedIncidents = survivedIncidents }) ? ""
             : MasterReply.Outdated;
     }
 }

@@ -62,10 +62,10 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
     /// <param name="sentAt">By the peer's clock.</param>
     public void Measure(Instant now, Message.Hello hello, Instant? sentAt)
     {
-        Transit.Meet(hello.Life.Boot);
-        if (sentAt is { } said)
+        Transit.Meet(hello.Boot.Id);
+        if (sentAt is { } reported)
         {
-            Transit.Note(now, said);
+            Transit.Note(now, reported);
         }
 
         if (hello.AnswersSentAt is { } at && at <= now)
@@ -125,7 +125,7 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
     public Instant OpenedAt { get; set; }
 
     /// <summary>A hello on it that knew no cluster was last answered with the founding entry then.</summary>
-    public Instant FoundingToldAt { get; set; }
+    public Instant BootstrapAnnouncedAt { get; set; }
 
     /// <summary>The last of this node's beats that it has had, or had no turn in.</summary>
     public long BeatNumber { get; set; }
@@ -251,14 +251,14 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
         for (var at = pending.Count - 1; at >= 0; at--)
         {
             var sequence = pending[at].Sequence;
-            var isTold =
+            var isReported =
                 sequence == highest
                 || (
                     sequence < highest
                     && highest - sequence <= 64
                     && (bits & (1UL << (int)(highest - sequence - 1))) != 0
                 );
-            if (isTold)
+            if (isReported)
             {
                 any = true;
                 Score.NoteRoundTrip(now - pending[at].SentAt);
@@ -271,7 +271,7 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
             }
 
             // Too far back to be told of: it may have come or not, and says nothing about the round trip.
-            if (isTold || (sequence < highest && highest - sequence > 64))
+            if (isReported || (sequence < highest && highest - sequence > 64))
             {
                 pending.RemoveAt(at);
                 NoteOldest();

@@ -10,11 +10,11 @@ internal sealed partial class LinkTable
 
     /// <summary>Puts a question to a suspect over every rail that is connected, and through peers that this node hears.</summary>
     /// <returns>Those peers.</returns>
-    public EquatableArray<NodeId> Ask(Instant now, NodeId suspect, Message question, Outlet outlet)
+    public EquatableArray<NodeId> Ask(Instant now, NodeId suspect, Message question, StepContext step)
     {
         foreach (var link in UsableLinks(suspect, null))
         {
-            Emit(now, link, question, outlet);
+            Emit(now, link, question, step);
         }
 
         // Whoever hears the suspect is the one to go through; the others may still reach it, or be heard by it.
@@ -26,23 +26,23 @@ internal sealed partial class LinkTable
             .ToArray();
         foreach (var peer in through)
         {
-            SendThrough(now, peer, suspect, question, outlet);
+            SendThrough(now, peer, suspect, question, step);
         }
 
         return new([.. through]);
     }
 
     /// <summary>Answers the way that the question came, since others may be cut, and every other way that there is.</summary>
-    public void Reply(Instant now, LinkId cameBy, NodeId asker, Message answer, Outlet outlet)
+    public void Reply(Instant now, LinkId cameBy, NodeId asker, Message answer, StepContext step)
     {
         foreach (var link in UsableLinks(asker, null))
         {
-            Emit(now, link, answer, outlet);
+            Emit(now, link, answer, step);
         }
 
         if (cameBy.Peer != asker)
         {
-            SendThrough(now, cameBy.Peer, asker, answer, outlet);
+            SendThrough(now, cameBy.Peer, asker, answer, step);
         }
     }
 
@@ -61,17 +61,17 @@ internal sealed partial class LinkTable
     }
 
     private bool IsHeardBy(Instant now, NodeId peer, NodeId node) =>
-        vectors.TryGetValue(peer, out var said)
-        && now - said.At <= RhythmOf(peer).SilentAfter
-        && Hears(said.Vector, node);
+        vectors.TryGetValue(peer, out var reported)
+        && now - reported.At <= TimingOf(peer).SilentAfter
+        && Hears(reported.Vector, node);
 
     // Each peer carries a copy with a number of its own: a copy that is dropped as seen would not be answered that way.
-    private void SendThrough(Instant now, NodeId peer, NodeId to, Message message, Outlet outlet)
+    private void SendThrough(Instant now, NodeId peer, NodeId to, Message message, StepContext step)
     {
-        var wrapped = new Message.Relayed(self, to, relay.NextSequence(), 1, message) { Lineage = outlet.Lineage() };
+        var wrapped = new Message.Relayed(self, to, relay.NextSequence(), 1, message) { Lineage = step.Lineage() };
         foreach (var link in UsableLinks(peer, null))
         {
-            Emit(now, link, wrapped, outlet);
+            Emit(now, link, wrapped, step);
         }
     }
 }

@@ -37,12 +37,12 @@ internal sealed partial class LinkTable
     {
         if (Find(id) is { } link)
         {
-            link.Score.NoteBeat(now, RhythmOf(id.Peer).HeartbeatEvery * (takesTurns ? byPeer[id.Peer].Count : 1));
+            link.Score.NoteBeat(now, TimingOf(id.Peer).HeartbeatEvery * (takesTurns ? byPeer[id.Peer].Count : 1));
         }
     }
 
     /// <summary>Heartbeats and hellos that are due, and frames that were not acknowledged in time.</summary>
-    public void Wake(Instant now, Outlet outlet)
+    public void Wake(Instant now, StepContext step)
     {
         clock.Wake(now);
 
@@ -69,17 +69,17 @@ internal sealed partial class LinkTable
                     var takesTurns = CanTakeTurns(now, link.Id.Peer);
                     if (!takesTurns)
                     {
-                        Emit(now, link, beat.OnAllRails ??= Heartbeat(Vector(now), false), outlet);
+                        Emit(now, link, beat.OnAllRails ??= Heartbeat(Vector(now), false), step);
                     }
                     else if (IsTurnOf(link))
                     {
-                        Emit(now, link, beat.InTurns ??= Heartbeat(Vector(now), true), outlet);
+                        Emit(now, link, beat.InTurns ??= Heartbeat(Vector(now), true), step);
                     }
                 }
 
                 if (link.AckDeadline(options.LinkAckWithin) <= now)
                 {
-                    Suspect(now, link, outlet);
+                    Suspect(now, link, step);
                 }
             }
         }
@@ -102,7 +102,7 @@ internal sealed partial class LinkTable
             }
         }
 
-        return vectors.TryGetValue(peer, out var said) && HearsOnAllRails(said.Vector);
+        return vectors.TryGetValue(peer, out var reported) && HearsOnAllRails(reported.Vector);
     }
 
     private bool HearsOnAllRails(EquatableArray<Heard> vector)
@@ -119,5 +119,5 @@ internal sealed partial class LinkTable
     }
 
     private bool IsHeardOn(Instant now, Link link) =>
-        link.HeardAt is { } at && now - at <= RhythmOf(link.Id.Peer).RailSilentAfter;
+        link.HeardAt is { } at && now - at <= TimingOf(link.Id.Peer).RailSilentAfter;
 }

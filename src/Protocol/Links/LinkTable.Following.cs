@@ -12,12 +12,12 @@ internal sealed partial class LinkTable
     public IReadOnlyList<NodeId> Peers { get; private set; } = [];
 
     /// <summary>Every link of the map from now on, and those that there are to nodes that are leaving. What stays is not touched.</summary>
-    /// <param name="map">Null: this node is in it no more.</param>
+    /// <param name="topology">Null: this node is in it no more.</param>
     /// <param name="leaving">Nodes that are not in the map and are still linked.</param>
-    public void Follow(Instant now, Topology? map, IReadOnlyCollection<NodeId> leaving)
+    public void Follow(Instant now, Topology? topology, IReadOnlyCollection<NodeId> leaving)
     {
         var wanted = new HashSet<LinkId>(links.Keys.Where(id => leaving.Contains(id.Peer)));
-        foreach (var node in map?.Nodes ?? [])
+        foreach (var node in topology?.Nodes ?? [])
         {
             if (node.Id != self)
             {

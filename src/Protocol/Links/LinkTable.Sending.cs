@@ -10,79 +10,79 @@ internal sealed partial class LinkTable
 
     /// <summary>Sends by the best road, or by all of them.</summary>
     /// <returns>False: no road leads there now, and nothing has left.</returns>
-    public bool Send(Instant now, NodeId to, Message message, Spread spread, Outlet outlet) =>
-        Send(now, to, message, spread, outlet, null);
+    public bool Send(Instant now, NodeId to, Message message, Spread spread, StepContext step) =>
+        Send(now, to, message, spread, step, null);
 
     /// <summary>Puts one frame on one link.</summary>
-    public static void Emit(Instant now, Link link, Message message, Outlet outlet, bool rerouted = false) =>
-        outlet.Emit(new Effect.Send(link.Id, link.Frame(now, message, outlet.Lineage(), rerouted, outlet.Process)));
+    public static void Emit(Instant now, Link link, Message message, StepContext step, bool rerouted = false) =>
+        step.Emit(new Effect.Send(link.Id, link.Frame(now, message, step.Lineage(), rerouted, step.Process)));
 
     /// <summary>The connection has ended: what it took and nobody acknowledged may never have come, and takes another road.</summary>
-    public void TakeElsewhere(Instant now, Link link, Outlet outlet) =>
-        SendElsewhere(now, link, link.TakeOverdue(Instant.Never, TimeSpan.Zero), outlet);
+    public void TakeElsewhere(Instant now, Link link, StepContext step) =>
+        SendElsewhere(now, link, link.TakeOverdue(Instant.Never, TimeSpan.Zero), step);
 
-    private bool Send(Instant now, NodeId to, Message message, Spread spread, Outlet outlet, Link? except)
+    private bool Send(Instant now, NodeId to, Message message, Spread spread, StepContext step, Link? except)
     {
         if (
             spread == Spread.One
             && ((except is null ? WayBack(to, message) : null) ?? BestLink(to, except)) is { } best
         )
         {
-            Emit(now, best, message, outlet, rerouted: except is not null);
+            Emit(now, best, message, step, rerouted: except is not null);
             return true;
         }
 
-        var roads = UsableLinks(to, except);
-        foreach (var link in roads)
+        var routes = UsableLinks(to, except);
+        foreach (var link in routes)
         {
-            Emit(now, link, message, outlet, rerouted: except is not null);
+            Emit(now, link, message, step, rerouted: except is not null);
         }
 
         var wanted =
             spread == Spread.Flood ? int.MaxValue
-            : roads.Exists(link => link.State == LinkState.Up) ? 0
+            : routes.Exists(link => link.State == LinkState.Up) ? 0
             : MessengersWanted;
-        return SendThroughPeers(now, to, message, wanted, outlet) || roads.Count > 0;
+        return SendThroughPeers(now, to, message, wanted, step) || routes.Count > 0;
     }
 
     /// <param name="wanted">So many peers are given it. A detour is taken first, and in any case.</param>
     /// <returns>False: no peer was given it.</returns>
-    private bool SendThroughPeers(Instant now, NodeId to, Message message, int wanted, Outlet outlet)
+    private bool SendThroughPeers(Instant now, NodeId to, Message message, int wanted, StepContext step)
     {
         var detour = relay.DetourTo(now, to);
         if (
             (wanted == 0 && detour is null)
-            || message is Message.Relayed or Message.Heartbeat or Message.LifeProbe or Message.LifeReply
+            || message is Message.Relayed or Message.Heartbeat or Message.LivenessProbe or Message.LivenessReply
         )
         {
             return false;
         }
 
-        var wrapped = new Message.Relayed(self, to, relay.NextSequence(), 1, message) { Lineage = outlet.Lineage() };
-        var sent = detour is { } first && SendThrough(now, first, wrapped, outlet) ? 1 : 0;
+        var wrapped = new Message.Relayed(self, to, relay.NextSequence(), 1, message) { Lineage = step.Lineage() };
+        var sent = detour is { } first && SendThrough(now, first, wrapped, step) ? 1 : 0;
         foreach (var peer in vectors.Keys)
         {
-            sent += sent < wanted && peer != detour && SendThrough(now, peer, wrapped, outlet) ? 1 : 0;
+            sent += sent < wanted && peer != detour && SendThrough(now, peer, wrapped, step) ? 1 : 0;
         }
 
         return sent > 0;
     }
 
     /// <returns>False: that peer does not hear the addressee, or no sound link leads to it.</returns>
-    private bool SendThrough(Instant now, NodeId peer, Message.Relayed wrapped, Outlet outlet)
+    private bool SendThrough(Instant now, NodeId peer, Message.Relayed wrapped, StepContext step)
     {
         if (
             peer == wrapped.Destination
-            || !vectors.TryGetValue(peer, out var told)
-            || now - told.At > RhythmOf(peer).SilentAfter
-            || !Hears(told.Vector, wrapped.Destination)
-            || BestLink(peer, null) is not { } road
+            || !vectors.TryGetValue(peer, out var reported)
+            || now - reported.At > TimingOf(peer).SilentAfter
+            || !Hears(reported.Vector, wrapped.Destination)
+            || BestLink(peer, null) is not { } route
         )
         {
             return false;
         }
 
-        Emit(now, road, wrapped, outlet);
+        Emit(now, route, wrapped, step);
         return true;
     }
 
@@ -133,20 +133,20 @@ internal sealed partial class LinkTable
     /// <summary>Coarse, so that what goes over one road does not change roads with every lost beat.</summary>
     private static int LossBand(Link link) => link.Score.LossPermille / 100;
 
-    private void Suspect(Instant now, Link link, Outlet outlet)
+    private void Suspect(Instant now, Link link, StepContext step)
     {
         var overdue = link.TakeOverdue(now, options.LinkAckWithin);
         var wasSuspect = link.State == LinkState.Suspect;
         if (!wasSuspect)
         {
             link.State = LinkState.Suspect;
-            outlet.Emit(new Effect.Note(new Fact.LinkSuspect(link.Id, options.LinkAckWithin)));
+            step.Emit(new Effect.Note(new DiagnosticEvent.LinkSuspect(link.Id, options.LinkAckWithin)));
         }
 
         if (now - link.RelinkedAt >= TimeSpan.FromSeconds(1))
         {
             link.RelinkedAt = now;
-            outlet.Emit(new Effect.Relink(link.Id));
+            step.Emit(new Effect.Relink(link.Id));
             if (wasSuspect)
             {
                 // For the connection that was dialled last: the peer may have had a map without us meanwhile, and a link that has ended takes nothing but a hello.
@@ -154,7 +154,7 @@ internal sealed partial class LinkTable
             }
         }
 
-        SendElsewhere(now, link, overdue, outlet);
+        SendElsewhere(now, link, overdue, step);
     }
 
     /// <summary>Who is sent a snapshot refuses all that follows until it has it; and in a later term it is of no use.</summary>
@@ -172,13 +172,13 @@ internal sealed partial class LinkTable
         }
     }
 
-    private void SendElsewhere(Instant now, Link link, List<Message> messages, Outlet outlet)
+    private void SendElsewhere(Instant now, Link link, List<Message> messages, StepContext step)
     {
         // Only to a sound rail: it may be what holds this one up, and would do so to a peer that passes it on.
         if (link.LargeSnapshot is { } snapshot && BestLink(link.Id.Peer, link) is { } other)
         {
             link.LargeSnapshot = null;
-            Emit(now, other, snapshot, outlet, rerouted: true);
+            Emit(now, other, snapshot, step, rerouted: true);
         }
 
         foreach (var message in messages)
@@ -187,10 +187,11 @@ internal sealed partial class LinkTable
             var isFresh = Freshness.DecidedAt(message) is not { } decided || now - decided < options.ElectionTimeoutMin;
             if (
                 isFresh
-                && message is not (Message.Heartbeat or Message.Relayed or Message.LifeProbe or Message.LifeReply)
+                && message
+                    is not (Message.Heartbeat or Message.Relayed or Message.LivenessProbe or Message.LivenessReply)
             )
             {
-                Send(now, link.Id.Peer, message, Spread.One, outlet, link);
+                Send(now, link.Id.Peer, message, Spread.One, step, link);
             }
         }
     }

@@ -8,7 +8,7 @@ internal sealed partial class LinkTable
 {
     private readonly NodeId self;
     private readonly ProtocolOptions options;
-    private readonly Rhythm rhythm;
+    private readonly HeartbeatTiming timing;
     private readonly SortedDictionary<LinkId, Link> links = [];
     private Link[] all = [];
     private readonly List<Link> owing = [];
@@ -21,7 +21,7 @@ internal sealed partial class LinkTable
     {
         this.self = self;
         this.options = options;
-        rhythm = options.Rhythm;
+        timing = options.Timing;
         relay = new Relay(self, prng.NextBits() >> 1);
         clock = new BeatClock(options.HeartbeatEvery, options.BeatsGather, now + prng.Below(options.HeartbeatEvery));
         listeningFrom = now;
@@ -111,7 +111,7 @@ internal sealed partial class LinkTable
 
     /// <summary>Heard on some rail within the silence time.</summary>
     public bool IsHeard(Instant now, NodeId node) =>
-        node == self || (HeardAt(node) is { } at && now - at <= RhythmOf(node).SilentAfter);
+        node == self || (HeardAt(node) is { } at && now - at <= TimingOf(node).SilentAfter);
 
     /// <summary>A link on some rail is up: this node and that one have taken each other's hello.</summary>
     public bool IsLinked(NodeId node) =>
@@ -210,7 +210,7 @@ internal sealed partial class LinkTable
     }
 
     /// <summary>Acknowledges by itself what no other frame has acknowledged meanwhile.</summary>
-    public void Flush(Instant now, Outlet outlet)
+    public void Flush(Instant now, StepContext step)
     {
         for (var at = owing.Count - 1; at >= 0; at--)
         {
@@ -222,7 +222,7 @@ internal sealed partial class LinkTable
                     continue;
                 }
 
-                Emit(now, link, new Message.LinkAck(), outlet);
+                Emit(now, link, new Message.LinkAck(), step);
             }
 
             owing.RemoveAt(at);
@@ -230,7 +230,7 @@ internal sealed partial class LinkTable
     }
 
     /// <summary>A numbered frame with its acknowledgements came from an accepted peer.</summary>
-    public void NoteFrame(Instant now, Link link, Frame frame, Outlet outlet)
+    public void NoteFrame(Instant now, Link link, Frame frame, StepContext step)
     {
         link.NoteHeard(now);
         var owed = link.OwesAck;
@@ -252,13 +252,13 @@ internal sealed partial class LinkTable
         if (link.NoteAcks(now, frame.AckHighest, frame.AckBits) && link.State == LinkState.Suspect)
         {
             link.State = LinkState.Up;
-            outlet.Emit(new Effect.Note(new Fact.LinkSound(link.Id)));
+            step.Emit(new Effect.Note(new DiagnosticEvent.LinkRecovered(link.Id)));
         }
     }
 
     /// <summary>What a relayed message is for here.</summary>
     /// <returns>The inner message if it is for this node and not seen before; else null.</returns>
-    public Message? Unwrap(Instant now, NodeId through, Message.Relayed relayed, Outlet outlet)
+    public Message? Unwrap(Instant now, NodeId through, Message.Relayed relayed, StepContext step)
     {
         if (!relay.IsNew(relayed.Origin, relayed.Sequence))
         {
@@ -281,7 +281,7 @@ internal sealed partial class LinkTable
         {
             foreach (var link in UsableLinks(relayed.Destination, null))
             {
-                Emit(now, link, relayed with { HopsLeft = relayed.HopsLeft - 1 }, outlet);
+                Emit(now, link, relayed with { HopsLeft = relayed.HopsLeft - 1 }, step);
             }
         }
 
@@ -292,7 +292,7 @@ internal sealed partial class LinkTable
     {
         foreach (var heard in vector)
         {
-            if (heard.Node == node && heard.AgoMs >= 0 && heard.AgoMs <= RhythmOf(node).SilentAfter.TotalMilliseconds)
+            if (heard.Node == node && heard.AgoMs >= 0 && heard.AgoMs <= TimingOf(node).SilentAfter.TotalMilliseconds)
             {
                 return true;
             }

@@ -44,7 +44,7 @@ internal sealed class PeerProcesses
             replacedAt[there.Nonce] = now;
         }
 
-        latest[hello.Node] = new Latest(hello.Nonce, hello.Life.Boot, sentAt, now);
+        latest[hello.Node] = new Latest(hello.Nonce, hello.Boot.Id, sentAt, now);
     }
 
     /// <summary>It is known to be of a process that another one of its node has followed.</summary>
@@ -52,7 +52,7 @@ internal sealed class PeerProcesses
         latest.TryGetValue(hello.Node, out var there)
         && there.Nonce != hello.Nonce
         && (
-            there.Boot == hello.Life.Boot && sentAt is not null && there.SentAt is not null
+            there.Boot == hello.Boot.Id && sentAt is not null && there.SentAt is not null
                 ? sentAt < there.SentAt
                 : replacedAt.TryGetValue(hello.Nonce, out var at) && now - at <= HeldAtMost
         );

@@ -24,7 +24,7 @@ internal sealed class SelfLink(NodeId self)
     public bool IsUnderway(Instant since) => underway.Any(beat => beat.SentAt >= since);
 
     /// <summary>Sends one.</summary>
-    public void Send(Instant now, Life life, Outlet outlet)
+    public void Send(Instant now, BootIdentity boot, StepContext step)
     {
         underway.Enqueue((++number, now, TimeSpan.Zero));
         if (underway.Count > UnderwayMax)
@@ -32,7 +32,7 @@ internal sealed class SelfLink(NodeId self)
             underway.Dequeue();
         }
 
-        outlet.Emit(new Effect.Send(Id, new Frame(number, 0, 0, new Message.Heartbeat(life, []))));
+        step.Emit(new Effect.Send(Id, new Frame(number, 0, 0, new Message.Heartbeat(boot, []))));
     }
 
     /// <summary>One has come back.</summary>

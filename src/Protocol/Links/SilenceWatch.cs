@@ -10,11 +10,11 @@ internal sealed class SilenceWatch(
     LinkTable links,
     SelfLink echo,
     ProtocolOptions options,
-    Outlet outlet,
+    StepContext step,
     ulong process
 )
 {
-    private readonly Instant startedAt = outlet.Now;
+    private readonly Instant startedAt = step.Now;
     private readonly SortedList<NodeId, Suspicion> suspicions = [];
     private readonly Dictionary<NodeId, Answer> answers = [];
     private readonly HashSet<NodeId> missed = [];
@@ -31,12 +31,12 @@ internal sealed class SilenceWatch(
     public required Func<NodeId, TimeSpan> ProbeGrace { get; init; }
 
     /// <summary>Tells the master now whom this node hears.</summary>
-    public required Action TellVector { get; init; }
+    public required Action SendVector { get; init; }
 
     /// <summary>Sends a heartbeat to this node itself.</summary>
     public required Action BeatToSelf { get; init; }
 
-    public Instant NextWake { get; private set; } = outlet.Now;
+    public Instant NextWake { get; private set; } = step.Now;
 
     /// <summary>The last frame of a node, or its answer to a probe, whatever way that came; its link's or this process's beginning if there is none.</summary>
     public Instant SignOf(NodeId node)
@@ -46,11 +46,11 @@ internal sealed class SilenceWatch(
     }
 
     /// <summary>A node has given a sign within its silence time.</summary>
-    public bool HasSignOf(NodeId node) => outlet.Now - SignOf(node) <= links.RhythmOf(node).SilentAfter;
+    public bool HasSignOf(NodeId node) => step.Now - SignOf(node) <= links.TimingOf(node).SilentAfter;
 
     /// <summary>When the last probe that a node has answered in this life left: it lived after that; null: none.</summary>
-    public Instant? AnswerOf(NodeId node, Life life) =>
-        answers.TryGetValue(node, out var answer) && answer.Life == life ? answer.ProbedAt : null;
+    public Instant? AnswerOf(NodeId node, BootIdentity boot) =>
+        answers.TryGetValue(node, out var answer) && answer.Boot == boot ? answer.ProbedAt : null;
 
     /// <summary>Who was asked for this node; empty: nobody could be, or it is not suspected.</summary>
     public EquatableArray<NodeId> AskedFor(NodeId node) =>
@@ -59,7 +59,7 @@ internal sealed class SilenceWatch(
     /// <summary>It was asked, had its time to answer, and what had come here by then has been taken.</summary>
     public bool WasAskedInVain(NodeId node) =>
         suspicions.TryGetValue(node, out var suspicion)
-        && suspicion.RipeAt <= outlet.Now
+        && suspicion.RipeAt <= step.Now
         && echo.TakenUpTo >= suspicion.RipeAt;
 
     /// <summary>Suspects on whom the log has nothing yet and of whom only the others' word is missing.</summary>
@@ -84,7 +84,7 @@ internal sealed class SilenceWatch(
     {
         // A new master is ready only when its first entry is committed, and has whom it misses to ask then.
         var isMaster = IsMaster();
-        if (outlet.Now < NextWake && isMaster == wasMaster)
+        if (step.Now < NextWake && isMaster == wasMaster)
         {
             return;
         }
@@ -95,13 +95,13 @@ internal sealed class SilenceWatch(
             suspicions.Clear();
         }
 
-        var next = outlet.Now + options.SuspectAfter;
+        var next = step.Now + options.SuspectAfter;
         foreach (var peer in links.Peers)
         {
             next = Instant.Min(next, isMaster ? Suspect(peer) : Miss(peer));
         }
 
-        NextWake = Instant.Max(next, outlet.Now + TimeSpan.FromMilliseconds(1));
+        NextWake = Instant.Max(next, step.Now + TimeSpan.FromMilliseconds(1));
     }
 
     /// <summary>There are other links now. Whoever has none is not listened for, and so not silent, whatever he was asked.</summary>
@@ -117,21 +117,21 @@ internal sealed class SilenceWatch(
     public void OnMasterChanged()
     {
         missed.Clear();
-        NextWake = outlet.Now;
+        NextWake = step.Now;
     }
 
     /// <summary>A suspect has answered.</summary>
     /// <param name="via">From whom the frame came.</param>
-    public void OnReply(NodeId from, Message.LifeReply reply, NodeId via)
+    public void OnReply(NodeId from, Message.LivenessReply reply, NodeId via)
     {
         if (!suspicions.TryGetValue(from, out var suspicion) || suspicion.Number != reply.Number)
         {
             return;
         }
 
-        answers[from] = new Answer(outlet.Now, reply.Life, suspicion.ProbedAt);
+        answers[from] = new Answer(step.Now, reply.Boot, suspicion.ProbedAt);
         suspicions.Remove(from);
-        outlet.Note(new Fact.SuspicionRefuted(from, via == from ? null : via));
+        step.Note(new DiagnosticEvent.SuspicionRefuted(from, via == from ? null : via));
     }
 
     /// <summary>Time in which this process did not run, or did not take what had come, is charged to nobody.</summary>
@@ -142,43 +142,43 @@ internal sealed class SilenceWatch(
         {
             if (suspicion.RipeAt > takenUpTo)
             {
-                suspicion.AskedAt = Instant.Min(suspicion.AskedAt + pause, outlet.Now);
+                suspicion.AskedAt = Instant.Min(suspicion.AskedAt + pause, step.Now);
             }
         }
 
         foreach (var (node, answer) in answers.ToArray())
         {
-            answers[node] = answer with { At = Instant.Min(answer.At + pause, outlet.Now) };
+            answers[node] = answer with { At = Instant.Min(answer.At + pause, step.Now) };
         }
     }
 
     /// <returns>When to look again.</returns>
     private Instant Suspect(NodeId peer)
     {
-        var (sign, rhythm) = (SignOf(peer), links.RhythmOf(peer));
-        if (outlet.Now - sign <= rhythm.SuspectAfter)
+        var (sign, timing) = (SignOf(peer), links.TimingOf(peer));
+        if (step.Now - sign <= timing.SuspectAfter)
         {
             if (suspicions.Remove(peer))
             {
-                outlet.Note(new Fact.SuspicionRefuted(peer, null));
+                step.Note(new DiagnosticEvent.SuspicionRefuted(peer, null));
             }
 
-            return sign + rhythm.SuspectAfter + TimeSpan.FromMicroseconds(1);
+            return sign + timing.SuspectAfter + TimeSpan.FromMicroseconds(1);
         }
 
         if (!suspicions.TryGetValue(peer, out var suspicion))
         {
-            suspicion = suspicions[peer] = new Suspicion(rhythm.ProbeWithin + ProbeGrace(peer));
+            suspicion = suspicions[peer] = new Suspicion(timing.ProbeWithin + ProbeGrace(peer));
             Ask(peer, suspicion);
-            outlet.Note(new Fact.NodeSuspected(peer, outlet.Now - sign, suspicion.Through));
+            step.Note(new DiagnosticEvent.NodeSuspected(peer, step.Now - sign, suspicion.Through));
         }
-        else if (outlet.Now - suspicion.AskedAt > rhythm.SilentAfter && links.IsHeardBySomebody(outlet.Now, peer))
+        else if (step.Now - suspicion.AskedAt > timing.SilentAfter && links.IsHeardBySomebody(step.Now, peer))
         {
             // Somebody hears it. It may answer through that one, and else the old question is no proof once nobody does.
             Ask(peer, suspicion);
         }
 
-        if (outlet.Now < suspicion.RipeAt)
+        if (step.Now < suspicion.RipeAt)
         {
             return suspicion.RipeAt;
         }
@@ -188,14 +188,14 @@ internal sealed class SilenceWatch(
             BeatToSelf();
         }
 
-        return outlet.Now + options.HeartbeatEvery;
+        return step.Now + options.HeartbeatEvery;
     }
 
     private void Ask(NodeId peer, Suspicion suspicion)
     {
         suspicion.Number = ++number;
-        suspicion.AskedAt = suspicion.ProbedAt = outlet.Now;
-        suspicion.Through = links.Ask(outlet.Now, peer, new Message.LifeProbe(suspicion.Number), outlet);
+        suspicion.AskedAt = suspicion.ProbedAt = step.Now;
+        suspicion.Through = links.Ask(step.Now, peer, new Message.LivenessProbe(suspicion.Number), step);
     }
 
     /// <returns>When to look again.</returns>
@@ -207,8 +207,8 @@ internal sealed class SilenceWatch(
         }
 
         // Vectors count whole milliseconds.
-        var missedAt = heard + links.RhythmOf(peer).SilentAfter + TimeSpan.FromMilliseconds(1);
-        if (outlet.Now < missedAt)
+        var missedAt = heard + links.TimingOf(peer).SilentAfter + TimeSpan.FromMilliseconds(1);
+        if (step.Now < missedAt)
         {
             missed.Remove(peer);
             return missedAt;
@@ -216,7 +216,7 @@ internal sealed class SilenceWatch(
 
         if (missed.Add(peer))
         {
-            TellVector();
+            SendVector();
         }
 
         return Instant.Never;
@@ -225,7 +225,7 @@ internal sealed class SilenceWatch(
     /// <summary>A probe was answered.</summary>
     /// <param name="At">When the answer came; what this process slept since is not counted.</param>
     /// <param name="ProbedAt">When the probe left, by the clock.</param>
-    private readonly record struct Answer(Instant At, Life Life, Instant ProbedAt);
+    private readonly record struct Answer(Instant At, BootIdentity Boot, Instant ProbedAt);
 
     private sealed class Suspicion(TimeSpan probeWithin)
     {

@@ -3,8 +3,13 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>The liveness of agents, from the servers' observations. Only the master receives those of other servers.</summary>
-internal sealed class AgentLiveness(NodeId self, MapInForce map, ClusterState state, IPeerView peers, Outlet outlet)
-    : ILiveness
+internal sealed class AgentLiveness(
+    NodeId self,
+    ActiveTopology activeTopology,
+    StateVersions states,
+    IPeerView peers,
+    StepContext step
+) : ILiveness
 {
     /// <summary>An agent may have come back since an older observation.</summary>
     private static readonly TimeSpan ObservationLasts = AgentTiming.ObserveEvery * 2;
@@ -16,7 +21,7 @@ internal sealed class AgentLiveness(NodeId self, MapInForce map, ClusterState st
 
     /// <summary>This server's observation and its age; null: it has no current one.</summary>
     public (AgentObservation Seen, TimeSpan Age)? Own =>
-        Current(self) is { } seen ? (seen, outlet.Now - observations[self].At) : null;
+        Current(self) is { } seen ? (seen, step.Now - observations[self].At) : null;
 
     public void Note(NodeId server, AgentObservation seen, Instant at)
     {
@@ -27,11 +32,11 @@ internal sealed class AgentLiveness(NodeId self, MapInForce map, ClusterState st
     }
 
     public IEnumerable<NodeId> Suspects() =>
-        (Current(self)?.Sights ?? [])
-            .Where(static sight => sight.State != AgentState.Degraded)
-            .Select(static sight => sight.Node);
+        (Current(self)?.Contacts ?? [])
+            .Where(static contact => contact.State != AgentState.Degraded)
+            .Select(static contact => contact.Node);
 
-    public bool IsHeard(NodeId node) => outlet.Now - LastHeard(node) <= AgentTiming.SilentAfter;
+    public bool IsHeard(NodeId node) => step.Now - LastHeard(node) <= AgentTiming.SilentAfter;
 
     public bool? IsThere(NodeId node) =>
         IsHeard(node)
@@ -50,12 +55,12 @@ internal sealed class AgentLiveness(NodeId self, MapInForce map, ClusterState st
     /// <summary>Silent: a majority of the servers misses it, no reachable one hears it, and a probe has timed out (S9).</summary>
     public SilenceVerdict Silence(NodeId node)
     {
-        var lives = LivesOf(node);
+        var boots = BootsOf(node);
         var (missed, isUnreachable, answers) = (0, false, false);
-        var servers = map.Topology.Nodes;
+        var servers = activeTopology.Topology.Nodes;
         foreach (var server in servers)
         {
-            if (Current(server.Id) is not { } seen || !seen.Knows(lives))
+            if (Current(server.Id) is not { } seen || !seen.Knows(boots))
             {
                 if (server.Id == self || peers.IsHeard(server.Id))
                 {
@@ -66,7 +71,7 @@ internal sealed class AgentLiveness(NodeId self, MapInForce map, ClusterState st
                 continue;
             }
 
-            if (seen.HealthOf(node, lives) is NodeHealth.Up or NodeHealth.Degraded)
+            if (seen.HealthOf(node, boots) is NodeHealth.Up or NodeHealth.Degraded)
             {
                 return SilenceVerdict.Heard;
             }
@@ -101,50 +106,48 @@ internal sealed class AgentLiveness(NodeId self, MapInForce map, ClusterState st
 
     public EntryPayload.SilenceSeen EvidenceOf(IncidentId incident, NodeId node)
     {
-        var lives = LivesOf(node);
-        var sights = observations
-            .Where(server => map.Has(server.Key) && Current(server.Key)?.Knows(lives) == true)
-            .Select(server => new LastSight(
+        var boots = BootsOf(node);
+        var contacts = observations
+            .Where(server => activeTopology.Has(server.Key) && Current(server.Key)?.Knows(boots) == true)
+            .Select(server => new LastContact(
                 server.Key,
                 default,
-                (long?)(outlet.Now - server.Value.At + server.Value.Seen.HeardAgo(node, lives))?.TotalMilliseconds,
+                (long?)(step.Now - server.Value.At + server.Value.Seen.HeardAgo(node, boots))?.TotalMilliseconds,
                 Refused: false
             ));
-        return new(incident, [], [.. sights]);
+        return new(incident, [], [.. contacts]);
     }
 
-    public Life? ToldLife(NodeId node) => LivesOf(node)?.Current;
+    public BootIdentity? AnnouncedBoot(NodeId node) => BootsOf(node)?.Current;
 
-    public DiskId ToldDisk(NodeId node) => LivesOf(node)?.Disk ?? default;
+    public DiskId AnnouncedDisk(NodeId node) => BootsOf(node)?.Disk ?? default;
 
     public ulong? ProcessOf(NodeId node) => null;
 
-    public Instant? LivedAt(NodeId node, Life life) => life == ToldLife(node) ? LastHeard(node) : null;
+    public Instant? LivedAt(NodeId node, BootIdentity boot) => boot == AnnouncedBoot(node) ? LastHeard(node) : null;
 
-    public Instant? SpokeAt(NodeId node, Life life) => LivedAt(node, life);
+    public Instant? SpokeAt(NodeId node, BootIdentity boot) => LivedAt(node, boot);
 
     /// <remarks>Each server compares its own observation with the panic too, and is asked before a proof is given.</remarks>
-    public Instant? SpokeNotBefore(NodeId node, Life life) =>
-        life == ToldLife(node) ? LastHeard(node, TransitDoubt) : null;
+    public Instant? SpokeNotBefore(NodeId node, BootIdentity boot) =>
+        boot == AnnouncedBoot(node) ? LastHeard(node, TransitDoubt) : null;
 
-    private NodeLives? LivesOf(NodeId node) =>
-        state.Committed.Agents.Active.ContainsKey(node) ? state.Committed.Lives.GetValueOrDefault(node) : null;
+    private NodeBoots? BootsOf(NodeId node) =>
+        states.Committed.Agents.Active.ContainsKey(node) ? states.Committed.NodeBoots.GetValueOrDefault(node) : null;
 
     private AgentObservation? Current(NodeId server) =>
-        observations.TryGetValue(server, out var known) && outlet.Now - known.At <= ObservationLasts
-            ? known.Seen
-            : null;
+        observations.TryGetValue(server, out var known) && step.Now - known.At <= ObservationLasts ? known.Seen : null;
 
     /// <summary>The agent lived at this instant or later.</summary>
     private Instant? LastHeard(NodeId node, TimeSpan othersDoubt = default)
     {
-        var lives = LivesOf(node);
+        var boots = BootsOf(node);
         Instant? last = null;
         for (var at = 0; at < observations.Count; at++)
         {
             var (seen, seenAt) = observations.GetValueAtIndex(at);
             seenAt -= observations.GetKeyAtIndex(at) == self ? TimeSpan.Zero : othersDoubt;
-            if (seen.HeardAgo(node, lives) is { } ago && !(last >= seenAt - ago))
+            if (seen.HeardAgo(node, boots) is { } ago && !(last >= seenAt - ago))
             {
                 last = seenAt - ago;
             }

@@ -36,20 +36,20 @@ internal interface ILiveness
     EntryPayload.SilenceSeen EvidenceOf(IncidentId incident, NodeId node);
 
     /// <summary>The boot that the node last announced; null: none.</summary>
-    Life? ToldLife(NodeId node);
+    BootIdentity? AnnouncedBoot(NodeId node);
 
     /// <summary>The disk that it announced with that boot.</summary>
-    DiskId ToldDisk(NodeId node);
+    DiskId AnnouncedDisk(NodeId node);
 
     /// <summary>The node's current process; null: the node is not heard.</summary>
     ulong? ProcessOf(NodeId node);
 
     /// <summary>The last sign of life in this boot; null: none.</summary>
-    Instant? LivedAt(NodeId node, Life life);
+    Instant? LivedAt(NodeId node, BootIdentity boot);
 
     /// <summary>The same without hellos, whose age may be unknown. Only this refutes a report.</summary>
-    Instant? SpokeAt(NodeId node, Life life);
+    Instant? SpokeAt(NodeId node, BootIdentity boot);
 
     /// <summary>The same, but never too late, for comparing it with the time of a panic.</summary>
-    Instant? SpokeNotBefore(NodeId node, Life life) => SpokeAt(node, life);
+    Instant? SpokeNotBefore(NodeId node, BootIdentity boot) => SpokeAt(node, boot);
 }

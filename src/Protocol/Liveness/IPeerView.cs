@@ -21,7 +21,7 @@ internal interface IPeerView
     bool IsSilentAt(NodeId observer, NodeId node);
 
     /// <summary>The boot in the node's last hello; null: none.</summary>
-    Life? ToldLife(NodeId node);
+    BootIdentity? AnnouncedBoot(NodeId node);
 
     /// <summary>From the node's last hello.</summary>
     VotePreference PreferenceOf(NodeId node);

@@ -6,17 +6,17 @@ namespace ClusterRas.Protocol;
 internal sealed class MemberLiveness(BackendContext context, SilenceWatch watch, Backend backend) : ILiveness
 {
     /// <summary>Who has not read the newest map by then may never: its disk is full, or it is of an older version.</summary>
-    private static readonly TimeSpan ReadsMapWithin = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ReadsTopologyWithin = TimeSpan.FromSeconds(5);
 
     private readonly NodeIdentity identity = context.Identity;
     private readonly NodeId self = context.Self;
-    private readonly MapInForce map = context.Map;
-    private readonly ClusterState state = context.State;
+    private readonly ActiveTopology activeTopology = context.ActiveTopology;
+    private readonly StateVersions states = context.States;
     private readonly PeerView peers = context.Peers;
     private readonly LinkTable links = context.Peers.Links;
-    private readonly Outlet outlet = context.Outlet;
+    private readonly StepContext step = context.Step;
 
-    public IEnumerable<NodeId> Suspects() => map.Topology.Nodes.Select(static node => node.Id);
+    public IEnumerable<NodeId> Suspects() => activeTopology.Topology.Nodes.Select(static node => node.Id);
 
     public TimeSpan SilentAfter(NodeId node) => context.Options.SilentAfter;
 
@@ -26,63 +26,63 @@ internal sealed class MemberLiveness(BackendContext context, SilenceWatch watch,
 
     public bool IsLinked(NodeId node) => node == self || links.IsLinked(node);
 
-    public TimeSpan LongestSilence(NodeId node) => links.LongestSilence(outlet.Now, node);
+    public TimeSpan LongestSilence(NodeId node) => links.LongestSilence(step.Now, node);
 
-    public Life? ToldLife(NodeId node) => peers.ToldLife(node);
+    public BootIdentity? AnnouncedBoot(NodeId node) => peers.AnnouncedBoot(node);
 
-    public DiskId ToldDisk(NodeId node) => peers.ToldDisk(node) ?? default;
+    public DiskId AnnouncedDisk(NodeId node) => peers.AnnouncedDisk(node) ?? default;
 
     // Delayed frames may still arrive from a boot that the log knows to be over.
     public ulong? ProcessOf(NodeId node) =>
-        links.IsHeard(outlet.Now, node)
+        links.IsHeard(step.Now, node)
         && peers.Hellos.GetValueOrDefault(node) is { } hello
-        && hello.Life != state.Committed.Lives.GetValueOrDefault(node)?.Previous
+        && hello.Boot != states.Committed.NodeBoots.GetValueOrDefault(node)?.Previous
             ? hello.Nonce
             : null;
 
-    public Instant? LivedAt(NodeId node, Life life) => LivedAt(node, life, links.LivedAt(node));
+    public Instant? LivedAt(NodeId node, BootIdentity boot) => LivedAt(node, boot, links.LivedAt(node));
 
-    public Instant? SpokeAt(NodeId node, Life life) => LivedAt(node, life, links.SpokeAt(node));
+    public Instant? SpokeAt(NodeId node, BootIdentity boot) => LivedAt(node, boot, links.SpokeAt(node));
 
-    private Instant? LivedAt(NodeId node, Life life, Instant? byLinks)
+    private Instant? LivedAt(NodeId node, BootIdentity boot, Instant? byLinks)
     {
         if (node == self)
         {
             // It has no link to itself, and while it is master nobody else refutes what was said of it.
-            return life == identity.Life ? outlet.Now : null;
+            return boot == identity.Boot ? step.Now : null;
         }
 
-        var heard = peers.Hellos.GetValueOrDefault(node)?.Life == life ? byLinks : null;
-        return watch.AnswerOf(node, life) is { } answer && (heard is null || answer > heard) ? answer : heard;
+        var heard = peers.Hellos.GetValueOrDefault(node)?.Boot == boot ? byLinks : null;
+        return watch.AnswerOf(node, boot) is { } answer && (heard is null || answer > heard) ? answer : heard;
     }
 
     public EntryPayload.SilenceSeen EvidenceOf(IncidentId incident, NodeId node)
     {
-        var now = outlet.Now;
-        var sights = new List<LastSight>();
+        var now = step.Now;
+        var contacts = new List<LastContact>();
         foreach (var link in links.All)
         {
             if (link.Id.Peer == node)
             {
                 long? agoMs = link.HeardAt is { } at ? (long)(now - at).TotalMilliseconds : null;
-                sights.Add(new LastSight(self, link.Id.Die, agoMs, link.IsRefused));
+                contacts.Add(new LastContact(self, link.Id.Die, agoMs, link.IsRefused));
             }
         }
 
         foreach (var other in links.Peers)
         {
-            if (other == node || !links.IsHeard(now, other) || !links.Vectors.TryGetValue(other, out var said))
+            if (other == node || !links.IsHeard(now, other) || !links.Vectors.TryGetValue(other, out var reported))
             {
                 continue;
             }
 
-            var sinceMs = (long)(now - said.At).TotalMilliseconds;
-            foreach (var heard in said.Vector)
+            var sinceMs = (long)(now - reported.At).TotalMilliseconds;
+            foreach (var heard in reported.Vector)
             {
                 if (heard.Node == node)
                 {
                     long? agoMs = heard.AgoMs < 0 ? null : heard.AgoMs + sinceMs;
-                    sights.Add(new LastSight(other, heard.Die, agoMs, heard.Refused));
+                    contacts.Add(new LastContact(other, heard.Die, agoMs, heard.Refused));
                 }
             }
         }
@@ -90,24 +90,24 @@ internal sealed class MemberLiveness(BackendContext context, SilenceWatch watch,
         return new EntryPayload.SilenceSeen(
             incident,
             watch.AskedFor(node),
-            new([.. sights.OrderBy(sight => sight.By).ThenBy(sight => sight.Die.Value)])
+            new([.. contacts.OrderBy(contact => contact.By).ThenBy(contact => contact.Die.Value)])
         );
     }
 
     public bool? IsThere(NodeId node) =>
         node == self
         || watch.HasSignOf(node)
-        || links.IsHeardBySomebody(outlet.Now, node)
-        || links.HealthOf(outlet.Now, node) == NodeHealth.AgentDown
+        || links.IsHeardBySomebody(step.Now, node)
+        || links.HealthOf(step.Now, node) == NodeHealth.AgentDown
             ? true
-        : links.IsSilentHere(outlet.Now, node) ? false
+        : links.IsSilentHere(step.Now, node) ? false
         // A peer has passed on what it said.
-        : links.HasListened(outlet.Now) ? true
+        : links.HasListened(step.Now) ? true
         : null;
 
     public SilenceVerdict Silence(NodeId node)
     {
-        var now = outlet.Now;
+        var now = step.Now;
         if (watch.HasSignOf(node) || !watch.WasAskedInVain(node))
         {
             return SilenceVerdict.Heard;
@@ -123,7 +123,7 @@ internal sealed class MemberLiveness(BackendContext context, SilenceWatch watch,
                 continue;
             }
 
-            var silentAfter = links.RhythmOf(node).SilentAfter;
+            var silentAfter = links.TimingOf(node).SilentAfter;
             if (peers.Restarts.ListenedInLoop(now, other, node, watch.SignOf(node), silentAfter) is { } listened)
             {
                 if (listened > silentAfter)
@@ -135,7 +135,7 @@ internal sealed class MemberLiveness(BackendContext context, SilenceWatch watch,
             }
 
             // Who is out of the map goes by an old one: what it hears counts, and nobody waits for it to listen.
-            var isWaitedFor = map.Has(other);
+            var isWaitedFor = activeTopology.Has(other);
             if (links.FreshVector(now, other, node) is not { } vector)
             {
                 if (isWaitedFor)
@@ -154,14 +154,14 @@ internal sealed class MemberLiveness(BackendContext context, SilenceWatch watch,
                 {
                     isLinked = true;
                     refused |= heard.Refused && isWaitedFor;
-                    if (heard.AgoMs >= 0 && heard.AgoMs <= links.RhythmOf(node).SilentAfter.TotalMilliseconds)
+                    if (heard.AgoMs >= 0 && heard.AgoMs <= links.TimingOf(node).SilentAfter.TotalMilliseconds)
                     {
                         return SilenceVerdict.Heard;
                     }
                 }
             }
 
-            var isYetToLink = !isLinked && now - links.AddedAt(node) < ReadsMapWithin;
+            var isYetToLink = !isLinked && now - links.AddedAt(node) < ReadsTopologyWithin;
             if (isYetToLink || !links.HasListened(now, other, node))
             {
                 if (isWaitedFor)

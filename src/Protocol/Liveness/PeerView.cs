@@ -3,7 +3,7 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>The last accepted hello of each peer, and the state of the links to it as of the current step.</summary>
-internal sealed class PeerView(NodeIdentity self, DiskId disk, LinkTable links, Outlet outlet) : IPeerView
+internal sealed class PeerView(NodeIdentity self, DiskId disk, LinkTable links, StepContext step) : IPeerView
 {
     public Dictionary<NodeId, Message.Hello> Hellos { get; } = [];
 
@@ -14,20 +14,21 @@ internal sealed class PeerView(NodeIdentity self, DiskId disk, LinkTable links, 
     /// <summary>A peer that is heard already belongs to a cluster, so this is not the cluster's first start.</summary>
     public bool KnowsCluster => Hellos.Values.Any(peer => !peer.Cluster.IsNone && IsHeard(peer.Node));
 
-    public bool IsHeard(NodeId node) => links.IsHeard(outlet.Now, node);
+    public bool IsHeard(NodeId node) => links.IsHeard(step.Now, node);
 
     public bool IsLinked(NodeId node) => links.IsLinked(node);
 
-    public bool IsAgentDown(NodeId node) => links.HealthOf(outlet.Now, node) == NodeHealth.AgentDown;
+    public bool IsAgentDown(NodeId node) => links.HealthOf(step.Now, node) == NodeHealth.AgentDown;
 
-    public bool IsSilentHere(NodeId node) => links.IsSilentHere(outlet.Now, node);
+    public bool IsSilentHere(NodeId node) => links.IsSilentHere(step.Now, node);
 
-    public bool IsSilentAt(NodeId observer, NodeId node) => links.IsSilentAt(outlet.Now, observer, node);
+    public bool IsSilentAt(NodeId observer, NodeId node) => links.IsSilentAt(step.Now, observer, node);
 
-    public Life? ToldLife(NodeId node) => node == self.Node ? self.Life : Hellos.GetValueOrDefault(node)?.Life;
+    public BootIdentity? AnnouncedBoot(NodeId node) =>
+        node == self.Node ? self.Boot : Hellos.GetValueOrDefault(node)?.Boot;
 
     /// <summary>Null: no hello has come.</summary>
-    public DiskId? ToldDisk(NodeId node) => node == self.Node ? disk : Hellos.GetValueOrDefault(node)?.Disk;
+    public DiskId? AnnouncedDisk(NodeId node) => node == self.Node ? disk : Hellos.GetValueOrDefault(node)?.Disk;
 
     public VotePreference PreferenceOf(NodeId node) =>
         node == self.Node ? self.VotePreference : Hellos.GetValueOrDefault(node)?.VotePreference ?? default;

@@ -25,17 +25,17 @@ internal sealed class SiteLiveness(ILiveness members, ILiveness agents) : ILiven
 
     public EntryPayload.SilenceSeen EvidenceOf(IncidentId incident, NodeId node) => Of(node).EvidenceOf(incident, node);
 
-    public Life? ToldLife(NodeId node) => Of(node).ToldLife(node);
+    public BootIdentity? AnnouncedBoot(NodeId node) => Of(node).AnnouncedBoot(node);
 
-    public DiskId ToldDisk(NodeId node) => Of(node).ToldDisk(node);
+    public DiskId AnnouncedDisk(NodeId node) => Of(node).AnnouncedDisk(node);
 
     public ulong? ProcessOf(NodeId node) => Of(node).ProcessOf(node);
 
-    public Instant? LivedAt(NodeId node, Life life) => Of(node).LivedAt(node, life);
+    public Instant? LivedAt(NodeId node, BootIdentity boot) => Of(node).LivedAt(node, boot);
 
-    public Instant? SpokeAt(NodeId node, Life life) => Of(node).SpokeAt(node, life);
+    public Instant? SpokeAt(NodeId node, BootIdentity boot) => Of(node).SpokeAt(node, boot);
 
-    public Instant? SpokeNotBefore(NodeId node, Life life) => Of(node).SpokeNotBefore(node, life);
+    public Instant? SpokeNotBefore(NodeId node, BootIdentity boot) => Of(node).SpokeNotBefore(node, boot);
 
     private ILiveness Of(NodeId node) => node.IsAgent ? agents : members;
 }

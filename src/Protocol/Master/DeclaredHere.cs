@@ -7,18 +7,18 @@ internal sealed class DeclaredHere
 {
     private readonly Dictionary<string, EntryPayload.HandlerDeclared> granted = [];
 
-    public void Note(EntryPayload.HandlerDeclared wish) => granted[wish.Handler.Name] = wish;
+    public void Note(EntryPayload.HandlerDeclared proposal) => granted[proposal.Handler.Name] = proposal;
 
     /// <summary>Forgets what is neither connected nor in the book. One that was granted a moment ago is not connected yet.</summary>
-    public void Retain(EquatableArray<string> connected, IncidentBook book)
+    public void Retain(EquatableArray<string> connected, ClusterState state)
     {
-        foreach (var name in granted.Keys.Where(name => !connected.Contains(name) && !book.Handlers.ContainsKey(name)))
+        foreach (var name in granted.Keys.Where(name => !connected.Contains(name) && !state.Handlers.ContainsKey(name)))
         {
             granted.Remove(name);
         }
     }
 
     /// <summary>The declaration of a connected handler that the book has no more; null: it has one of that name, or none was granted here.</summary>
-    public EntryPayload.HandlerDeclared? Dropped(string connected, IncidentBook book) =>
-        book.Handlers.ContainsKey(connected) ? null : granted.GetValueOrDefault(connected);
+    public EntryPayload.HandlerDeclared? Dropped(string connected, ClusterState state) =>
+        state.Handlers.ContainsKey(connected) ? null : granted.GetValueOrDefault(connected);
 }

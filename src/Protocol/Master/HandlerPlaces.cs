@@ -5,22 +5,22 @@ namespace ClusterRas.Protocol;
 /// <summary>Where handlers are connected, by what their nodes say of themselves (H1).</summary>
 internal sealed class HandlerPlaces(
     ProtocolOptions options,
-    Outlet outlet,
+    StepContext step,
     NodeId self,
     INodeDirectory nodes,
     ILiveness liveness,
-    ClusterState state
+    StateVersions states
 )
 {
     private static readonly TimeSpan PresenceLasts = TimeSpan.FromSeconds(6);
 
     private readonly SortedDictionary<NodeId, (ulong Process, EquatableArray<string> Names, Instant At)> present = [];
-    private readonly Dictionary<NodeId, Instant> saidAt = [];
+    private readonly Dictionary<NodeId, Instant> reportedAt = [];
     private readonly Seen<ulong> replaced = new(256);
 
     /// <summary>The log has it that this node is ending, or has fallen silent; or it is not heard, or in the map no more.</summary>
     public bool IsDying(NodeId node) =>
-        state.Committed.OpenFatal(node) is not null || !liveness.IsHeard(node) || nodes.FindNode(node) is null;
+        states.Committed.OpenFatal(node) is not null || !liveness.IsHeard(node) || nodes.FindNode(node) is null;
 
     /// <summary>A node's process says what is connected to it.</summary>
     /// <param name="held">For how long that was on its way.</param>
@@ -32,7 +32,7 @@ internal sealed class HandlerPlaces(
             if (
                 replaced.Contains(process)
                 && liveness.ProcessOf(node) != process
-                && outlet.Now - there.At <= PresenceLasts
+                && step.Now - there.At <= PresenceLasts
             )
             {
                 return;
@@ -48,20 +48,20 @@ internal sealed class HandlerPlaces(
         }
 
         // Overtaken by what it has said since. Roads differ a little, and that tells no order.
-        if (there.Process == process && outlet.Now - held + options.BeatEvery < saidAt.GetValueOrDefault(node))
+        if (there.Process == process && step.Now - held + options.BeatEvery < reportedAt.GetValueOrDefault(node))
         {
             return;
         }
 
-        saidAt[node] = outlet.Now - held;
-        present[node] = (process, names, outlet.Now);
+        reportedAt[node] = step.Now - held;
+        present[node] = (process, names, step.Now);
     }
 
     /// <summary>The log has it that a node is silent: what it had is to be found elsewhere, until it says anew that it is there.</summary>
     /// <returns>False: nothing is known to be there, or it is back already.</returns>
     public bool Forget(NodeId node)
     {
-        if (!present.TryGetValue(node, out var there) || outlet.Now - there.At <= options.SilentAfter)
+        if (!present.TryGetValue(node, out var there) || step.Now - there.At <= options.SilentAfter)
         {
             return false;
         }
@@ -109,7 +109,7 @@ internal sealed class HandlerPlaces(
         {
             var isReplaced = liveness.ProcessOf(node) is { } process && process != there.Process;
             if (
-                outlet.Now - there.At <= PresenceLasts
+                step.Now - there.At <= PresenceLasts
                 && (isReplaced || liveness.IsAgentDown(node))
                 && there.Names.Contains(name)
             )
@@ -131,7 +131,7 @@ internal sealed class HandlerPlaces(
     {
         if (
             !present.TryGetValue(node, out var there)
-            || outlet.Now - there.At > PresenceLasts
+            || step.Now - there.At > PresenceLasts
             || (liveness.ProcessOf(node) is { } process && process != there.Process)
         )
         {

@@ -26,7 +26,7 @@ internal sealed class HandlerRun(HandlerDeclaration declaration)
     public NodeId? StartedAt { get; set; }
 
     /// <summary>What its node was told; null: it was started here, or not yet.</summary>
-    public Message.HandlerStart? Said { get; set; }
+    public Message.HandlerStart? SentStart { get; set; }
 
     /// <summary>When that is said again; never: it need not be.</summary>
     public Instant SayAt { get; set; } = Instant.Never;

@@ -1,6 +1,6 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>What <see cref="HandlerDesk"/> needs to know about incidents.</summary>
+/// <summary>What <see cref="HandlerDispatcher"/> needs to know about incidents.</summary>
 internal interface IHandlerContext
 {
     /// <summary>The committed incident; null: not retained.</summary>

@@ -8,21 +8,21 @@ internal sealed partial class MasterMachine
     private const int UncommittedMax = 4_096;
 
     /// <summary>The log took no entry for some word: its witness may be dead by the time that it does.</summary>
-    private bool isFoldRefused;
+    private bool isCorrelationRefused;
 
     /// <summary>Some word for which nobody waits was kept out of the log.</summary>
-    private bool isFoldPutOff;
+    private bool isCorrelationDeferred;
 
     /// <summary>A successor is to catch up, or the voters are: what nobody waits for stays out of the log.</summary>
     private bool PutsOff => raft.AwaitsSuccessor || raft.UncommittedCount >= UncommittedMax;
 
-    private void FoldHeld()
+    private void CorrelateHeld()
     {
-        (isFoldRefused, isFoldPutOff) = (false, false);
+        (isCorrelationRefused, isCorrelationDeferred) = (false, false);
         foreach (var held in poolOrder.Where(held => !held.IsForgotten).ToArray())
         {
-            Fold(held);
-            if (isFoldRefused)
+            Correlate(held);
+            if (isCorrelationRefused)
             {
                 return;
             }
@@ -30,86 +30,87 @@ internal sealed partial class MasterMachine
     }
 
     /// <summary>The log may have room again, or the handover be over: a dying kernel must not wait for its witness to say the word again.</summary>
-    private void FoldRefused()
+    private void CorrelateRefused()
     {
-        if (isFoldRefused || (isFoldPutOff && !PutsOff))
+        if (isCorrelationRefused || (isCorrelationDeferred && !PutsOff))
         {
-            FoldHeld();
+            CorrelateHeld();
         }
     }
 
     /// <summary>Appends what a word means, if the log does not have it yet.</summary>
-    private void Fold(PooledReport held)
+    private void Correlate(PooledReport held)
     {
-        if (PutsOff && !held.Report.IsWaitedFor && held.Report.Words.Kind.IsOnlyNoted())
+        if (PutsOff && !held.Report.IsWaitedFor && held.Report.Event.Kind.IsOnlyNoted())
         {
-            isFoldPutOff = true;
+            isCorrelationDeferred = true;
             return;
         }
 
         var report = held.Report;
-        var ageMs = Math.Max(0, (long)(outlet.Now - report.RaisedAt).TotalMilliseconds);
-        long? leftMs = report.WindowEnds is { } ends ? Math.Max(0, (long)(ends - outlet.Now).TotalMilliseconds) : null;
+        var ageMs = Math.Max(0, (long)(step.Now - report.RaisedAt).TotalMilliseconds);
+        long? leftMs = report.WindowEnds is { } ends ? Math.Max(0, (long)(ends - step.Now).TotalMilliseconds) : null;
         switch (Decide(report))
         {
-            case FoldDecision.New fresh:
+            case CorrelationDecision.New fresh:
                 DeclarePendingChannels();
-                isFoldRefused |= !raft.Propose(
+                isCorrelationRefused |= !raft.Propose(
                     new EntryPayload.Opened(
                         fresh.Victim,
-                        fresh.Life,
-                        fresh.Claim,
-                        report.Words.Kind,
-                        report.Words,
+                        fresh.Boot,
+                        fresh.SurvivedIncidents,
+                        report.Event.Kind,
+                        report.Event,
                         ageMs,
                         leftMs,
                         Offered(
                             fresh.Victim,
-                            HandlersFor(report.Words)
+                            HandlersFor(report.Event)
                                 .Where(handler => NodeHandler.Serves(handler, nodes.FindNode(report.Id.Witness)))
                         )
                     )
                 );
                 break;
-            case FoldDecision.Into into when into.Incident.Stores(report.Words.Kind):
-                isFoldRefused |= !raft.Propose(
-                    new EntryPayload.Reported(into.Incident.Id, report.Words, ageMs, leftMs)
+            case CorrelationDecision.Into into when into.Incident.Stores(report.Event.Kind):
+                isCorrelationRefused |= !raft.Propose(
+                    new EntryPayload.Reported(into.Incident.Id, report.Event, ageMs, leftMs)
                 );
                 break;
-            case FoldDecision.Into into:
+            case CorrelationDecision.Into into:
                 beyondLimit.Add(into.Incident.Id);
                 break;
-            case FoldDecision.UnknownVictim:
-                outlet.Note(new Fact.UnknownVictim(report.Id, Address(report.Words)));
+            case CorrelationDecision.UnknownVictim:
+                step.Note(new DiagnosticEvent.UnknownVictim(report.Id, Address(report.Event)));
                 break;
             default:
                 break;
         }
     }
 
-    private FoldDecision Decide(Report report)
+    private CorrelationDecision Decide(Report report)
     {
-        var decision = Fold(Appended, report);
-        if (decision is not FoldDecision.Into { Incident: { IsOpen: true, Kind: EventKind.Silent } silence })
+        var decision = Correlate(Appended, report);
+        if (decision is not CorrelationDecision.Into { Incident: { IsOpen: true, Kind: EventKind.Silent } silence })
         {
             return decision;
         }
 
         // A cut ends with the first frames of who was behind it, and these may be his words: what he says now is not why he was silent.
-        ReviewClaim(silence);
-        return Fold(Appended, report);
+        ReviewFatalIncident(silence);
+        return Correlate(Appended, report);
     }
 
-    private FoldDecision Fold(IncidentBook book, Report report) =>
-        Folding.Decide(book, WithItsLife(report, book), nodes, options, PresentAt);
+    private CorrelationDecision Correlate(ClusterState state, Report report) =>
+        Correlation.Decide(state, WithItsBoot(report, state), nodes, options, PresentAt);
 
     /// <summary>Those that are connected where a task waits for memory have been asked there (protocol.md 9).</summary>
-    private EquatableArray<HandlerDeclaration> HandlersFor(Words words) =>
-        words is { WindowMs: not null, Detail: EventDetail.OutOfMemory { Sync: true } }
+    private EquatableArray<HandlerDeclaration> HandlersFor(EventReport report) =>
+        report is { WindowMs: not null, Detail: EventDetail.OutOfMemory { Sync: true } }
             ? new([
-                .. HandlersFor(words.Kind).Where(handler => places.ProcessWith(words.Id.Witness, handler.Name) is null),
+                .. HandlersFor(report.Kind)
+                    .Where(handler => places.ProcessWith(report.Id.Witness, handler.Name) is null),
             ])
-            : HandlersFor(words.Kind);
+            : HandlersFor(report.Kind);
 
     /// <summary>Also those of the kinds into which the claim may grow: a machine that hangs falls silent before its watchdog has it panic.</summary>
     private EquatableArray<HandlerDeclaration> HandlersFor(EventKind kind)
@@ -136,14 +137,14 @@ internal sealed partial class MasterMachine
     // A new master does not know yet which nodes offer a handler.
     private EquatableArray<HandlerDeclaration> Offered(NodeId victim, IEnumerable<HandlerDeclaration> handlers) =>
         XalarmHandlers.Resolve(handlers, name =>
-            outlet.Now < leadsSince + options.HandlerPresentWithin
+            step.Now < leadsSince + options.HandlerPresentWithin
             || (places.Find(name, [victim]) is { } node && !places.IsDying(node))
         );
 
     /// <summary>Answers the reports that can wait for their handlers no longer.</summary>
     private void AnswerDue()
     {
-        while (unanswered.TakeDue(outlet.Now) is { } held)
+        while (unanswered.TakeDue(step.Now) is { } held)
         {
             held.IsDue = true;
             Answer(held);
@@ -167,14 +168,14 @@ internal sealed partial class MasterMachine
         }
 
         var report = held.Report;
-        var incident = Book.FindByReport(report.Id) ?? CommittedBeyondLimit(report);
+        var incident = State.FindByReport(report.Id) ?? CommittedBeyondLimit(report);
         if (incident is null)
         {
             // A word that is appended stands, whoever has left the map meanwhile. And no entry says that a victim is unknown: a master
             // that was deposed without knowing it yet must not say so by its old map.
             if (
                 Appended.FindByReport(report.Id) is null
-                && Folding.Victim(report.Words, nodes) is null
+                && Correlation.Victim(report.Event, nodes) is null
                 && raft.HasLedAt(held.AskedAt)
             )
             {
@@ -197,14 +198,14 @@ internal sealed partial class MasterMachine
         {
             SendAnswer(held, incident, Verdict.Recorded, WithoutHandlers(incident));
         }
-        else if (held.IsDue || outlet.Now >= held.AckBy)
+        else if (held.IsDue || step.Now >= held.AckBy)
         {
             SendAnswer(held, incident, Verdict.Recorded, WithoutHandlers(incident));
         }
         else
         {
-            unanswered.Park(held, incident.Id, outlet.Now);
-            if (report.Words.Kind.IsFatal() && desk.IsOutOfReach(incident.Id, held.AckBy))
+            unanswered.Park(held, incident.Id, step.Now);
+            if (report.Event.Kind.IsFatal() && dispatcher.IsOutOfReach(incident.Id, held.AckBy))
             {
                 held.IsDue = true;
                 unanswered.NoteAnsweredEarly();
@@ -223,8 +224,8 @@ internal sealed partial class MasterMachine
     private void SendAnswer(PooledReport held, Incident? incident, Verdict verdict, ulong result)
     {
         unanswered.Remove(held);
-        var answer = new Message.Answering(held.Report.Id, incident?.Id, verdict, result, raft.Term, outlet.Now);
-        outlet.Note(new Fact.AnswerSent(held.Report.Id, incident?.Id, verdict));
+        var answer = new Message.Answering(held.Report.Id, incident?.Id, verdict, result, raft.Term, step.Now);
+        step.Note(new DiagnosticEvent.AnswerSent(held.Report.Id, incident?.Id, verdict));
         foreach (var node in held.AnswerTo)
         {
             if (node == self)
@@ -233,7 +234,7 @@ internal sealed partial class MasterMachine
             }
             else
             {
-                outlet.Send(node, answer, Spread.All);
+                step.Send(node, answer, Spread.All);
             }
         }
     }
@@ -256,17 +257,17 @@ internal sealed partial class MasterMachine
             return false;
         }
 
-        var evidence = incident.Reports.Find(known => known.Words.Id == report);
-        return evidence is null || evidence.Index.CompareTo(closedAt) > 0;
+        var recorded = incident.Reports.Find(known => known.Report.Id == report);
+        return recorded is null || recorded.Index.CompareTo(closedAt) > 0;
     }
 
     /// <summary>When the first of its witnesses must have an answer, of those who must later than this; never: nobody.</summary>
     public Instant AckByOf(Incident incident, Instant after)
     {
         var earliest = Instant.Never;
-        foreach (var evidence in FindCommitted(incident.Id)?.Reports ?? [])
+        foreach (var recorded in FindCommitted(incident.Id)?.Reports ?? [])
         {
-            if (pool.TryGetValue(evidence.Words.Id, out var held) && held.AckBy > after)
+            if (pool.TryGetValue(recorded.Report.Id, out var held) && held.AckBy > after)
             {
                 earliest = Instant.Min(earliest, held.AckBy);
             }
@@ -275,6 +276,6 @@ internal sealed partial class MasterMachine
         return earliest;
     }
 
-    private static string Address(Words words) =>
-        words.VictimEid?.ToString() ?? words.VictimCna?.ToString() ?? words.VictimNode?.ToString() ?? "nobody";
+    private static string Address(EventReport report) =>
+        report.VictimEid?.ToString() ?? report.VictimCna?.ToString() ?? report.VictimNode?.ToString() ?? "nobody";
 }

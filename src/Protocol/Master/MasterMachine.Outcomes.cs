@@ -16,8 +16,8 @@ internal sealed partial class MasterMachine
             known.Report == releasing.Report && IsNoNews(known.Outcome, releasing.Outcome)
         );
 
-    private static bool IsNoNews(ReleaseOutcome known, ReleaseOutcome told) =>
-        known == told || told is ReleaseOutcome.Overtaken or ReleaseOutcome.Late;
+    private static bool IsNoNews(ReleaseOutcome known, ReleaseOutcome reported) =>
+        known == reported || reported is ReleaseOutcome.Overtaken or ReleaseOutcome.Late;
 
     /// <summary>A witness tells what became of an answer; it says so again until it reads it in the log.</summary>
     public void OnReleasing(Message.Releasing releasing)
@@ -37,7 +37,7 @@ internal sealed partial class MasterMachine
                     releasing.LeftMs
                 )
             );
-            outcomesDue = Instant.Min(outcomesDue, outlet.Now + OutcomesWait);
+            outcomesDue = Instant.Min(outcomesDue, step.Now + OutcomesWait);
         }
     }
 
@@ -50,7 +50,7 @@ internal sealed partial class MasterMachine
     /// <summary>At the end of a step: appends what waits, if something else was appended or its time has come.</summary>
     public void AppendOutcomes()
     {
-        if (outcomes.Count > 0 && (outlet.Now >= outcomesDue || raft.LastIndex != lastSeen))
+        if (outcomes.Count > 0 && (step.Now >= outcomesDue || raft.LastIndex != lastSeen))
         {
             foreach (var outcome in outcomes)
             {
@@ -80,7 +80,7 @@ internal sealed partial class MasterMachine
                 unanswered.Remove(held);
 
                 // It was answered by an incident that has as many words as are stored: the log will never have it.
-                held.IsForgotten |= !Book.ByReport.ContainsKey(released.Report);
+                held.IsForgotten |= !State.ByReport.ContainsKey(released.Report);
             }
         }
     }

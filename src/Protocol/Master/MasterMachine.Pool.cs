@@ -13,12 +13,12 @@ internal sealed partial class MasterMachine
     private readonly Dictionary<ReportId, PooledReport> pool = [];
     private readonly LinkedList<PooledReport> poolOrder = new();
     private readonly UnansweredReports unanswered = new();
-    private readonly Dictionary<NodeId, List<PooledReport>> deathWords = [];
+    private readonly Dictionary<NodeId, List<PooledReport>> failureReports = [];
 
     /// <summary>A word held here about the life that a node is in now, not closed in the book; null: none.</summary>
     public Report? ReportOn(NodeId node)
     {
-        foreach (var held in deathWords.GetValueOrDefault(node) ?? [])
+        foreach (var held in failureReports.GetValueOrDefault(node) ?? [])
         {
             if (!held.IsForgotten && IsAbout(held.Report, node))
             {
@@ -27,46 +27,50 @@ internal sealed partial class MasterMachine
         }
 
         return
-            (LetGoByOwnEntry(node) ?? Book.OpenFatal(node)) is { Reports.Count: > 0 } incident
-            && IsPresentLife(incident)
-            ? new Report(incident.Reports[0].Words, incident.ToldAt ?? incident.ClaimedAt, incident.WindowEnds)
+            (LetGoByOwnEntry(node) ?? State.OpenFatal(node)) is { Reports.Count: > 0 } incident
+            && IsCurrentBoot(incident)
+            ? new Report(
+                incident.Reports[0].Report,
+                incident.FirstReportedAt ?? incident.OccurredAt,
+                incident.WindowEnds
+            )
             : null;
     }
 
     /// <summary>Whether a word claims the end of the life that a node is in now.</summary>
     public bool IsAbout(Report report, NodeId node)
     {
-        if (ToldToDie(report) != node)
+        if (ReportedFailing(report) != node)
         {
             // A request to power off claims it once it was let go, which only the book can tell.
-            return Book.OpenFatal(node) is { } open
-                && open.Id == Book.FindByReport(report.Id)?.Id
-                && IsPresentLife(open);
+            return State.OpenFatal(node) is { } open
+                && open.Id == State.FindByReport(report.Id)?.Id
+                && IsCurrentBoot(open);
         }
 
         // One of two voters can commit nothing of the other's death before it has removed it: what it has appended must do.
-        if ((Book.FindByReport(report.Id) ?? OwnFinding(report.Id) ?? FullIncident(report)) is { } known)
+        if ((State.FindByReport(report.Id) ?? OwnFinding(report.Id) ?? FullIncident(report)) is { } known)
         {
-            return known.IsOpen && IsPresentLife(known);
+            return known.IsOpen && IsCurrentBoot(known);
         }
 
-        var lives = Book.Lives.GetValueOrDefault(node);
-        if (lives is null)
+        var boots = State.NodeBoots.GetValueOrDefault(node);
+        if (boots is null)
         {
             return true;
         }
 
         // What it has told itself may not be in the log yet.
-        var told = liveness.ToldLife(node) is { } life && life != lives.Previous ? life : lives.Current;
-        if (report.Words.VictimBoot != default)
+        var reported = liveness.AnnouncedBoot(node) is { } boot && boot != boots.Previous ? boot : boots.Current;
+        if (report.Event.VictimBoot != default)
         {
-            return report.Words.VictimBoot == lives.Current.Boot || report.Words.VictimBoot == told.Boot;
+            return report.Event.VictimBoot == boots.Current.Id || report.Event.VictimBoot == reported.Id;
         }
 
         // Where two disks in a row have given its tag, time tells, as when it is folded.
-        return Folding.NamesLife(report.Words, lives) && !lives.ShareTag(report.Words.Tag)
-            ? report.Words.Tag == lives.Current.Tag || report.Words.Tag == told.Tag
-            : !Folding.IsAboutLifeBefore(report, lives, PresentAt(node, lives.Current));
+        return Correlation.NamesBoot(report.Event, boots) && !boots.ShareBootCounter(report.Event.BootCounter)
+            ? report.Event.BootCounter == boots.Current.Counter || report.Event.BootCounter == reported.Counter
+            : !Correlation.IsAboutPreviousBoot(report, boots, PresentAt(node, boots.Current));
     }
 
     /// <summary>A request to power off that was let go by what this leader has appended: the machine may be off before it has that entry.</summary>
@@ -74,19 +78,21 @@ internal sealed partial class MasterMachine
         raft.IsLeader && Appended.OpenFatal(node) is { Kind: EventKind.PowerOff } incident ? incident : null;
 
     /// <summary>The incident that this leader has appended the word to; null: none, or it does not lead.</summary>
-    private Incident? OwnFinding(ReportId word) => raft.IsLeader ? Appended.FindByReport(word) : null;
+    private Incident? OwnFinding(ReportId reportId) => raft.IsLeader ? Appended.FindByReport(reportId) : null;
 
     /// <summary>The incident that the word belongs to, and that stores no more of them; null: none.</summary>
-    private Incident? FullIncident(Report report) => FullIncident(Book, report);
+    private Incident? FullIncident(Report report) => FullIncident(State, report);
 
-    private Incident? FullIncident(IncidentBook book, Report report) =>
-        Fold(book, report) is FoldDecision.Into { Incident: var full } && !full.Stores(report.Words.Kind) ? full : null;
+    private Incident? FullIncident(ClusterState state, Report report) =>
+        Correlate(state, report) is CorrelationDecision.Into { Incident: var full } && !full.Stores(report.Event.Kind)
+            ? full
+            : null;
 
     /// <summary>The victim of a word that says that its life ends; null: it says no such thing.</summary>
     /// <remarks>Who has just left the map gets no incident (F5), but may lead and vote still (ADR 53).</remarks>
-    private NodeId? ToldToDie(Report report) =>
-        report.Words is { Kind: EventKind.Panic or EventKind.KernelReboot, IsDrill: false }
-            ? Folding.Victim(report.Words, nodes) ?? map.FormerVictim(report.Words)
+    private NodeId? ReportedFailing(Report report) =>
+        report.Event is { Kind: EventKind.Panic or EventKind.KernelReboot, IsDrill: false }
+            ? Correlation.Victim(report.Event, nodes) ?? activeTopology.FormerVictim(report.Event)
             : null;
 
     /// <summary>Words older than this, and those beyond the limit, are not held; their witnesses say them again.</summary>
@@ -94,7 +100,7 @@ internal sealed partial class MasterMachine
     {
         while (
             poolOrder.First is { Value: var oldest } first
-            && outlet.Now - oldest.ReceivedAt > PoolKeeps
+            && step.Now - oldest.ReceivedAt > PoolKeeps
             && (oldest.IsForgotten || IsKnownOrNobodys(oldest.Report))
             && !OwesAnswer(oldest)
         )
@@ -102,7 +108,7 @@ internal sealed partial class MasterMachine
             Drop(first);
         }
 
-        while (poolOrder.Count > PoolMax + (2 * Book.Agents.Active.Count))
+        while (poolOrder.Count > PoolMax + (2 * State.Agents.Active.Count))
         {
             Drop(LeastNeeded());
         }
@@ -131,13 +137,13 @@ internal sealed partial class MasterMachine
             return Need.None;
         }
 
-        if (held.Report.IsWaitedFor && outlet.Now < held.Report.WindowEnds)
+        if (held.Report.IsWaitedFor && step.Now < held.Report.WindowEnds)
         {
-            return held.Report.Words.Kind.IsOnlyNoted() ? Need.AwaitedNote : Need.Highest;
+            return held.Report.Event.Kind.IsOnlyNoted() ? Need.AwaitedNote : Need.Highest;
         }
 
         // That is a look through all incidents, and each word of a storm asks it anew while nothing is committed.
-        if (held.Report.Words.Kind.IsFatal() && (held.LackedAt == raft.CommitIndex || !IsKnownOrNobodys(held.Report)))
+        if (held.Report.Event.Kind.IsFatal() && (held.LackedAt == raft.CommitIndex || !IsKnownOrNobodys(held.Report)))
         {
             held.LackedAt = raft.CommitIndex;
             return Need.Highest;
@@ -150,18 +156,18 @@ internal sealed partial class MasterMachine
     /// <remarks>A leader that knew their words for longer than its book would neither open an incident for one that is said again
     /// nor have one to answer with.</remarks>
     /// <param name="before">The book that has them.</param>
-    public void Forget(IncidentBook before, EquatableArray<Incident> incidents)
+    public void Forget(ClusterState before, EquatableArray<Incident> incidents)
     {
         ForgetBeyondLimit(before, incidents);
-        state.Appended = Appended.Without(incidents.Select(incident => incident.Id));
+        states.Appended = Appended.Without(incidents.Select(incident => incident.Id));
         foreach (var incident in incidents)
         {
             transferred.Remove(incident.Id);
             beyondLimit.Remove(incident.Id);
-            foreach (var evidence in incident.Reports)
+            foreach (var recorded in incident.Reports)
             {
-                var isElsewhere = Book.FindByReport(evidence.Words.Id) is { } other && other.Id != incident.Id;
-                if (!isElsewhere && pool.TryGetValue(evidence.Words.Id, out var held))
+                var isElsewhere = State.FindByReport(recorded.Report.Id) is { } other && other.Id != incident.Id;
+                if (!isElsewhere && pool.TryGetValue(recorded.Report.Id, out var held))
                 {
                     held.IsForgotten = true;
                 }
@@ -170,7 +176,7 @@ internal sealed partial class MasterMachine
     }
 
     /// <summary>What was said of a full incident is in no book, and would be news to the next master.</summary>
-    private void ForgetBeyondLimit(IncidentBook before, EquatableArray<Incident> incidents)
+    private void ForgetBeyondLimit(ClusterState before, EquatableArray<Incident> incidents)
     {
         if (!incidents.Any(incident => incident.IsFull))
         {
@@ -185,61 +191,61 @@ internal sealed partial class MasterMachine
     }
 
     /// <summary>The committed book is a snapshot now, whose sender may have dropped what this node has read, and what it has not.</summary>
-    public void OnRestored(IncidentBook before)
+    public void OnRestored(ClusterState before)
     {
-        var book = Book;
-        Forget(before, [.. before.Incidents.Values.Where(incident => !book.Incidents.ContainsKey(incident.Id))]);
+        var state = State;
+        Forget(before, [.. before.Incidents.Values.Where(incident => !state.Incidents.ContainsKey(incident.Id))]);
 
         // Whoever sent it had these words long ago, too. One that was never answered is said again; a death is not left to that.
         foreach (var held in poolOrder)
         {
             held.IsForgotten |=
-                outlet.Now - held.ReceivedAt > ReachesAllWithin
-                && !held.Report.Words.Kind.IsFatal()
-                && !book.ByReport.ContainsKey(held.Report.Id);
+                step.Now - held.ReceivedAt > ReachesAllWithin
+                && !held.Report.Event.Kind.IsFatal()
+                && !state.ByReport.ContainsKey(held.Report.Id);
         }
     }
 
     /// <summary>The log has the word, or nobody is in the map whom it could be about (F5): there is nothing to make of it.</summary>
     private bool IsKnownOrNobodys(Report report) =>
-        Book.ByReport.ContainsKey(report.Id)
-        || Folding.Victim(report.Words, nodes) is null
+        State.ByReport.ContainsKey(report.Id)
+        || Correlation.Victim(report.Event, nodes) is null
         || FullIncident(report) is not null;
 
     /// <summary>The log has the word, and this master has yet to say so to its witness: by AckBy at the latest.</summary>
     /// <remarks>A group that had no master for longer than words are kept commits them when they are already old.</remarks>
     private bool OwesAnswer(PooledReport held) =>
-        raft.IsLeader && unanswered.Contains(held) && Book.ByReport.ContainsKey(held.Report.Id);
+        raft.IsLeader && unanswered.Contains(held) && State.ByReport.ContainsKey(held.Report.Id);
 
     private void Hold(PooledReport held)
     {
         pool.Add(held.Report.Id, held);
         poolOrder.AddLast(held);
-        NoteDeathWord(held);
+        NoteFailureReport(held);
     }
 
     /// <summary>Another map is in force: a word may be about somebody by now who was nobody, or the other way round.</summary>
-    public void OnMapTaken(Topology before)
+    public void OnTopologyTaken(Topology before)
     {
-        deathWords.Clear();
+        failureReports.Clear();
         foreach (var held in poolOrder)
         {
             // What was nobody's is answered so, and must not be somebody's by this map: who still waits says it again.
-            held.IsForgotten |= Folding.Victim(held.Report.Words, before) is null;
-            NoteDeathWord(held);
+            held.IsForgotten |= Correlation.Victim(held.Report.Event, before) is null;
+            NoteFailureReport(held);
         }
     }
 
-    private void NoteDeathWord(PooledReport held)
+    private void NoteFailureReport(PooledReport held)
     {
-        if (ToldToDie(held.Report) is { } victim)
+        if (ReportedFailing(held.Report) is { } victim)
         {
-            if (!deathWords.TryGetValue(victim, out var words))
+            if (!failureReports.TryGetValue(victim, out var reports))
             {
-                deathWords.Add(victim, words = []);
+                failureReports.Add(victim, reports = []);
             }
 
-            words.Add(held);
+            reports.Add(held);
         }
     }
 
@@ -249,17 +255,18 @@ internal sealed partial class MasterMachine
         poolOrder.Remove(place);
         pool.Remove(held.Report.Id);
         unanswered.Remove(held);
-        if (ToldToDie(held.Report) is { } victim && deathWords[victim] is var words)
+        if (ReportedFailing(held.Report) is { } victim && failureReports[victim] is var reports)
         {
-            words.Remove(held);
-            if (words.Count == 0)
+            reports.Remove(held);
+            if (reports.Count == 0)
             {
-                deathWords.Remove(victim);
+                failureReports.Remove(victim);
             }
         }
     }
 
-    private bool IsPresentLife(Incident incident) => Book.IsPresentLife(incident, liveness.ToldLife(incident.Victim));
+    private bool IsCurrentBoot(Incident incident) =>
+        State.IsCurrentBoot(incident, liveness.AnnouncedBoot(incident.Victim));
 
     private enum Need
     {

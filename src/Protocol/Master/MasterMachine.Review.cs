@@ -13,14 +13,14 @@ internal sealed partial class MasterMachine
 
     /// <summary>The log has it that this node is silent, be it told or not.</summary>
     public bool IsKnownSilent(NodeId node) =>
-        Appended.OpenFatal(node) is { } claim ? claim.FellSilent : IsDismissed(node);
+        Appended.OpenFatal(node) is { } incident ? incident.FellSilent : IsDismissed(node);
 
     /// <summary>Calls a node silent if it is; the word that was missing may have come.</summary>
     public void ReviewSilence(NodeId node)
     {
-        if (raft.IsReady && Appended.Lives.TryGetValue(node, out var lives))
+        if (raft.IsReady && Appended.NodeBoots.TryGetValue(node, out var boots))
         {
-            ReviewNode(node, lives);
+            ReviewNode(node, boots);
         }
     }
 
@@ -28,7 +28,7 @@ internal sealed partial class MasterMachine
     private void Review()
     {
         StepAside();
-        FoldRefused();
+        CorrelateRefused();
         foreach (var node in liveness.Suspects().Where(node => !node.IsAgent || MayHaveFallenSilent(node)))
         {
             // A site's worth of silences must leave room in the log for panics. The next review continues.
@@ -37,15 +37,15 @@ internal sealed partial class MasterMachine
                 break;
             }
 
-            if (Appended.Lives.TryGetValue(node, out var lives))
+            if (Appended.NodeBoots.TryGetValue(node, out var boots))
             {
-                ReviewNode(node, lives);
+                ReviewNode(node, boots);
             }
         }
 
         // With much of a site down, the work below would take the time that acks need.
-        var isSiteDue = Appended.Open.Count <= AgentTurns.PerRound || outlet.Now >= nextSiteReview;
-        nextSiteReview = isSiteDue ? outlet.Now + AgentTiming.ObserveEvery : nextSiteReview;
+        var isSiteDue = Appended.Open.Count <= AgentTurns.PerRound || step.Now >= nextSiteReview;
+        nextSiteReview = isSiteDue ? step.Now + AgentTiming.ObserveEvery : nextSiteReview;
         var claimed = Appended
             .Open.Keys.TakeWhile(static node => !node.IsAgent)
             .Concat(isSiteDue ? claimTurns.Next(Appended.Open.Keys) : []);
@@ -54,7 +54,7 @@ internal sealed partial class MasterMachine
             // A power-off too: one that was let go need not happen, and would pass for the cause of any later death.
             if (Appended.Incidents[id] is { IsOpen: true } incident)
             {
-                ReviewClaim(incident);
+                ReviewFatalIncident(incident);
             }
         }
 
@@ -72,8 +72,8 @@ internal sealed partial class MasterMachine
         foreach (
             var decision in SilenceHold.Decide(
                 Appended,
-                SilenceHold.LimitOf(map.Topology, Appended),
-                outlet.Now,
+                SilenceHold.LimitOf(activeTopology.Topology, Appended),
+                step.Now,
                 IsSettled
             )
         )
@@ -83,7 +83,7 @@ internal sealed partial class MasterMachine
 
         // After a pause of this process, it must listen again before it can miss anyone.
         bool IsSettled(Incident silence) =>
-            outlet.Now >= Instant.Max(silence.ClaimedAt, leadsSince) + (liveness.LongestSilence(silence.Victim) * 2)
+            step.Now >= Instant.Max(silence.OccurredAt, leadsSince) + (liveness.LongestSilence(silence.Victim) * 2)
             && (
                 isEveryNodeKnown ??= liveness
                     .Suspects()
@@ -96,42 +96,44 @@ internal sealed partial class MasterMachine
         liveness.MayBeSilent(agent)
         && !(Appended.OpenFatal(agent) is { FellSilent: true, Silence: not null } && Appended.Open[agent].Count == 1);
 
-    private void ReviewNode(NodeId node, NodeLives lives)
+    private void ReviewNode(NodeId node, NodeBoots boots)
     {
         // Observations of an agent are about its committed boot, and a later one may be appended.
         if (
             liveness.Silence(node) != SilenceVerdict.Silent
-            || (node.IsAgent && liveness.ToldLife(node) != lives.Current)
+            || (node.IsAgent && liveness.AnnouncedBoot(node) != boots.Current)
         )
         {
             return;
         }
 
-        var claim = Appended.OpenFatal(node);
+        var incident = Appended.OpenFatal(node);
 
         // A removal that is appended is not in force yet, and ends the wait for a return.
         var isOut =
-            nodes.FindNode(node) is null || Appended.Agents.Former.ContainsKey(node) || Appended.Map.IsFormer(node);
-        if (claim is null && (isOut || Appended.IsYetToReturn(node) || IsDismissed(node)))
+            nodes.FindNode(node) is null
+            || Appended.Agents.Former.ContainsKey(node)
+            || Appended.TopologyRecord.IsFormer(node);
+        if (incident is null && (isOut || Appended.IsYetToReturn(node) || IsDismissed(node)))
         {
             // Whoever was removed is linked for a while yet, and may be switched off meanwhile: nobody is to be told. Who was added again may
             // be started days later. And an operator who has closed it knows.
             return;
         }
 
-        if (claim is null && TryOpenShutdown(node))
+        if (incident is null && TryOpenShutdown(node))
         {
             return;
         }
 
-        if (claim is null)
+        if (incident is null)
         {
             DeclarePendingChannels();
             raft.Propose(
                 new EntryPayload.Opened(
                     node,
-                    lives.Current,
-                    ClaimsSurvived(node, lives.Current),
+                    boots.Current,
+                    IncidentsSurvived(node, boots.Current),
                     EventKind.Silent,
                     null,
                     0,
@@ -139,25 +141,25 @@ internal sealed partial class MasterMachine
                     Offered(node, HandlersFor(EventKind.Silent))
                 )
                 {
-                    AwaitsHoldDecision = SilenceHold.IsPossible(map.Topology, Appended),
+                    AwaitsHoldDecision = SilenceHold.IsPossible(activeTopology.Topology, Appended),
                 }
             );
         }
-        else if (!claim.FellSilent)
+        else if (!incident.FellSilent)
         {
-            raft.Propose(new EntryPayload.FellSilent(claim.Id, lives.Current));
+            raft.Propose(new EntryPayload.FellSilent(incident.Id, boots.Current));
         }
 
         // A reboot and a power-off may both be told of one life, and each has handlers of its own.
         foreach (var id in Appended.Open.GetValueOrDefault(node) ?? [])
         {
             if (
-                Appended.Incidents[id] is { IsTold: true, FellSilent: false, IsDrill: false } other
-                && other.Life == claim?.Life
+                Appended.Incidents[id] is { IsFailureReported: true, FellSilent: false, IsDrill: false } other
+                && other.Boot == incident?.Boot
                 && other.Handlers.Any(static handler => handler.NeedsSilence)
             )
             {
-                raft.Propose(new EntryPayload.FellSilent(id, lives.Current));
+                raft.Propose(new EntryPayload.FellSilent(id, boots.Current));
             }
         }
 
@@ -171,7 +173,7 @@ internal sealed partial class MasterMachine
     /// <summary>An operator has closed what was said of its silence, and it has not lived since: that is known, and no news.</summary>
     private bool IsDismissed(NodeId node)
     {
-        if (Appended.Lives.GetValueOrDefault(node) is not { } lives)
+        if (Appended.NodeBoots.GetValueOrDefault(node) is not { } boots)
         {
             return false;
         }
@@ -184,19 +186,19 @@ internal sealed partial class MasterMachine
             .MaxBy(static incident => incident.ClosedAt?.Value);
         // The log knows of a later life, also where this process has started since and heard nothing of it.
         return last?.DismissedAt is { } at
-            && !(liveness.LivedAt(node, lives.Current) > at)
-            && lives.CurrentIndex.CompareTo(last.ClosedAt!.Value) < 0;
+            && !(liveness.LivedAt(node, boots.Current) > at)
+            && boots.CurrentIndex.CompareTo(last.ClosedAt!.Value) < 0;
     }
 
     /// <summary>Only who has heard it knows that a node has lived on since an operator closed what was said of it: the next master reads it in the log.</summary>
     private void ReviewDismissed(Incident incident)
     {
         if (
-            Appended.Lives.GetValueOrDefault(incident.Victim) is { } lives
-            && lives.CurrentIndex.CompareTo(incident.ClosedAt!.Value) < 0
-            && liveness.SpokeAt(incident.Victim, lives.Current) is { } lived
-            && outlet.Now - lived <= liveness.SilentAfter(incident.Victim)
-            && Folding.IsSurvived(incident, lived)
+            Appended.NodeBoots.GetValueOrDefault(incident.Victim) is { } boots
+            && boots.CurrentIndex.CompareTo(incident.ClosedAt!.Value) < 0
+            && liveness.SpokeAt(incident.Victim, boots.Current) is { } lived
+            && step.Now - lived <= liveness.SilentAfter(incident.Victim)
+            && Correlation.IsSurvived(incident, lived)
         )
         {
             // Closed it stays, and by whom. Older nodes leave it at that.
@@ -211,28 +213,28 @@ internal sealed partial class MasterMachine
         incident.IsOpen
         && handler.Idempotent
         && !incident.Results.Any(result => result.Handler == handler.Name)
-        && liveness.ToldLife(incident.Victim) is { } told
-        && liveness.LivedAt(incident.Victim, told) is { } lived
+        && liveness.AnnouncedBoot(incident.Victim) is { } reported
+        && liveness.LivedAt(incident.Victim, reported) is { } lived
         // Who has not been heard since the word is not back, however short ago that was.
         && (!liveness.IsHeard(incident.Victim) || lived <= incident.DeadBy)
-        && outlet.Now - lived
+        && step.Now - lived
             <= liveness.LongestSilence(incident.Victim) + handler.Deadline + (options.ElectionTimeoutMax * 2);
 
-    private void ReviewClaim(Incident incident)
+    private void ReviewFatalIncident(Incident incident)
     {
         if (
-            Appended.Lives.GetValueOrDefault(incident.Victim)?.Current is not { } current
+            Appended.NodeBoots.GetValueOrDefault(incident.Victim)?.Current is not { } current
             || liveness.SpokeAt(incident.Victim, current) is not { } lived
-            || outlet.Now - lived > liveness.SilentAfter(incident.Victim)
+            || step.Now - lived > liveness.SilentAfter(incident.Victim)
         )
         {
             return;
         }
 
-        if (incident.Life != current)
+        if (incident.Boot != current)
         {
             // With another disk tags begin anew: who is heard after the word is in a later life, whatever its tag.
-            if (!current.IsBefore(incident.Life) || lived > incident.DeadBy)
+            if (!current.IsBefore(incident.Boot) || lived > incident.DeadBy)
             {
                 // It never registered, and is over: the registration that would have closed it lies before it in the log, and it would hide the next death.
                 raft.Propose(new EntryPayload.Closed(incident.Id, CloseReason.Rebooted, ""));
@@ -249,28 +251,28 @@ internal sealed partial class MasterMachine
 
         // Of the words of this kind alone: a panic that follows a reboot which did not come has a time of its own.
         var shortest = incident
-            .Reports.Where(said => said.Words.Kind == incident.Kind)
-            .Min(said => said.Words.WindowMs);
+            .Reports.Where(reported => reported.Report.Kind == incident.Kind)
+            .Min(reported => reported.Report.WindowMs);
         var window = shortest is { } ms ? TimeSpan.FromMilliseconds(ms) : options.WindowDefault;
         var until =
             incident.Kind == EventKind.Panic
-                ? incident.KindSaidAt + window + ContradictedAfterPanic
-                : incident.KindSaidAt + (window * 2) + ContradictedAfterReboot;
+                ? incident.KindReportedAt + window + ContradictedAfterPanic
+                : incident.KindReportedAt + (window * 2) + ContradictedAfterReboot;
         if (lived > until)
         {
             raft.Propose(new EntryPayload.Closed(incident.Id, CloseReason.Contradicted, ""));
         }
     }
 
-    private int ClaimsSurvived(NodeId node, Life life)
+    private int IncidentsSurvived(NodeId node, BootIdentity boot)
     {
         // By the last one's number: those before it may be forgotten.
         var claims = 0;
         foreach (var incident in Appended.OutagesOf(node))
         {
-            if (incident.Life == life && incident.Kind.IsFatal())
+            if (incident.Boot == boot && incident.Kind.IsFatal())
             {
-                claims = Math.Max(claims, incident.Claim + 1);
+                claims = Math.Max(claims, incident.SurvivedIncidents + 1);
             }
         }
 

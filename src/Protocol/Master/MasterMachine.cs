@@ -8,17 +8,17 @@ internal sealed partial class MasterMachine : IHandlerContext
     private static readonly TimeSpan StormLasts = TimeSpan.FromMilliseconds(500);
 
     private readonly NodeId self;
-    private readonly MapInForce map;
+    private readonly ActiveTopology activeTopology;
     private readonly INodeDirectory nodes;
     private readonly ILiveness liveness;
-    private readonly ClusterState state;
+    private readonly StateVersions states;
     private readonly IMasterHost host;
     private readonly ProtocolOptions options;
-    private readonly Outlet outlet;
+    private readonly StepContext step;
     private readonly IReplicatedLog raft;
     private readonly HandlerPlaces places;
-    private readonly HandlerDesk desk;
-    private readonly HandoverDesk handover;
+    private readonly HandlerDispatcher dispatcher;
+    private readonly HandoverCoordinator handover;
     private readonly ConditionController conditions;
     private readonly OrderRunner orders;
     private readonly HashSet<IncidentId> transferred = [];
@@ -28,46 +28,46 @@ internal sealed partial class MasterMachine : IHandlerContext
 
     public MasterMachine(
         NodeId self,
-        MapInForce map,
+        ActiveTopology activeTopology,
         INodeDirectory nodes,
         ILiveness liveness,
         ProtocolOptions options,
-        Outlet outlet,
+        StepContext step,
         IReplicatedLog raft,
-        ClusterState state,
+        StateVersions states,
         IMasterHost host
     )
     {
-        (this.self, this.map, this.nodes, this.liveness) = (self, map, nodes, liveness);
-        (this.options, this.outlet, this.raft, this.state, this.host) = (options, outlet, raft, state, host);
-        places = new HandlerPlaces(options, outlet, self, nodes, liveness, state);
-        desk = new HandlerDesk(options, outlet, self, places, liveness, this)
+        (this.self, this.activeTopology, this.nodes, this.liveness) = (self, activeTopology, nodes, liveness);
+        (this.options, this.step, this.raft, this.states, this.host) = (options, step, raft, states, host);
+        places = new HandlerPlaces(options, step, self, nodes, liveness, states);
+        dispatcher = new HandlerDispatcher(options, step, self, places, liveness, this)
         {
             Slots = new HandlerSlots(
-                () => map.Topology.Tuning[ClusterOption.HandlerCallsMax],
-                () => outlet.Now < stormUntil
+                () => activeTopology.Topology.Tuning[ClusterOption.HandlerCallsMax],
+                () => step.Now < stormUntil
             ),
         };
-        handover = new HandoverDesk(self, map, options, outlet, raft, state);
-        conditions = new ConditionController(state, map, nodes, raft, OpenWithHandlers);
-        orders = new OrderRunner(state, map, raft, conditions, host.PresenceOf);
+        handover = new HandoverCoordinator(self, activeTopology, options, step, raft, states);
+        conditions = new ConditionController(states, activeTopology, nodes, raft, OpenWithHandlers);
+        orders = new OrderRunner(states, activeTopology, raft, conditions, host.PresenceOf);
     }
 
     /// <summary>Null: this process does not follow an orderly shutdown of its machine.</summary>
     public SiteShutdown? Shutdown { get; set; }
 
-    private IncidentBook Book => state.Committed;
+    private ClusterState State => states.Committed;
 
-    private IncidentBook Appended => state.Appended;
+    private ClusterState Appended => states.Appended;
 
     /// <summary>The handlers that have calls waiting for a slot, and how many.</summary>
-    public EquatableArray<(string Handler, int Calls)> QueuedCalls => desk.Slots.Queued;
+    public EquatableArray<(string Handler, int Calls)> QueuedCalls => dispatcher.Slots.Queued;
 
     /// <summary>The required handlers that no node has offered lately. Only the master knows, and a new one not at once.</summary>
     public EquatableArray<string> MissingHandlers =>
         raft.IsReady
             ? new([
-                .. Book
+                .. State
                     .Handlers.Where(one => one.Value.Handler.Required && places.Find(one.Key) is null)
                     .Select(static one => one.Key),
             ])
@@ -82,7 +82,7 @@ internal sealed partial class MasterMachine : IHandlerContext
                 return Instant.Never;
             }
 
-            var wake = Instant.Min(Instant.Min(desk.NextWake, nextReview), outcomesDue);
+            var wake = Instant.Min(Instant.Min(dispatcher.NextWake, nextReview), outcomesDue);
             return Instant.Min(wake, Instant.Min(handover.NextWake, unanswered.NextWake));
         }
     }
@@ -91,7 +91,7 @@ internal sealed partial class MasterMachine : IHandlerContext
     /// <param name="from">The member that sent it; null: this one.</param>
     public void OnReport(Report report, NodeId? from = null)
     {
-        if (!report.Words.Kind.IsReportable())
+        if (!report.Event.Kind.IsReportable())
         {
             return;
         }
@@ -113,10 +113,10 @@ internal sealed partial class MasterMachine : IHandlerContext
         }
         else
         {
-            held = new PooledReport(report, outlet.Now);
+            held = new PooledReport(report, step.Now);
             Hold(held);
             Prune();
-            outlet.Note(new Fact.WordReceived(report.Id, report.Id.Witness));
+            step.Note(new DiagnosticEvent.ReportReceived(report.Id, report.Id.Witness));
         }
 
         if (report.Id.Witness.IsAgent && !held.AnswerTo.Contains(from ?? self))
@@ -127,17 +127,17 @@ internal sealed partial class MasterMachine : IHandlerContext
         // The witness waits for a word of us: it has said it (again) since the last answer.
         if (unanswered.Add(held))
         {
-            held.AskedAt = outlet.Now;
+            held.AskedAt = step.Now;
         }
 
-        if (unanswered.IsBacklogged && report.IsWaitedFor && report.Words.Kind.IsFatal())
+        if (unanswered.IsBacklogged && report.IsWaitedFor && report.Event.Kind.IsFatal())
         {
-            stormUntil = outlet.Now + StormLasts;
+            stormUntil = step.Now + StormLasts;
         }
 
         if (raft.IsLeader)
         {
-            Fold(held);
+            Correlate(held);
             Answer(held);
         }
     }
@@ -149,20 +149,20 @@ internal sealed partial class MasterMachine : IHandlerContext
         {
             // A handler that runs out of time tells it at the very instant of the answer: who must be answered by now is, first (H4).
             AnswerDue();
-            desk.OnAnswer(from, answer, raft.Term);
+            dispatcher.OnAnswer(from, answer, raft.Term);
         }
     }
 
     /// <summary>A wish of an operator or program.</summary>
     /// <returns>Why it is refused; empty: appended, or so already.</returns>
-    public MasterReply OnWish(EntryPayload wish)
+    public MasterReply OnProposal(EntryPayload proposal)
     {
         if (!raft.IsReady)
         {
             return MasterReply.Changing;
         }
 
-        switch (wish)
+        switch (proposal)
         {
             case EntryPayload.Closed closed:
                 if (!Appended.Incidents.TryGetValue(closed.Incident, out var incident))
@@ -176,7 +176,7 @@ internal sealed partial class MasterMachine : IHandlerContext
             case EntryPayload.HandlerDeclared declared:
                 return OnDeclared(declared);
             case EntryPayload.HandoverAsked asked:
-                return handover.OnWish(asked);
+                return handover.OnProposal(asked);
             case EntryPayload.HandlerDropped dropped:
                 return !Appended.Handlers.ContainsKey(dropped.Name) ? ""
                     : (places.Find(dropped.Name) ?? places.FindAway(dropped.Name)) is { } holder
@@ -184,7 +184,7 @@ internal sealed partial class MasterMachine : IHandlerContext
                     : raft.Propose(dropped) ? ""
                     : MasterReply.Busy;
             case EntryPayload.Notified or EntryPayload.ChannelDeclared or EntryPayload.Muted or EntryPayload.Unmuted:
-                return OnNoticeWish(wish);
+                return OnNotificationProposal(proposal);
             case EntryPayload.Revoked revoked:
                 return Appended.Revocations.Decide(revoked, entry => raft.Propose(entry));
             case EntryPayload.SessionEnded end:
@@ -199,32 +199,32 @@ internal sealed partial class MasterMachine : IHandlerContext
                 return BootIndex.Decide(Appended, described, entry => raft.Propose(entry));
             case EntryPayload.Opened { IsFoundAtBoot: true } ended:
                 DeclarePendingChannels();
-                return UncleanEnd.Decide(Appended, ended, ClaimsSurvived(ended.Victim, ended.Life), entry =>
+                return UncleanEnd.Decide(Appended, ended, IncidentsSurvived(ended.Victim, ended.Boot), entry =>
                     raft.Propose(entry)
                 );
             case EntryPayload.Attached or EntryPayload.Audited:
-                return AttachmentRules.Decide(Appended, wish, entry => raft.Propose(entry));
+                return AttachmentRules.Decide(Appended, proposal, entry => raft.Propose(entry));
             case EntryPayload.AgentJoinRequested join:
-                if (AgentRules.EndsBootOf(Appended, map.Topology, join) is { } rebooted)
+                if (AgentRules.EndsBootOf(Appended, activeTopology.Topology, join) is { } rebooted)
                 {
                     TryOpenShutdown(rebooted);
                 }
 
-                return AgentRules.Decide(state, map.Topology, raft, join);
+                return AgentRules.Decide(states, activeTopology.Topology, raft, join);
             case EntryPayload.NodesDeclared nodesDeclared:
-                return InventoryRules.Decide(state, map.Topology, raft, nodesDeclared);
+                return InventoryRules.Decide(states, activeTopology.Topology, raft, nodesDeclared);
             default:
-                return $"{wish.GetType().Name} is not a supported request";
+                return $"{proposal.GetType().Name} is not a supported request";
         }
     }
 
     /// <summary>This leader appended an entry: later words are folded into what it says.</summary>
-    public void OnAppended(Entry entry) => state.Appended = Appended.Apply(entry, outlet.Now);
+    public void OnAppended(Entry entry) => states.Appended = Appended.Apply(entry, step.Now);
 
     /// <summary>This node has become leader, or is not any more.</summary>
     public void OnLeadership(bool leads)
     {
-        desk.Clear();
+        dispatcher.Clear();
         unanswered.UnparkAll();
         handover.Clear();
         ForgetOutcomes();
@@ -233,20 +233,20 @@ internal sealed partial class MasterMachine : IHandlerContext
             return;
         }
 
-        leadsSince = outlet.Now;
-        state.Appended = Book;
+        leadsSince = step.Now;
+        states.Appended = State;
         foreach (var entry in raft.Uncommitted)
         {
-            state.Appended = Appended.Apply(entry, outlet.Now);
+            states.Appended = Appended.Apply(entry, step.Now);
         }
 
-        FoldHeld();
+        CorrelateHeld();
     }
 
     /// <summary>Entries are committed; on the ready master, what waited for them goes out.</summary>
     public void OnCommitted(EquatableArray<Entry> entries)
     {
-        NoteLives(entries);
+        NoteBoots(entries);
         NoteReleased(entries);
         if (!raft.IsReady)
         {
@@ -265,7 +265,7 @@ internal sealed partial class MasterMachine : IHandlerContext
                 case EntryPayload.Opened opened:
                     if (opened is { Kind: EventKind.Silent, IsFoundAtBoot: false, Victim.IsAgent: false })
                     {
-                        OnSilent(opened.Victim, opened.Life);
+                        OnSilent(opened.Victim, opened.Boot);
                     }
 
                     AnnounceOpened(new IncidentId(entry.Index), opened);
@@ -278,31 +278,31 @@ internal sealed partial class MasterMachine : IHandlerContext
                 case EntryPayload.Reported reported
                     when FindCommitted(reported.Incident) is { Victim.IsAgent: true } incident:
                     AnswerOnce();
-                    desk.Wake(incident.Id, raft.Term);
+                    dispatcher.Wake(incident.Id, raft.Term);
                     break;
                 case EntryPayload.FellSilent fell
                     when FindCommitted(fell.Incident) is { Victim.IsAgent: true } incident:
-                    desk.Wake(incident.Id, raft.Term);
+                    dispatcher.Wake(incident.Id, raft.Term);
                     break;
                 case EntryPayload.Reported reported:
                     AnswerOnce();
-                    desk.Wake(raft.Term);
-                    desk.Wake(reported.Incident, raft.Term);
+                    dispatcher.Wake(raft.Term);
+                    dispatcher.Wake(reported.Incident, raft.Term);
                     break;
                 case EntryPayload.HoldDecided { IsHeld: false } released:
                     foreach (var id in released.Incidents)
                     {
-                        desk.Wake(id, raft.Term);
+                        dispatcher.Wake(id, raft.Term);
                     }
 
                     break;
                 case EntryPayload.Answered answered:
                     AnswerEach(unanswered.ParkedFor(answered.Incident));
-                    desk.Wake(answered.Incident, raft.Term);
+                    dispatcher.Wake(answered.Incident, raft.Term);
                     break;
                 case EntryPayload.FellSilent fell when FindCommitted(fell.Incident) is { } incident:
-                    OnSilent(incident.Victim, fell.Life);
-                    desk.Wake(incident.Id, raft.Term);
+                    OnSilent(incident.Victim, fell.Boot);
+                    dispatcher.Wake(incident.Id, raft.Term);
                     break;
                 case EntryPayload.HandoverAsked asked when entry.Term == raft.Term:
                     handover.Begin(asked);
@@ -312,7 +312,7 @@ internal sealed partial class MasterMachine : IHandlerContext
             }
         }
 
-        FoldRefused();
+        CorrelateRefused();
         orders.Continue();
         conditions.Review();
 
@@ -340,11 +340,11 @@ internal sealed partial class MasterMachine : IHandlerContext
 
         // Many kinds of entry can close an incident.
         AnswerEach(unanswered.NextTurn());
-        desk.Wake(raft.Term);
+        dispatcher.Wake(raft.Term);
         handover.Wake();
-        if (outlet.Now >= nextReview)
+        if (step.Now >= nextReview)
         {
-            nextReview = outlet.Now + options.HeartbeatEvery;
+            nextReview = step.Now + options.HeartbeatEvery;
             Review();
             orders.Continue();
             conditions.Review();
@@ -361,17 +361,17 @@ internal sealed partial class MasterMachine : IHandlerContext
 
         if (effect is Effect.StartHandler start)
         {
-            outlet.Note(new Fact.DecisionStale($"start of {start.Call.Handler}"));
-            desk.OnReturned(start.Call, raft.Term);
+            step.Note(new DiagnosticEvent.DecisionStale($"start of {start.Call.Handler}"));
+            dispatcher.OnReturned(start.Call, raft.Term);
         }
         else if (effect is Effect.Alarm alarm)
         {
-            outlet.Note(new Fact.DecisionStale($"alarm of incident {alarm.Incident}"));
-            outlet.Emit(alarm with { Decision = new Decision(raft.Term, outlet.Now) });
+            step.Note(new DiagnosticEvent.DecisionStale($"alarm of incident {alarm.Incident}"));
+            step.Emit(alarm with { Decision = new Decision(raft.Term, step.Now) });
         }
     }
 
-    public Incident? FindCommitted(IncidentId id) => Book.Incidents.GetValueOrDefault(id);
+    public Incident? FindCommitted(IncidentId id) => State.Incidents.GetValueOrDefault(id);
 
     // After an outage the log has old words of it before its new life. Who has fallen silent since is waited for no longer.
     public bool? IsBack(Incident incident) =>
@@ -379,8 +379,13 @@ internal sealed partial class MasterMachine : IHandlerContext
         : incident.Kind == EventKind.Silent && !IsSilent(incident) ? true
         // A memory fault outlasts its life, and its handler is not directed against the next one.
         : (incident.IsOpen || incident.Kind == EventKind.PowerOff)
-        && liveness.ToldLife(incident.Victim) is { } told
-        && Book.IsFollowed(incident, told, liveness.ToldDisk(incident.Victim), liveness.LivedAt(incident.Victim, told))
+        && liveness.AnnouncedBoot(incident.Victim) is { } reported
+        && State.IsFollowed(
+            incident,
+            reported,
+            liveness.AnnouncedDisk(incident.Victim),
+            liveness.LivedAt(incident.Victim, reported)
+        )
             ? liveness.IsThere(incident.Victim)
         : MayBeFollowed(incident) ? null
         : false;
@@ -388,7 +393,7 @@ internal sealed partial class MasterMachine : IHandlerContext
     // Where the disks are slow, or the master has changed, the silence may be over before the log says so.
     public bool IsSilent(Incident incident) =>
         incident.FellSilent
-        && !(liveness.ToldLife(incident.Victim) == incident.Life && liveness.IsHeard(incident.Victim));
+        && !(liveness.AnnouncedBoot(incident.Victim) == incident.Boot && liveness.IsHeard(incident.Victim));
 
     private bool OpenWithHandlers(EntryPayload.Opened opened)
     {
@@ -405,19 +410,19 @@ internal sealed partial class MasterMachine : IHandlerContext
         }
 
         DeclarePendingChannels();
-        raft.Propose(opened with { Claim = ClaimsSurvived(node, opened.Life) });
+        raft.Propose(opened with { SurvivedIncidents = IncidentsSurvived(node, opened.Boot) });
         return true;
     }
 
-    private void OnSilent(NodeId node, Life life)
+    private void OnSilent(NodeId node, BootIdentity boot)
     {
         // Where the disks are slow, the silence may be over long before it is in the log.
-        if (liveness.ToldLife(node) != life || !liveness.IsHeard(node))
+        if (liveness.AnnouncedBoot(node) != boot || !liveness.IsHeard(node))
         {
-            desk.OnSilent(node);
+            dispatcher.OnSilent(node);
         }
 
-        desk.Wake(raft.Term);
+        dispatcher.Wake(raft.Term);
     }
 
     private MasterReply OnDeclared(EntryPayload.HandlerDeclared declared)
@@ -435,9 +440,9 @@ internal sealed partial class MasterMachine : IHandlerContext
 
     private void OnReady(LogIndex firstOfTerm)
     {
-        foreach (var incident in Book.Incidents.Values)
+        foreach (var incident in State.Incidents.Values)
         {
-            desk.Begin(incident, raft.Term, firstOfTerm);
+            dispatcher.Begin(incident, raft.Term, firstOfTerm);
         }
 
         AnswerEach(unanswered.Undecided());
@@ -445,17 +450,17 @@ internal sealed partial class MasterMachine : IHandlerContext
 
     private void AnnounceOpened(IncidentId id, EntryPayload.Opened opened)
     {
-        var incident = Book.Incidents[id];
+        var incident = State.Incidents[id];
 
         // Once per incident: the master in whose term it was opened tells people, a later one only answers and sees to what is left to start.
         if (incident.OpenedIn == raft.Term)
         {
-            desk.Begin(incident, raft.Term, id.Index);
+            dispatcher.Begin(incident, raft.Term, id.Index);
 
             // Sites page on the alarm's log line, and have not asked for conditions.
             if (opened.Condition is null)
             {
-                outlet.Emit(new Effect.Alarm(id, opened.Victim, opened.Kind, new Decision(raft.Term, outlet.Now)));
+                step.Emit(new Effect.Alarm(id, opened.Victim, opened.Kind, new Decision(raft.Term, step.Now)));
             }
         }
 
@@ -469,8 +474,8 @@ internal sealed partial class MasterMachine : IHandlerContext
     private void StepAside()
     {
         if (
-            Book.OpenFatal(self) is { Reports.Count: > 0 } incident
-            && IsPresentLife(incident)
+            State.OpenFatal(self) is { Reports.Count: > 0 } incident
+            && IsCurrentBoot(incident)
             && !transferred.Contains(incident.Id)
             && raft.TransferAway()
         )
@@ -494,7 +499,7 @@ internal sealed partial class MasterMachine : IHandlerContext
         {
             // Who is not required may fail or be late, and spoils nothing for those who are.
             var counts = !isAnyRequired || incident.Handlers.Any(one => one.Required && one.Name == answer.Handler);
-            if (counts && answer.Outcome != HandlerOutcome.Done && !XalarmHandlers.IsExcused(answer, Book))
+            if (counts && answer.Outcome != HandlerOutcome.Done && !XalarmHandlers.IsExcused(answer, State))
             {
                 verdict = Verdict.Failed;
             }

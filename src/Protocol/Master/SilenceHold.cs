@@ -12,29 +12,29 @@ internal static class SilenceHold
     private const int DefaultLimitMax = 10;
 
     /// <summary>More silent nodes than this are held: as configured, or a tenth of the nodes, from 1 to 10.</summary>
-    public static int LimitOf(Topology topology, IncidentBook book) =>
+    public static int LimitOf(Topology topology, ClusterState state) =>
         topology.Tuning[ClusterOption.SilentNodesMax] is > 0 and var configured
             ? configured
-            : Math.Clamp(NodeCount(topology, book) / 10, 1, DefaultLimitMax);
+            : Math.Clamp(NodeCount(topology, state) / 10, 1, DefaultLimitMax);
 
     /// <summary>The master's peers and agents are enough to exceed the limit, so a silence has to wait for the decision.</summary>
-    public static bool IsPossible(Topology topology, IncidentBook book) =>
-        NodeCount(topology, book) - 1 > LimitOf(topology, book);
+    public static bool IsPossible(Topology topology, ClusterState state) =>
+        NodeCount(topology, state) - 1 > LimitOf(topology, state);
 
     /// <summary>The entries to append now.</summary>
     /// <param name="nodesMax">See <see cref="LimitOf"/>.</param>
     /// <param name="isSettled">The master has had the time to miss every node that went silent with this one.</param>
     public static IEnumerable<EntryPayload.HoldDecided> Decide(
-        IncidentBook book,
+        ClusterState state,
         int nodesMax,
         Instant now,
         Func<Incident, bool> isSettled
     )
     {
-        var silent = book
+        var silent = state
             .Open.Values.SelectMany(static ids => ids)
-            .Select(id => book.Incidents[id])
-            .Where(incident => Counts(incident, book, now))
+            .Select(id => state.Incidents[id])
+            .Where(incident => Counts(incident, state, now))
             .ToList();
         var isHeld = silent.Count > nodesMax;
         return silent
@@ -46,18 +46,18 @@ internal static class SilenceHold
     }
 
     /// <summary>Whether an operator's release has nothing left to do.</summary>
-    public static bool IsReleased(IncidentBook book, EntryPayload.HoldDecided release) =>
-        !release.Incidents.Any(id => book.Incidents.GetValueOrDefault(id) is { IsHeld: true });
+    public static bool IsReleased(ClusterState state, EntryPayload.HoldDecided release) =>
+        !release.Incidents.Any(id => state.Incidents.GetValueOrDefault(id) is { IsHeld: true });
 
-    private static int NodeCount(Topology topology, IncidentBook book) =>
-        topology.Nodes.Length + book.Agents.Active.Count;
+    private static int NodeCount(Topology topology, ClusterState state) =>
+        topology.Nodes.Length + state.Agents.Active.Count;
 
     // A failure that was reported, or that an operator has judged, says nothing about the network.
-    private static bool Counts(Incident incident, IncidentBook book, Instant now) =>
+    private static bool Counts(Incident incident, ClusterState state, Instant now) =>
         incident.Hold.State != HoldState.None
         || (
             incident is { Kind: EventKind.Silent, Reports.Count: 0 }
-            && now - incident.ClaimedAt <= Together
-            && !(incident.Hold.LiftedAt is { } lifted && book.Audit.Acts.Exists(act => act.Index == lifted))
+            && now - incident.OccurredAt <= Together
+            && !(incident.Hold.LiftedAt is { } lifted && state.Audit.Entries.Exists(entry => entry.Index == lifted))
         );
 }

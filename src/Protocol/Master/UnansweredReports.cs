@@ -112,7 +112,7 @@ internal sealed class UnansweredReports
     /// <summary>A parked report that can wait no longer; null: none. The caller answers it before it takes the next.</summary>
     public PooledReport? TakeDue(Instant now) => others.TakeDue(now) ?? failures.TakeDue(now + Lead);
 
-    private static bool IsFailure(PooledReport held) => held.Report.Words.Kind.IsFatal();
+    private static bool IsFailure(PooledReport held) => held.Report.Event.Kind.IsFatal();
 
     private void CountFailure(Instant ackBy, Instant now)
     {

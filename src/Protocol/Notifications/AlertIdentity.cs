@@ -50,9 +50,11 @@ public static class AlertIdentity
             : [];
 
     /// <summary>The detail of a delivery's first attempt; null: it has not started.</summary>
-    public static string? FirstDetail(Incident incident, string channel, NoticeMoment moment) =>
+    public static string? FirstDetail(Incident incident, string channel, NotificationMoment moment) =>
         incident
-            .Notices.FirstOrDefault(notice => notice.Channel == channel && notice.Moment == moment && !notice.IsFinal)
+            .Notifications.FirstOrDefault(notification =>
+                notification.Channel == channel && notification.Moment == moment && !notification.IsFinal
+            )
             ?.Detail;
 
     /// <param name="detail">Of a start entry.</param>

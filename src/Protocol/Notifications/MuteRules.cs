@@ -9,38 +9,37 @@ public static class MuteRules
     private const int RetryDivisor = 100;
 
     /// <summary>The caller's mute that already does what this request asks for; null: none.</summary>
-    public static LogIndex? Satisfying(NoticeRules rules, EntryPayload.Muted request)
+    public static LogIndex? Satisfying(NotificationRules rules, EntryPayload.Muted request)
     {
-        var slack = Math.Max(0, request.UntilUnixMs - request.Warrant.UnixMs) / RetryDivisor;
+        var slack = Math.Max(0, request.UntilUnixMs - request.Audit.UnixMs) / RetryDivisor;
         var found = Alike(rules, request).Where(one => one.Mute.UntilUnixMs >= request.UntilUnixMs - slack).ToList();
         return found.Count == 0 ? null : found.MaxBy(static one => one.Mute.UntilUnixMs).Index;
     }
 
     /// <summary>The entry that the master made of this request; null: none, so it has changed nothing.</summary>
-    public static EntryPayload.Unmuted? EntryOf(IncidentBook book, EntryPayload.Unmuted request) =>
-        book
-            .Audit.Acts.Select(static act => act.Payload)
+    public static EntryPayload.Unmuted? EntryOf(ClusterState state, EntryPayload.Unmuted request) =>
+        state
+            .Audit.Entries.Select(static entry => entry.Payload)
             .OfType<EntryPayload.Unmuted>()
             .LastOrDefault(end =>
-                (end.Mute, end.Warrant, end.Nodes.Count == 0)
-                    == (request.Mute, request.Warrant, request.Nodes.Count == 0)
+                (end.Mute, end.Audit, end.Nodes.Count == 0) == (request.Mute, request.Audit, request.Nodes.Count == 0)
                 && end.Nodes.All(request.Includes)
             );
 
     /// <summary>The mute covers none of the nodes for which it is to end.</summary>
-    internal static bool HasEnded(NoticeRules rules, EntryPayload.Unmuted request) =>
+    internal static bool HasEnded(NotificationRules rules, EntryPayload.Unmuted request) =>
         !rules.Mutes.TryGetValue(request.Mute, out var mute)
         || (request.Nodes.Count > 0 && !request.Nodes.Any(mute.Includes));
 
     /// <summary>The entry names only the nodes that the mute still covers.</summary>
     /// <returns>Why the request is refused; empty: it is appended, or needs no entry.</returns>
     internal static MasterReply Decide(
-        IncidentBook appended,
+        ClusterState appended,
         EntryPayload.Unmuted request,
         Func<EntryPayload, MasterReply> append
     )
     {
-        if (HasEnded(appended.NoticeRules, request))
+        if (HasEnded(appended.NotificationRules, request))
         {
             return "";
         }
@@ -50,7 +49,7 @@ public static class MuteRules
             return append(request);
         }
 
-        var mute = appended.NoticeRules.Mutes[request.Mute];
+        var mute = appended.NotificationRules.Mutes[request.Mute];
         return mute.Node is null
             ? $"mute {request.Mute} covers the whole cluster, and cannot end for single nodes"
             : append(request with { Nodes = [.. request.Nodes.Where(mute.Includes)] });
@@ -58,12 +57,12 @@ public static class MuteRules
 
     /// <returns>Why the request is refused; empty: it is appended, or needs no entry.</returns>
     internal static MasterReply Decide(
-        IncidentBook appended,
+        ClusterState appended,
         EntryPayload.Muted request,
         Func<EntryPayload, MasterReply> append
     )
     {
-        var rules = appended.NoticeRules;
+        var rules = appended.NotificationRules;
         if (appended.Audit.Find(request) is not null || Satisfying(rules, request) is not null)
         {
             return "";
@@ -71,7 +70,7 @@ public static class MuteRules
 
         // The request has the time of the server that took it, which needs no clock here.
         var dropped = rules.DroppedFor(request, appended.FeatureLevel);
-        if (dropped.Any(index => rules.Mutes[index].UntilUnixMs > request.Warrant.UnixMs))
+        if (dropped.Any(index => rules.Mutes[index].UntilUnixMs > request.Audit.UnixMs))
         {
             return Full;
         }
@@ -79,7 +78,7 @@ public static class MuteRules
         var refusal = append(request);
         foreach (var (shorter, _) in refusal.IsRefused ? [] : Alike(rules, request))
         {
-            append(new EntryPayload.Unmuted(shorter, request.Warrant));
+            append(new EntryPayload.Unmuted(shorter, request.Audit));
         }
 
         return refusal;
@@ -87,21 +86,21 @@ public static class MuteRules
 
     /// <summary>The active mutes that differ from the request only in their end.</summary>
     private static IEnumerable<(LogIndex Index, EntryPayload.Muted Mute)> Alike(
-        NoticeRules rules,
+        NotificationRules rules,
         EntryPayload.Muted request
     )
     {
-        var (by, why, now) = request.Warrant;
+        var (by, why, now) = request.Audit;
         var candidates = request.Node is { } first ? rules.Covering(first, now) : rules.Active(now);
         return candidates.Where(one =>
-            (one.Mute.Warrant.By, one.Mute.Warrant.Why) == (by, why)
-            && one.Mute with { UntilUnixMs = request.UntilUnixMs, Warrant = request.Warrant } == request
+            (one.Mute.Audit.By, one.Mute.Audit.Why) == (by, why)
+            && one.Mute with { UntilUnixMs = request.UntilUnixMs, Audit = request.Audit } == request
         );
     }
 
     private static string Full =>
         string.Create(
             CultureInfo.InvariantCulture,
-            $"at most {NoticeRules.MutesMax:N0} mutes and maintenance windows can be active, naming {NoticeRules.MutedNodesMax:N0} nodes in all; end some, see rasctl mute list"
+            $"at most {NotificationRules.MutesMax:N0} mutes and maintenance windows can be active, naming {NotificationRules.MutedNodesMax:N0} nodes in all; end some, see rasctl mute list"
         );
 }

@@ -7,27 +7,27 @@ internal static class ApprovalRules
 {
     /// <returns>The entry, with the joins that were not approved yet, or the first one that cannot be.</returns>
     public static EntryPayload.Ordered Decide(
-        IncidentBook book,
+        ClusterState state,
         Topology members,
         Order order,
         Func<NodeId, AgentPresence> presenceOf
     )
     {
         var (joins, displaced) = (new List<WaitingJoin>(), new SortedSet<NodeId>());
-        foreach (var join in order.Joins.Where(join => !IsAdmitted(book, join)))
+        foreach (var join in order.Joins.Where(join => !IsAdmitted(state, join)))
         {
-            if (Marked(book, join) is not { Request: var request })
+            if (Marked(state, join) is not { Request: var request })
             {
                 return Refused(join, "its request has changed; see rasctl nodes refused");
             }
 
-            if (AgentRules.Refusal(book, members, request, presenceOf) is { } refusal)
+            if (AgentRules.Refusal(state, members, request, presenceOf) is { } refusal)
             {
                 return Refused(join, refusal.Reason);
             }
 
             joins.Add(join);
-            displaced.UnionWith(Displaced(book.Agents, request));
+            displaced.UnionWith(Displaced(state.Agents, request));
         }
 
         return new(order with { Nodes = [.. displaced], Joins = [.. joins] }, OrderRefusal.None);
@@ -37,25 +37,25 @@ internal static class ApprovalRules
     }
 
     /// <summary>The entry that marks the join as approved; null: it is marked already, or no longer waits for an approval.</summary>
-    public static EntryPayload.JoinRefused? Marked(IncidentBook book, WaitingJoin join) =>
-        Find(book, join) is { Refusal.IsApprovable: true, Request.IsApproved: false } known
+    public static EntryPayload.JoinRefused? Marked(ClusterState state, WaitingJoin join) =>
+        Find(state, join) is { Refusal.IsApprovable: true, Request.IsApproved: false } known
             ? known with
             {
                 Request = known.Request with { IsApproved = true },
             }
             : null;
 
-    private static EntryPayload.JoinRefused? Find(IncidentBook book, WaitingJoin join) =>
-        book
+    private static EntryPayload.JoinRefused? Find(ClusterState state, WaitingJoin join) =>
+        state
             .RefusedJoins.Of(join.Name)
             .FirstOrDefault(known => known.Request.Source == join.Source && known.Request.Boot == join.Boot);
 
-    private static bool IsAdmitted(IncidentBook book, WaitingJoin join) =>
-        Find(book, join) is { } known
-            ? known.Request.IsApproved || AgentRules.Holds(book, known.Request)
-            : book.Agents.Find(join.Name) is { } agent
-                && book.Agents.Has(agent.Node, join.Source)
-                && book.Lives.GetValueOrDefault(agent.Node)?.Current.Boot == join.Boot;
+    private static bool IsAdmitted(ClusterState state, WaitingJoin join) =>
+        Find(state, join) is { } known
+            ? known.Request.IsApproved || AgentRules.Holds(state, known.Request)
+            : state.Agents.Find(join.Name) is { } agent
+                && state.Agents.Has(agent.Node, join.Source)
+                && state.NodeBoots.GetValueOrDefault(agent.Node)?.Current.Id == join.Boot;
 
     /// <summary>The node that has the join's name or, if that is new, one of its addresses.</summary>
     private static IEnumerable<NodeId> Displaced(AgentRegistry agents, EntryPayload.AgentJoinRequested join) =>

@@ -73,7 +73,7 @@ public sealed record WaitingJoin(string Name, string Source, BootId Boot);
 /// <summary>An operator's intent, which the master checks against its own state.</summary>
 /// <param name="Id">A random number, by which a repeated copy and the caller find the decision.</param>
 /// <param name="Nodes">Ascending.</param>
-public sealed record Order(ulong Id, OrderKind Kind, EquatableArray<NodeId> Nodes, Warrant Warrant)
+public sealed record Order(ulong Id, OrderKind Kind, EquatableArray<NodeId> Nodes, AuditDetails Audit)
 {
     /// <summary>Most <see cref="Joins"/> of one order, which keeps its entry small enough for etcd.</summary>
     public const int JoinsMax = 500;

@@ -33,7 +33,7 @@ public sealed record OrderRecord
     /// <summary>The notes that the remembered decisions after an entry have added to an incident.</summary>
     internal IEnumerable<IncidentNote> NotesAfter(IncidentId incident, LogIndex after) =>
         Recent
-            .Where(entry => entry.Index.Value > after.Value && IncidentBook.IncidentOf(entry) == incident)
+            .Where(entry => entry.Index.Value > after.Value && ClusterState.IncidentOf(entry) == incident)
             .Select(static entry => IncidentNote.Of(entry, ((EntryPayload.Ordered)entry.Payload).Order));
 
     internal OrderRecord Apply(Entry entry) =>

@@ -6,13 +6,13 @@ namespace ClusterRas.Protocol;
 internal static class OrderRules
 {
     /// <returns>The entry, which names the nodes that change, or those that the refusal is about.</returns>
-    public static EntryPayload.Ordered Decide(IncidentBook book, Topology members, Order order)
+    public static EntryPayload.Ordered Decide(ClusterState state, Topology members, Order order)
     {
-        return Refusal(OrderRefusal.Removed, node => !IsListed(book, members, node))
+        return Refusal(OrderRefusal.Removed, node => !IsListed(state, members, node))
             ?? Refusal(OrderRefusal.Replaced, IsReplaced)
             ?? Refusal(OrderRefusal.TooManyLabels, HasTooManyLabels)
             ?? Refusal(OrderRefusal.Quarantined, node => !order.IsForced && LosesQuarantine(node))
-            ?? new(Of(node => Changes(book, order, node)), OrderRefusal.None)
+            ?? new(Of(node => Changes(state, order, node)), OrderRefusal.None)
             {
                 Quarantined = Of(LosesQuarantine).Nodes,
             };
@@ -24,24 +24,24 @@ internal static class OrderRules
 
         bool IsReplaced(NodeId node) =>
             order.Only != default
-            && !Changes(book, order, node)
-            && book.Conditions.ActiveOf(node).Any(record => order.Selects(record.Condition));
+            && !Changes(state, order, node)
+            && state.Conditions.ActiveOf(node).Any(record => order.Selects(record.Condition));
 
-        bool LosesQuarantine(NodeId node) => order.Kind == OrderKind.Remove && book.Conditions.IsQuarantined(node);
+        bool LosesQuarantine(NodeId node) => order.Kind == OrderKind.Remove && state.Conditions.IsQuarantined(node);
 
         bool HasTooManyLabels(NodeId node) =>
-            order.Kind == OrderKind.Label && order.Relabel(book.Agents.LabelsOf(node)).Count > NodeLabel.CountMax;
+            order.Kind == OrderKind.Label && order.Relabel(state.Agents.LabelsOf(node)).Count > NodeLabel.CountMax;
     }
 
-    public static bool IsListed(IncidentBook book, Topology members, NodeId node) =>
-        book.Agents.Listed(node) is not null || members.FindNode(node) is not null;
+    public static bool IsListed(ClusterState state, Topology members, NodeId node) =>
+        state.Agents.Listed(node) is not null || members.FindNode(node) is not null;
 
-    private static bool Changes(IncidentBook book, Order order, NodeId node) =>
+    private static bool Changes(ClusterState state, Order order, NodeId node) =>
         order.Kind switch
         {
-            OrderKind.Quarantine => !book.Conditions.IsQuarantined(node),
+            OrderKind.Quarantine => !state.Conditions.IsQuarantined(node),
             OrderKind.Remove => node.IsAgent,
-            OrderKind.Label => book.Agents.LabelsOf(node) is var labels && order.Relabel(labels) != labels,
-            _ => book.Conditions.ActiveOf(node).Any(order.Ends),
+            OrderKind.Label => state.Agents.LabelsOf(node) is var labels && order.Relabel(labels) != labels,
+            _ => state.Conditions.ActiveOf(node).Any(order.Ends),
         };
 }

@@ -4,8 +4,8 @@ namespace ClusterRas.Protocol;
 
 /// <summary>On the master: decides operators' orders one at a time, and carries each out, also one that an earlier master decided.</summary>
 internal sealed class OrderRunner(
-    ClusterState state,
-    MapInForce map,
+    StateVersions states,
+    ActiveTopology activeTopology,
     IReplicatedLog log,
     ConditionController conditions,
     Func<NodeId, AgentPresence> presenceOf
@@ -14,22 +14,22 @@ internal sealed class OrderRunner(
     // How many nodes of this order are done. A new term may have lost their entries.
     private (Term Term, LogIndex Order, int Count) progress;
 
-    private IncidentBook Book => state.Appended;
+    private ClusterState State => states.Appended;
 
     /// <returns>Why no decision can be made; empty: it is appended, or waits its turn while the caller repeats the request.</returns>
     public string Decide(EntryPayload.OrderRequested request)
     {
-        if (Book.Orders.Find(request.Order.Id) is not null)
+        if (State.Orders.Find(request.Order.Id) is not null)
         {
             return "";
         }
 
-        if (Book.Orders.MayHaveForgotten(request.After))
+        if (State.Orders.MayHaveForgotten(request.After))
         {
             return "too many other orders were decided while this one waited; check rasctl audit, and repeat it if it is not there";
         }
 
-        if (Book.Orders.Unfinished is null && !conditions.IsBusy && log.Propose(Decision(request)))
+        if (State.Orders.Unfinished is null && !conditions.IsBusy && log.Propose(Decision(request)))
         {
             Continue();
         }
@@ -40,7 +40,7 @@ internal sealed class OrderRunner(
     /// <summary>Appends what the unfinished order still needs, as far as the log has room.</summary>
     public void Continue()
     {
-        if (Book.Orders.Unfinished is not { Payload: EntryPayload.Ordered { Order: var order } } entry)
+        if (State.Orders.Unfinished is not { Payload: EntryPayload.Ordered { Order: var order } } entry)
         {
             return;
         }
@@ -62,22 +62,27 @@ internal sealed class OrderRunner(
     private EntryPayload.Ordered Decision(EntryPayload.OrderRequested request) =>
         request.Order switch
         {
-            { Incident: { } incident } order => TriageRules.Decide(Book, order, incident, request.After),
-            { Issue: { } issue } order => TriageRules.Decide(Book.KnownIssues, order, issue),
-            { Kind: OrderKind.Approve } order => ApprovalRules.Decide(Book, map.Topology, order, presenceOf),
-            { Kind: OrderKind.RevokeHolder or OrderKind.RevokeSerial } order => Book.Revocations.Decide(order),
-            var order => OrderRules.Decide(Book, map.Topology, order),
+            { Incident: { } incident } order => TriageRules.Decide(State, order, incident, request.After),
+            { Issue: { } issue } order => TriageRules.Decide(State.KnownIssues, order, issue),
+            { Kind: OrderKind.Approve } order => ApprovalRules.Decide(
+                State,
+                activeTopology.Topology,
+                order,
+                presenceOf
+            ),
+            { Kind: OrderKind.RevokeHolder or OrderKind.RevokeSerial } order => State.Revocations.Decide(order),
+            var order => OrderRules.Decide(State, activeTopology.Topology, order),
         };
 
     private bool TryRemove(Order order, LogIndex index)
     {
         EquatableArray<NodeId> left = [.. order.Nodes.Where(IsListed)];
-        return left.Count == 0 || log.Propose(new EntryPayload.AgentsRemoved(left, order.Warrant) { Order = index });
+        return left.Count == 0 || log.Propose(new EntryPayload.AgentsRemoved(left, order.Audit) { Order = index });
     }
 
     private bool TryApprove(Order order) =>
         order.Joins.All(join =>
-            ApprovalRules.Marked(Book, join) is not { } marked || (!conditions.IsBusy && log.Propose(marked))
+            ApprovalRules.Marked(State, join) is not { } marked || (!conditions.IsBusy && log.Propose(marked))
         );
 
     /// <summary>One entry for each resulting set of labels.</summary>
@@ -85,7 +90,7 @@ internal sealed class OrderRunner(
         order
             .Nodes.Where(IsListed)
             .Select(node =>
-                (Node: node, Before: Book.Agents.LabelsOf(node), After: order.Relabel(Book.Agents.LabelsOf(node)))
+                (Node: node, Before: State.Agents.LabelsOf(node), After: order.Relabel(State.Agents.LabelsOf(node)))
             )
             .Where(static one => one.After != one.Before && one.After.Count <= NodeLabel.CountMax)
             // The hash code of a label set covers only its ends, so its text is the key.
@@ -96,7 +101,7 @@ internal sealed class OrderRunner(
                     new EntryPayload.NodesLabelled(
                         [.. same.Select(static one => one.Node)],
                         same.First().After,
-                        order.Warrant
+                        order.Audit
                     )
                     {
                         Order = index,
@@ -122,13 +127,13 @@ internal sealed class OrderRunner(
         bool TryChange(NodeId node) =>
             order.Kind == OrderKind.Quarantine
                 ? !IsListed(node)
-                    || Book.Conditions.IsQuarantined(node)
+                    || State.Conditions.IsQuarantined(node)
                     || conditions.Set(node, Condition.OfQuarantine(order.Reason), index)
-                : Book
+                : State
                     .Conditions.ActiveOf(node)
                     .Where(record => order.Ends(record) && record.Incident.Index.Value < index.Value)
-                    .All(record => conditions.Clear(record, order.Warrant.By));
+                    .All(record => conditions.Clear(record, order.Audit.By));
     }
 
-    private bool IsListed(NodeId node) => OrderRules.IsListed(Book, map.Topology, node);
+    private bool IsListed(NodeId node) => OrderRules.IsListed(State, activeTopology.Topology, node);
 }

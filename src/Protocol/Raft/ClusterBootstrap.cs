@@ -6,11 +6,11 @@ namespace ClusterRas.Protocol;
 internal sealed class ClusterBootstrap(BackendContext context, RaftMachine raft, Prng prng)
 {
     private readonly NodeId self = context.Self;
-    private readonly MapInForce map = context.Map;
+    private readonly ActiveTopology activeTopology = context.ActiveTopology;
     private readonly PeerView peers = context.Peers;
-    private readonly Outlet outlet = context.Outlet;
+    private readonly StepContext step = context.Step;
     private readonly BootstrapGuard guard = new(context);
-    private ulong? foundingOrdered;
+    private ulong? bootstrapOrdered;
 
     /// <summary>Why there is no cluster yet; null: there is one, or a peer knows it.</summary>
     public string? WaitsFor => guard.WaitsFor;
@@ -20,7 +20,7 @@ internal sealed class ClusterBootstrap(BackendContext context, RaftMachine raft,
     public void Wake()
     {
         TryFound();
-        guard.NoteWait(raft.Cluster.IsNone && !peers.KnowsCluster ? WhyNotFounded(EmptyDisks()) : null);
+        guard.NoteWait(raft.Cluster.IsNone && !peers.KnowsCluster ? WhyNotBootstrapped(EmptyDisks()) : null);
     }
 
     public void OnPeerLinked(Link link, Message.Hello hello)
@@ -28,12 +28,12 @@ internal sealed class ClusterBootstrap(BackendContext context, RaftMachine raft,
         if (
             hello.Cluster.IsNone
             && !raft.Cluster.IsNone
-            && outlet.Now - link.FoundingToldAt >= context.Options.HeartbeatEvery
+            && step.Now - link.BootstrapAnnouncedAt >= context.Options.HeartbeatEvery
         )
         {
             // A paused peer answers many hellos at once. If this is lost, it asks again.
-            link.FoundingToldAt = outlet.Now;
-            raft.TellFounding(hello.Node);
+            link.BootstrapAnnouncedAt = step.Now;
+            raft.AnnounceBootstrap(hello.Node);
         }
 
         TryFound();
@@ -45,13 +45,13 @@ internal sealed class ClusterBootstrap(BackendContext context, RaftMachine raft,
     /// start from its own loss.</remarks>
     private void TryFound()
     {
-        if (!raft.Cluster.IsNone || map.Topology.ControlGroup[0] != self || peers.KnowsCluster)
+        if (!raft.Cluster.IsNone || activeTopology.Topology.ControlGroup[0] != self || peers.KnowsCluster)
         {
             return;
         }
 
         var empty = EmptyDisks();
-        if (WhyNotFounded(empty) is null)
+        if (WhyNotBootstrapped(empty) is null)
         {
             Found(empty, null);
         }
@@ -60,39 +60,39 @@ internal sealed class ClusterBootstrap(BackendContext context, RaftMachine raft,
     /// <summary>An operator knows that the missing ones have no cluster's log, which nothing here can tell.</summary>
     /// <remarks>They keep their seats in the first entry. So whoever founds, and be it twice at once, needs a majority of the same nodes, and each disk belongs
     /// to one cluster only: no two clusters come of it that can both commit.</remarks>
-    public void OnOrdered(Input.FoundingOrdered ordered)
+    public void OnOrdered(Input.BootstrapOrdered ordered)
     {
         var empty = EmptyDisks();
         if ((guard.WhyNotOrdered(ordered, raft.Cluster) ?? WhyNotOrdered(empty, ordered)) is { } refusal)
         {
-            outlet.Emit(new Effect.Granted(ordered.Nonce, refusal));
+            step.Emit(new Effect.Granted(ordered.Nonce, refusal));
             return;
         }
 
-        foundingOrdered = ordered.Nonce;
+        bootstrapOrdered = ordered.Nonce;
         Found(empty, ordered);
     }
 
-    private void Found(Dictionary<NodeId, DiskId> empty, Input.FoundingOrdered? order)
+    private void Found(Dictionary<NodeId, DiskId> empty, Input.BootstrapOrdered? order)
     {
         EquatableArray<Voter> voters =
         [
-            .. map.Topology.ControlGroup.Select(node => new Voter(node, empty.GetValueOrDefault(node))),
+            .. activeTopology.Topology.ControlGroup.Select(node => new Voter(node, empty.GetValueOrDefault(node))),
         ];
         var cluster = ClusterId.New(prng.NextWide(), isOrdered: order is not null);
-        raft.Found(new(cluster, voters, order?.Warrant) { StartsEmpty = order?.StartsEmpty ?? false });
+        raft.Found(new(cluster, voters, order?.Audit) { StartsEmpty = order?.StartsEmpty ?? false });
         foreach (var node in peers.Hellos.Keys.ToArray())
         {
-            raft.TellFounding(node);
+            raft.AnnounceBootstrap(node);
         }
     }
 
     public void AnswerOrder()
     {
-        if (foundingOrdered is { } nonce && context.State.Committed.Founding is not null)
+        if (bootstrapOrdered is { } nonce && context.States.Committed.BootstrapEntry is not null)
         {
-            foundingOrdered = null;
-            outlet.Emit(new Effect.Granted(nonce, ""));
+            bootstrapOrdered = null;
+            step.Emit(new Effect.Granted(nonce, ""));
         }
     }
 
@@ -100,7 +100,7 @@ internal sealed class ClusterBootstrap(BackendContext context, RaftMachine raft,
     private Dictionary<NodeId, DiskId> EmptyDisks()
     {
         var empty = new Dictionary<NodeId, DiskId> { [self] = context.Disk };
-        foreach (var node in map.Topology.Nodes)
+        foreach (var node in activeTopology.Topology.Nodes)
         {
             if (node.Id != self && peers.Hellos.TryGetValue(node.Id, out var hello) && peers.IsHeard(node.Id))
             {
@@ -111,7 +111,7 @@ internal sealed class ClusterBootstrap(BackendContext context, RaftMachine raft,
         return empty;
     }
 
-    private string? WhyNotFounded(Dictionary<NodeId, DiskId> empty)
+    private string? WhyNotBootstrapped(Dictionary<NodeId, DiskId> empty)
     {
         var missing = Missing(empty);
         return guard.LossReason
@@ -120,13 +120,13 @@ internal sealed class ClusterBootstrap(BackendContext context, RaftMachine raft,
 
     private string? WhyTooFew(Dictionary<NodeId, DiskId> empty)
     {
-        var (here, all) = (empty.Count, map.Topology.Nodes.Length);
+        var (here, all) = (empty.Count, activeTopology.Topology.Nodes.Length);
         return here * 2 <= all ? $"only {here} of {all} nodes are reachable; more than half are needed" : null;
     }
 
-    private string? WhyNotOrdered(Dictionary<NodeId, DiskId> empty, Input.FoundingOrdered order)
+    private string? WhyNotOrdered(Dictionary<NodeId, DiskId> empty, Input.BootstrapOrdered order)
     {
-        var group = map.Topology.ControlGroup;
+        var group = activeTopology.Topology.ControlGroup;
         var missing = Missing(empty);
         var here = group.Except(missing).ToArray();
         var without = order.Without;
@@ -136,10 +136,11 @@ internal sealed class ClusterBootstrap(BackendContext context, RaftMachine raft,
                 ? $"more control nodes are unreachable: {guard.Names(unnamed)}; start them, or list them too"
             : here.Length * 2 <= group.Length
                 ? $"only {here.Length} of {group.Length} control nodes are reachable, and more than half are needed: change the control list in the topology file on every node"
-            : here[0] != self ? $"only {map.Name(here[0])} can bootstrap the cluster: send the request to that node"
+            : here[0] != self
+                ? $"only {activeTopology.Name(here[0])} can bootstrap the cluster: send the request to that node"
             : WhyTooFew(empty);
     }
 
     private NodeId[] Missing(Dictionary<NodeId, DiskId> empty) =>
-        [.. map.Topology.ControlGroup.Where(node => !empty.ContainsKey(node))];
+        [.. activeTopology.Topology.ControlGroup.Where(node => !empty.ContainsKey(node))];
 }

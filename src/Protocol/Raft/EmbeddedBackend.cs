@@ -7,18 +7,26 @@ internal sealed class EmbeddedBackend : Backend, IRaftHost
 {
     private readonly BackendContext context;
     private readonly RaftMachine raft;
-    private readonly GroupKeeper keeper;
+    private readonly MembershipController membership;
     private readonly ClusterBootstrap bootstrap;
     private readonly QuorumRecovery recovery;
-    private readonly LogIndex provenMap;
+    private readonly LogIndex impliedTopology;
 
     public EmbeddedBackend(BackendContext context, StoredState stored, Prng logPrng, Prng bootstrapPrng)
     {
         this.context = context;
-        var (self, options, outlet) = (context.Self, context.Options, context.Outlet);
-        provenMap = ProvenMap.In(stored, context.Map.Topology);
-        raft = new RaftMachine(self, stored, options, logPrng, outlet, this, context.Host);
-        keeper = new GroupKeeper(self, context.Map, options, outlet, raft, context.State, context.Peers);
+        var (self, options, step) = (context.Self, context.Options, context.Step);
+        impliedTopology = ImpliedTopology.In(stored, context.ActiveTopology.Topology);
+        raft = new RaftMachine(self, stored, options, logPrng, step, this, context.Host);
+        membership = new MembershipController(
+            self,
+            context.ActiveTopology,
+            options,
+            step,
+            raft,
+            context.States,
+            context.Peers
+        );
         bootstrap = new ClusterBootstrap(context, raft, bootstrapPrng);
         recovery = new QuorumRecovery(context, raft);
     }
@@ -34,7 +42,8 @@ internal sealed class EmbeddedBackend : Backend, IRaftHost
     public override IEnumerable<NodeId> RequiredNodes =>
         raft.Voters.Concat(raft.CommittedVoters).Select(static voter => voter.Node);
 
-    public override ITopologyRules TopologyRules => new VoterTopologyRules(context.Map, raft, context.Peers.Links);
+    public override ITopologyRules TopologyRules =>
+        new VoterTopologyRules(context.ActiveTopology, raft, context.Peers.Links);
 
     public override bool NeedsNewDiskId =>
         Group.WasEverLost(new Voter(context.Self, context.Disk))
@@ -46,7 +55,7 @@ internal sealed class EmbeddedBackend : Backend, IRaftHost
 
     public TimeSpan MasterGrace => context.MasterGrace;
 
-    private GroupRecord Group => context.State.Committed.Group;
+    private GroupRecord Group => context.States.Committed.Group;
 
     public Report? ReportOn(NodeId node) => context.Host.ReportOn(node);
 
@@ -54,19 +63,22 @@ internal sealed class EmbeddedBackend : Backend, IRaftHost
 
     public bool IsHeard(NodeId node) => context.Peers.IsHeard(node);
 
-    public bool IsHeardInTime(NodeId node) => context.Peers.Links.IsHeardInTime(context.Outlet.Now, node);
+    public bool IsHeardInTime(NodeId node) => context.Peers.Links.IsHeardInTime(context.Step.Now, node);
 
     public bool IsLost(Voter voter) => Group.IsLost(voter);
 
-    public bool IsStopping(NodeId node) => Group.IsStopping(node) || !context.Map.Has(node) || keeper.IsNonVoter(node);
+    public bool IsStopping(NodeId node) =>
+        Group.IsStopping(node) || !context.ActiveTopology.Has(node) || membership.IsNonVoter(node);
 
-    public string NameOf(NodeId node) => context.Map.Name(node);
+    public string NameOf(NodeId node) => context.ActiveTopology.Name(node);
 
     public override List<NodeId> ReportTargets()
     {
         List<NodeId> targets = raft.Leader is { } leader ? [leader] : [];
         var voters =
-            raft.Voters.Count == 0 ? context.Map.Topology.ControlGroup : raft.Voters.Select(voter => voter.Node);
+            raft.Voters.Count == 0
+                ? context.ActiveTopology.Topology.ControlGroup
+                : raft.Voters.Select(voter => voter.Node);
         targets.AddRange(voters.Where(node => node != raft.Leader));
         return targets;
     }
@@ -75,14 +87,14 @@ internal sealed class EmbeddedBackend : Backend, IRaftHost
     public override bool ConfirmsSilence(NodeId node, Instant lastSign, List<NodeId> observers, bool isRefused) =>
         1 + observers.Count(observer => raft.Voters.Any(voter => voter.Node == observer)) > raft.Voters.Count / 2;
 
-    public override MasterReply OnDrainRequest(EntryPayload.StopPlanned request) => keeper.OnWish(request);
+    public override MasterReply OnDrainRequest(EntryPayload.StopPlanned request) => membership.OnProposal(request);
 
-    public override bool IsDrainDone(EntryPayload.StopPlanned request) => keeper.IsTrue(request);
+    public override bool IsDrainDone(EntryPayload.StopPlanned request) => membership.IsTrue(request);
 
-    public override void OnBootstrapOrdered(Input.FoundingOrdered ordered) => bootstrap.OnOrdered(ordered);
+    public override void OnBootstrapOrdered(Input.BootstrapOrdered ordered) => bootstrap.OnOrdered(ordered);
 
     public override void OnRecoveryOrdered(Input.RecoveryOrdered ordered) =>
-        recovery.OnOrdered(ordered, Survivor(context.Outlet.Now));
+        recovery.OnOrdered(ordered, Survivor(context.Step.Now));
 
     public override void OnWithdrawn(ulong nonce) => recovery.OnWithdrawn(nonce);
 
@@ -104,7 +116,7 @@ internal sealed class EmbeddedBackend : Backend, IRaftHost
             Out = raft.WhyRetired ?? status.Out,
             VotersWithReplacedData = new([
                 .. raft
-                    .Voters.Where(voter => (context.Peers.ToldDisk(voter.Node) ?? voter.Disk) != voter.Disk)
+                    .Voters.Where(voter => (context.Peers.AnnouncedDisk(voter.Node) ?? voter.Disk) != voter.Disk)
                     .Select(voter => voter.Node),
             ]),
             FirstStartWaits = bootstrap.WaitsFor,
@@ -116,17 +128,17 @@ internal sealed class EmbeddedBackend : Backend, IRaftHost
         switch (message)
         {
             case Message.Adopt adopt:
-                raft.Adopt(adopt.Founding);
+                raft.Adopt(adopt.BootstrapEntry);
                 break;
             case Message.Reporting:
-                raft.ConsiderLastWords();
+                raft.ConsiderFailureReports();
                 break;
             case Message.Presence presence:
-                keeper.OnPresence(from, presence.Disk);
+                membership.OnPresence(from, presence.Disk);
                 break;
             case Message.AppendEntriesReply:
                 raft.OnMessage(from, message);
-                keeper.OnReply();
+                membership.OnReply();
                 break;
             default:
                 raft.OnMessage(from, message);
@@ -134,14 +146,14 @@ internal sealed class EmbeddedBackend : Backend, IRaftHost
         }
     }
 
-    public override void OnReportRaised() => raft.ConsiderLastWords();
+    public override void OnReportRaised() => raft.ConsiderFailureReports();
 
     public override void OnApplied(Entry entry)
     {
         if (entry.Payload is EntryPayload.GroupChanged change)
         {
-            context.Outlet.Note(new Fact.GroupChanged(change));
-            keeper.OnChanged();
+            context.Step.Note(new DiagnosticEvent.GroupChanged(change));
+            membership.OnChanged();
         }
     }
 
@@ -151,14 +163,14 @@ internal sealed class EmbeddedBackend : Backend, IRaftHost
         recovery.AnswerOrder();
     }
 
-    public override void CatchUp() => raft.CommitProven(provenMap);
+    public override void CatchUp() => raft.CommitProven(impliedTopology);
 
-    public override void ReviewMembers() => keeper.Wake();
+    public override void ReviewMembers() => membership.Wake();
 
     public override void Wake(bool isHeartbeat)
     {
         bootstrap.Wake();
-        raft.ConsiderLastWords();
+        raft.ConsiderFailureReports();
         raft.Wake(isHeartbeat);
     }
 
@@ -172,7 +184,7 @@ internal sealed class EmbeddedBackend : Backend, IRaftHost
     {
         if (isNewProcess)
         {
-            raft.NoteStartedAnew(hello.Node);
+            raft.NoteRestarted(hello.Node);
         }
 
         raft.NoteDisk(hello.Node, hello.Disk);

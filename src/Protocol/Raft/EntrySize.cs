@@ -23,14 +23,14 @@ public static class EntrySize
         PlainBytes
         + payload switch
         {
-            EntryPayload.Opened opened => BytesOf(opened.Words?.Detail) + (opened.Handlers.Count * ItemBytes),
-            EntryPayload.Reported reported => BytesOf(reported.Words.Detail),
+            EntryPayload.Opened opened => BytesOf(opened.Report?.Detail) + (opened.Handlers.Count * ItemBytes),
+            EntryPayload.Reported reported => BytesOf(reported.Report.Detail),
             EntryPayload.Answered answered => answered.Results.Sum(static result =>
                 ItemBytes + (result.Message.Length * CharacterBytes)
             ),
-            EntryPayload.MapChanged map => (map.Text.Length * CharacterBytes)
-                + ((map.Ancestors.Count + map.Former.Count) * ItemBytes),
-            EntryPayload.Founded founded => founded.Voters.Count * ItemBytes,
+            EntryPayload.TopologyChanged change => (change.Text.Length * CharacterBytes)
+                + ((change.Ancestors.Count + change.Former.Count) * ItemBytes),
+            EntryPayload.Bootstrapped bootstrapped => bootstrapped.Voters.Count * ItemBytes,
             EntryPayload.Recovered recovered => recovered.Lost.Count * ItemBytes,
             EntryPayload.Audited audited => ((audited.Action.Length + audited.Detail.Length) * CharacterBytes)
                 + (audited.MoreNodes.Count * NumberBytes),

@@ -49,7 +49,7 @@ internal sealed class Progress
     private bool IsStuck { get; set; }
 
     /// <summary>Highest commit index that was told.</summary>
-    public LogIndex ToldCommit { get; set; }
+    public LogIndex SentCommit { get; set; }
 
     /// <summary>True while it answers; one that does not gets beats only.</summary>
     public bool IsAnswering(Instant now, TimeSpan within) => RepliedAt is { } at && now - at <= within;
@@ -67,7 +67,7 @@ internal sealed class Progress
     public bool IsFilled => Match.CompareTo(Refilling) >= 0;
 
     /// <summary>Its copies count for this seat.</summary>
-    public bool Holds(Voter seat) => Disk == seat.Disk && !WentBack;
+    public bool Holds(Voter voter) => Disk == voter.Disk && !WentBack;
 
     /// <summary>Another disk has acknowledged nothing, whatever the old one had.</summary>
     public void TakeDisk(DiskId disk, ulong lastProbe)

@@ -188,9 +188,9 @@ internal sealed class RaftLog
 
     private void NoteGroup(Entry entry)
     {
-        if (entry.Payload is EntryPayload.Founded founded)
+        if (entry.Payload is EntryPayload.Bootstrapped bootstrapped)
         {
-            groups.Add((entry.Index, founded.Voters));
+            groups.Add((entry.Index, bootstrapped.Voters));
         }
         else if (entry.Payload is EntryPayload.GroupChanged changed)
         {

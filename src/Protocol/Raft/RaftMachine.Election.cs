@@ -11,13 +11,13 @@ internal sealed partial class RaftMachine
 
     private readonly HashSet<Voter> granted = [];
     private Instant electionDeadline;
-    private Instant lastWordsDeadline = Instant.Never;
+    private Instant failureReportsDeadline = Instant.Never;
     private Instant leaderHeardAt;
 
     /// <summary>The same, without the time that this process did not run.</summary>
     private Instant lastLeaderBeat;
     private int failedCandidacies;
-    private int triesByWord;
+    private int triesByReport;
     private Report? because;
     private (NodeId From, Term Term) lastPreVote;
 
@@ -47,10 +47,10 @@ internal sealed partial class RaftMachine
 
     /// <summary>Another term would wait for the same disk, which may be full for days (S12).</summary>
     private bool WaitsForOwnVoteAlone =>
-        Role == RaftRole.Candidate && VotesWanted == 1 && termTicket.CompareTo(outlet.Persisted) > 0;
+        Role == RaftRole.Candidate && VotesWanted == 1 && termTicket.CompareTo(step.Persisted) > 0;
 
     /// <summary>A word on the leader has come, or may have: see whether to stand because of it.</summary>
-    public void ConsiderLastWords()
+    public void ConsiderFailureReports()
     {
         if (Leader is null && because is not null)
         {
@@ -61,21 +61,22 @@ internal sealed partial class RaftMachine
         if (Followed is not var (leader, heardAt) || leader == self || host.ReportOn(leader) is null)
         {
             // A word for which it stood may be void by now, and is no reason either where this leader is followed by another.
-            (lastWordsDeadline, because) = (Instant.Never, null);
+            (failureReportsDeadline, because) = (Instant.Never, null);
             return;
         }
 
-        if (lastWordsDeadline == Instant.Never)
+        if (failureReportsDeadline == Instant.Never)
         {
-            lastWordsDeadline = Instant.Max(outlet.Now, heardAt + MissedBeats) + (options.SeatDelay * RankAmongLive());
+            failureReportsDeadline =
+                Instant.Max(step.Now, heardAt + MissedBeats) + (options.SeatDelay * RankAmongLive());
         }
     }
 
-    private void StandSoon()
+    private void CampaignSoon()
     {
         failedCandidacies = 0;
         var before = electionDeadline;
-        ResetElectionDeadline(outlet.Now);
+        ResetElectionDeadline(step.Now);
         electionDeadline = Instant.Min(before, electionDeadline);
     }
 
@@ -83,25 +84,25 @@ internal sealed partial class RaftMachine
     {
         var voters = Math.Max(1, Voters.Count);
         var span = (options.ElectionTimeoutMax - options.ElectionTimeoutMin) / voters;
-        var timeout = options.ElectionTimeoutMin + (span * Seat) + prng.Below(span);
+        var timeout = options.ElectionTimeoutMin + (span * VoterPosition) + prng.Below(span);
         electionDeadline = now + host.MasterGrace + (timeout * (1 << Math.Min(failedCandidacies, DoublingsMax)));
     }
 
-    private int Seat => Math.Max(0, SeatOf(new Voter(self, disk)));
+    private int VoterPosition => Math.Max(0, VoterOf(new Voter(self, disk)));
 
     // Having stood in vain: by seat, whoever is heard. Two that do not hear each other have one rank among the live, and would split the
     // votes again and again. Who is told to die itself comes after all others here too.
-    private int RankAmongAll => Voters.Count + Seat + (host.ReportOn(self) is null ? 0 : Voters.Count);
+    private int RankAmongAll => Voters.Count + VoterPosition + (host.ReportOn(self) is null ? 0 : Voters.Count);
 
     // Longer each time: where two fsyncs take longer than the first wait, every vote would come after the next try.
     private TimeSpan TryTakes =>
-        options.SeatDelay * RankAmongAll * (1 << Math.Clamp(triesByWord - 1, 0, TryDoublingsMax));
+        options.SeatDelay * RankAmongAll * (1 << Math.Clamp(triesByReport - 1, 0, TryDoublingsMax));
 
     // By rank, or all who wait would go at once.
     private TimeSpan TurnTakes => options.BeatEvery + (options.SeatDelay * RankAmongLive());
 
-    private Instant DueByWord =>
-        Role == RaftRole.Follower ? lastWordsDeadline : Instant.Min(lastWordsDeadline, asksAgainAt);
+    private Instant DueByReport =>
+        Role == RaftRole.Follower ? failureReportsDeadline : Instant.Min(failureReportsDeadline, asksAgainAt);
 
     private Instant RepeatsAt => Role == RaftRole.Candidate && repeats is var (_, at) ? at : Instant.Never;
 
@@ -109,15 +110,15 @@ internal sealed partial class RaftMachine
     // more than there are: such words may be false, and on all of them (ADR 53).
     private int RankAmongLive()
     {
-        var (rank, isEarlier, isTold) = (0, true, host.ReportOn(self) is not null);
+        var (rank, isEarlier, isReported) = (0, true, host.ReportOn(self) is not null);
         foreach (var voter in Voters)
         {
             isEarlier &= voter.Node != self;
             if (voter.Node != self && host.IsHeard(voter.Node))
             {
                 var goesFirst = host.ReportOn(voter.Node) is null
-                    ? isEarlier || isTold
-                    : isEarlier && isTold && !IsToBeFollowed(voter.Node);
+                    ? isEarlier || isReported
+                    : isEarlier && isReported && !IsToBeFollowed(voter.Node);
                 rank += goesFirst ? 1 : 0;
             }
         }
@@ -126,16 +127,16 @@ internal sealed partial class RaftMachine
     }
 
     private bool IsToBeFollowed(NodeId node) =>
-        node == Followed?.Node || (because is { } word && host.IsAbout(word, node));
+        node == Followed?.Node || (because is { } report && host.IsAbout(report, node));
 
     private void WakeFollower()
     {
-        if (outlet.Now >= RepeatsAt && repeats is var (request, _))
+        if (step.Now >= RepeatsAt && repeats is var (request, _))
         {
             AskForVotes(request);
         }
 
-        if (outlet.Now < yieldsUntil)
+        if (step.Now < yieldsUntil)
         {
             return;
         }
@@ -149,35 +150,35 @@ internal sealed partial class RaftMachine
             return;
         }
 
-        if (outlet.Now >= DueByWord)
+        if (step.Now >= DueByReport)
         {
             asksAgainAt = Instant.Never;
             var reason = Leader is { } leader
                 ? host.ReportOn(leader)
                 : because ?? (elect is var (node, _) ? host.ReportOn(node) : null);
-            if (reason is not null && outlet.Now - lastLeaderBeat >= MissedBeats)
+            if (reason is not null && step.Now - lastLeaderBeat >= MissedBeats)
             {
-                hasAskedAgain = outlet.Now < lastWordsDeadline;
-                triesByWord += hasAskedAgain ? 0 : 1;
-                lastWordsDeadline = outlet.Now + TryTakes;
+                hasAskedAgain = step.Now < failureReportsDeadline;
+                triesByReport += hasAskedAgain ? 0 : 1;
+                failureReportsDeadline = step.Now + TryTakes;
                 StartPreVote(reason);
                 return;
             }
 
             // A beat came in between: look again when the next one is missed.
-            lastWordsDeadline = reason is null
+            failureReportsDeadline = reason is null
                 ? Instant.Never
                 : Instant.Max(
                     lastLeaderBeat + MissedBeats + (options.SeatDelay * RankAmongLive()),
-                    outlet.Now + options.SeatDelay
+                    step.Now + options.SeatDelay
                 );
         }
 
-        if (outlet.Now >= electionDeadline && WaitsForOwnVoteAlone)
+        if (step.Now >= electionDeadline && WaitsForOwnVoteAlone)
         {
-            ResetElectionDeadline(outlet.Now);
+            ResetElectionDeadline(step.Now);
         }
-        else if (outlet.Now >= electionDeadline)
+        else if (step.Now >= electionDeadline)
         {
             failedCandidacies++;
             StartPreVote(null);
@@ -196,8 +197,8 @@ internal sealed partial class RaftMachine
         Role = RaftRole.PreCandidate;
         granted.Clear();
         granted.Add(new Voter(self, disk));
-        ResetElectionDeadline(outlet.Now);
-        outlet.Note(new Fact.RoleChanged(Role, term));
+        ResetElectionDeadline(step.Now);
+        step.Note(new DiagnosticEvent.RoleChanged(Role, term));
         if (HasEnoughVotes)
         {
             StartElection(false);
@@ -217,7 +218,7 @@ internal sealed partial class RaftMachine
     private void StartElection(bool transfer)
     {
         // The time of a try is for the votes, however long the asking took.
-        lastWordsDeadline = because is null ? lastWordsDeadline : outlet.Now + TryTakes;
+        failureReportsDeadline = because is null ? failureReportsDeadline : step.Now + TryTakes;
         asksAgainAt = Instant.Never;
         Role = RaftRole.Candidate;
         term = new Term(term.Value + 1);
@@ -227,12 +228,12 @@ internal sealed partial class RaftMachine
         SetLeader(null);
         WriteHardState();
         granted.Clear();
-        ResetElectionDeadline(outlet.Now);
-        outlet.Note(new Fact.RoleChanged(Role, term));
+        ResetElectionDeadline(step.Now);
+        step.Note(new DiagnosticEvent.RoleChanged(Role, term));
 
         var stoodIn = term;
         AskForVotes(new Message.RequestVote(term, disk, log.LastIndex, log.LastTerm, because, transfer));
-        outlet.AfterWrites(termTicket, () =>
+        step.AfterWrites(termTicket, () =>
         {
             if (Role == RaftRole.Candidate && term == stoodIn)
             {
@@ -244,7 +245,7 @@ internal sealed partial class RaftMachine
     /// <remarks>Who has had a later beat of the dying leader lets the request pass without an answer, and would vote a beat later (ADR 63).</remarks>
     private void AskForVotes(Message.RequestVote ask)
     {
-        repeats = ask.Because is null ? null : (ask, outlet.Now + options.BeatEvery);
+        repeats = ask.Because is null ? null : (ask, step.Now + options.BeatEvery);
         foreach (var voter in Voters)
         {
             if (voter.Node != self && !granted.Contains(voter))
@@ -270,10 +271,10 @@ internal sealed partial class RaftMachine
         && Leader is { } leader
         && leader != self
         && (host.IsAbout(reason, leader) || lastTerm.CompareTo(term) > 0)
-        && outlet.Now - lastLeaderBeat >= MissedBeats;
+        && step.Now - lastLeaderBeat >= MissedBeats;
 
     private bool HearsLeader =>
-        IsLeader || (Leader is not null && outlet.Now - lastLeaderBeat < options.ElectionTimeoutMin);
+        IsLeader || (Leader is not null && step.Now - lastLeaderBeat < options.ElectionTimeoutMin);
 
     private void OnPreVote(NodeId from, Message.PreVote asked)
     {
@@ -287,26 +288,26 @@ internal sealed partial class RaftMachine
         {
             // Two that stand at once split the votes, which costs up to two election timeouts (ADR 51).
             // Never made longer: the other one may be deaf, and ask for ever.
-            yieldsUntil ??= outlet.Now + TurnTakes;
+            yieldsUntil ??= step.Now + TurnTakes;
         }
 
         if (grant && asksAgainAt != Instant.Never)
         {
             // Its second question would come too late for the other one to yield, and in time to split the votes (ADR 63).
-            asksAgainAt = outlet.Now + TurnTakes;
+            asksAgainAt = step.Now + TurnTakes;
         }
 
         if (!HearsLeader && !IsUpToDate(asked.LastIndex, asked.LastTerm))
         {
             // Somebody misses a leader too, and only we can be one: however often we stood alone before.
-            StandSoon();
+            CampaignSoon();
         }
     }
 
     /// <summary>Of two that ask at once, one goes on: who has the newer log, or else the earlier seat.</summary>
     private bool GoesBefore(NodeId other, Message.PreVote asked) =>
         (asked.LastIndex, asked.LastTerm) != (log.LastIndex, log.LastTerm)
-        || SeatOf(new Voter(other, asked.Disk)) < Seat;
+        || VoterOf(new Voter(other, asked.Disk)) < VoterPosition;
 
     private void OnPreVoteReply(NodeId from, Message.PreVoteReply reply)
     {
@@ -314,7 +315,7 @@ internal sealed partial class RaftMachine
         {
             // It was refused for its old term, not for its log: with the new one it may well be elected.
             BecomeFollower(reply.Term, null);
-            StandSoon();
+            CampaignSoon();
         }
         else if (reply.Granted && Role == RaftRole.PreCandidate && reply.Term.Value == term.Value + 1)
         {
@@ -335,9 +336,9 @@ internal sealed partial class RaftMachine
     /// <remarks>Once: slow disks need the time of a whole try.</remarks>
     private void AskAgainSoon()
     {
-        if (because is not null && triesByWord == 1 && !hasAskedAgain)
+        if (because is not null && triesByReport == 1 && !hasAskedAgain)
         {
-            asksAgainAt = Instant.Min(asksAgainAt, outlet.Now + TurnTakes);
+            asksAgainAt = Instant.Min(asksAgainAt, step.Now + TurnTakes);
         }
     }
 
@@ -366,11 +367,11 @@ internal sealed partial class RaftMachine
         if (grant && vote is null)
         {
             vote = candidate;
-            elect = failedCandidacies == 0 && host.ReportOn(from) is null ? (from, outlet.Now) : null;
+            elect = failedCandidacies == 0 && host.ReportOn(from) is null ? (from, step.Now) : null;
             Role = RaftRole.Follower;
             WriteHardState();
-            ResetElectionDeadline(outlet.Now);
-            ConsiderLastWords();
+            ResetElectionDeadline(step.Now);
+            ConsiderFailureReports();
         }
 
         Say(from, new Message.RequestVoteReply(term, disk, grant), Spread.All);
@@ -383,7 +384,7 @@ internal sealed partial class RaftMachine
         if (!asked.Transfer && Leader is { } leader && !IsUpToDate(asked.LastIndex, asked.LastTerm))
         {
             // No timer need have run since its log brought the word, and a reason without a turn is never acted on.
-            ConsiderLastWords();
+            ConsiderFailureReports();
             because ??= host.ReportOn(leader);
         }
     }
@@ -394,7 +395,7 @@ internal sealed partial class RaftMachine
     private bool IsKeptFromLeading(Voter candidate, Message.RequestVote asked) =>
         lastPreVote == (candidate.Node, asked.Term)
         && OtherOfTwo == candidate
-        && SeatOf(new Voter(self, disk)) >= 0
+        && VoterOf(new Voter(self, disk)) >= 0
         && OpenChange is null
         && (asked.LastIndex, asked.LastTerm) == (log.LastIndex, log.LastTerm);
 

@@ -17,7 +17,7 @@ internal sealed partial class RaftMachine
 
     /// <summary>The own disk does not lag: what must be fsynced before it is sent would hold up all that comes after it.</summary>
     public bool IsDiskPrompt =>
-        !host.IsDiskStalled && (stuckSince is not { } since || outlet.Now - since < options.BeatEvery);
+        !host.IsDiskStalled && (stuckSince is not { } since || step.Now - since < options.BeatEvery);
 
     /// <summary>The open change has had its time since it could leave, and is to be undone (G2).</summary>
     /// <remarks>Before it is on the own disk nobody has been told of it, and an undo would not be sent either. And for an even group there
@@ -26,7 +26,7 @@ internal sealed partial class RaftMachine
         OpenChange is { Cause: not GroupCause.Undone }
         && CommittedVoters.Count % 2 == 1
         && changeLeftAt is { } at
-        && outlet.Now - at >= options.ElectionTimeoutMin;
+        && step.Now - at >= options.ElectionTimeoutMin;
 
     /// <summary>Appends a change of the group as leader (G1, G2).</summary>
     /// <returns>False: it may not be changed now; nothing happened.</returns>
@@ -70,7 +70,7 @@ internal sealed partial class RaftMachine
         {
             if (node != self && !progress.ContainsKey(node))
             {
-                progress[node] = new Progress { Next = log.LastIndex.Next, RepliedAt = outlet.Now };
+                progress[node] = new Progress { Next = log.LastIndex.Next, RepliedAt = step.Now };
             }
         }
     }
@@ -82,7 +82,7 @@ internal sealed partial class RaftMachine
             : progress.TryGetValue(voter.Node, out var peer)
                 && peer.Holds(voter)
                 && peer.AnsweredBeatOf is { } at
-                && outlet.Now - at <= options.BeatEvery * 3;
+                && step.Now - at <= options.BeatEvery * 3;
 
     /// <summary>A majority has answered a beat of this term that left after then: nobody led a later term then, so what this log lacks
     /// was not committed then.</summary>
@@ -113,7 +113,7 @@ internal sealed partial class RaftMachine
         node == self ? disk
         : progress.TryGetValue(node, out var peer)
         && peer.AnsweredBeatOf is { } at
-        && outlet.Now - at <= options.ElectionTimeoutMin + options.BeatEvery
+        && step.Now - at <= options.ElectionTimeoutMin + options.BeatEvery
             ? peer.Disk
         : null;
 
@@ -128,12 +128,12 @@ internal sealed partial class RaftMachine
 
     /// <summary>Another process runs there. What its disk has is known when it has answered a beat itself: it may have died with its
     /// machine, and not all that was written be there.</summary>
-    public void NoteStartedAnew(NodeId node)
+    public void NoteRestarted(NodeId node)
     {
         if (progress.TryGetValue(node, out var peer))
         {
             peer.AnsweredBeatOf = null;
-            peer.DoubtSnapshot(outlet.Now);
+            peer.DoubtSnapshot(step.Now);
         }
     }
 
@@ -164,7 +164,7 @@ internal sealed partial class RaftMachine
     {
         if (IsLeader && log.GroupFrom.CompareTo(before) > 0 && log.GroupFrom.CompareTo(durableIndex) <= 0)
         {
-            changeLeftAt = outlet.Now;
+            changeLeftAt = step.Now;
         }
     }
 
@@ -185,12 +185,13 @@ internal sealed partial class RaftMachine
         var end = EndOfBatch(from, last);
         for (var at = first; at < groups.Count && groups[at].From.Value <= end; at++)
         {
-            var isRemoval = Seats(groups[at - 1].Voters, to) && !Seats(groups[at].Voters, to);
+            var isRemoval = IsInGroup(groups[at - 1].Voters, to) && !IsInGroup(groups[at].Voters, to);
             if (isRemoval && groups[at].From.CompareTo(from) >= 0 && groups[at].From.CompareTo(CommitIndex) > 0)
             {
                 // Where both do not fit behind what comes before, the next batch begins with the removal (S12).
-                var isWhole = SeatedAgain(to, at, last) is { } again && (again.Value <= end || groups[at].From == from);
-                end = isWhole ? Math.Max(end, SeatedAgain(to, at, last)!.Value.Value) : groups[at].From.Value - 1;
+                var isWhole =
+                    PromotedAgainAt(to, at, last) is { } again && (again.Value <= end || groups[at].From == from);
+                end = isWhole ? Math.Max(end, PromotedAgainAt(to, at, last)!.Value.Value) : groups[at].From.Value - 1;
             }
         }
 
@@ -231,11 +232,11 @@ internal sealed partial class RaftMachine
         }
     }
 
-    private LogIndex? SeatedAgain(NodeId node, int after, LogIndex last)
+    private LogIndex? PromotedAgainAt(NodeId node, int after, LogIndex last)
     {
         for (var at = after + 1; at < log.Groups.Count && log.Groups[at].From.CompareTo(last) <= 0; at++)
         {
-            if (Seats(log.Groups[at].Voters, node))
+            if (IsInGroup(log.Groups[at].Voters, node))
             {
                 return log.Groups[at].From;
             }
@@ -247,7 +248,7 @@ internal sealed partial class RaftMachine
     /// <summary>Up to here the log is both committed and on the own disk.</summary>
     private LogIndex LeastSure => LogIndex.Min(CommitIndex, durableIndex);
 
-    private static bool Seats(EquatableArray<Voter> voters, NodeId node)
+    private static bool IsInGroup(EquatableArray<Voter> voters, NodeId node)
     {
         foreach (var voter in voters)
         {
@@ -275,7 +276,7 @@ internal sealed partial class RaftMachine
         {
             if (!peer.WentBack)
             {
-                outlet.Note(new Fact.DiskWentBack(from, asked.Known, reply.Matched));
+                step.Note(new DiagnosticEvent.DiskWentBack(from, asked.Known, reply.Matched));
             }
 
             peer.WentBack = true;

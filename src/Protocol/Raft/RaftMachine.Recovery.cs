@@ -52,7 +52,7 @@ internal sealed partial class RaftMachine
     /// of it before that write is fsynced, since others get only what is committed.</remarks>
     public EntryPayload.Recovered Recover(
         RecoveryPlan plan,
-        Warrant warrant,
+        AuditDetails audit,
         Term seen,
         bool isRestore = false,
         bool skipsAhead = false
@@ -60,14 +60,14 @@ internal sealed partial class RaftMachine
     {
         var above = seen.CompareTo(term) > 0 ? seen : term;
         BecomeFollower(new Term(above.Value + TermsApart), null);
-        var recovered = new EntryPayload.Recovered(plan.Epoch, log.LastTerm, new Voter(self, disk), plan.Lost, warrant)
+        var recovered = new EntryPayload.Recovered(plan.Epoch, log.LastTerm, new Voter(self, disk), plan.Lost, audit)
         {
             IsRestore = isRestore,
         };
         var next = new Term(term.Value + 1);
         AppendToLog(
             skipsAhead
-                ? LostHistory.FirstEntryAfter(log.LastIndex, next, recovered, warrant.UnixMs)
+                ? LostHistory.FirstEntryAfter(log.LastIndex, next, recovered, audit.UnixMs)
                 : new Entry(log.LastIndex.Next, next, recovered)
         );
         because = null;
@@ -197,7 +197,7 @@ internal sealed partial class RaftMachine
         RetiredBy = cause;
         BecomeFollower(term, null);
         WriteHardState();
-        outlet.Note(new Fact.Retired(WhyRetired!));
+        step.Note(new DiagnosticEvent.Retired(WhyRetired!));
     }
 
     /// <summary>The group of before leads no more, and what it had not committed is not to be taken for the new one's.</summary>
@@ -210,6 +210,6 @@ internal sealed partial class RaftMachine
             TruncateAfter(discarded.Previous);
         }
 
-        outlet.Note(new Fact.RecoveryLearned(theirs[^1]));
+        step.Note(new DiagnosticEvent.RecoveryLearned(theirs[^1]));
     }
 }

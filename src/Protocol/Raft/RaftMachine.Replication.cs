@@ -32,12 +32,12 @@ internal sealed partial class RaftMachine
         FollowAll();
 
         SetLeader(self);
-        outlet.Note(new Fact.RoleChanged(Role, term));
+        step.Note(new DiagnosticEvent.RoleChanged(Role, term));
         firstOfTerm = log.LastIndex.Next;
-        quorumDeadline = outlet.Now + options.ElectionTimeoutMax + host.MasterGrace;
-        nextBeat = outlet.Now + options.BeatEvery;
+        quorumDeadline = step.Now + options.ElectionTimeoutMax + host.MasterGrace;
+        nextBeat = step.Now + options.BeatEvery;
         AppendAsLeader(new EntryPayload.NoOp());
-        allBeatenAt = outlet.Now;
+        allBeatenAt = step.Now;
         listener.OnLeadership(true);
     }
 
@@ -67,7 +67,7 @@ internal sealed partial class RaftMachine
             }
 
             var node = progress.GetKeyAtIndex(at);
-            var takesMore = IsAnswering(peer) && peer.HasRoom && outlet.Now >= peer.SnapshotUntil;
+            var takesMore = IsAnswering(peer) && peer.HasRoom && step.Now >= peer.SnapshotUntil;
             var needsSnapshot = peer.Next.CompareTo(log.SnapshotIndex) <= 0;
             if (takesMore && (IsVoterNode(node) ? needsSnapshot || BatchFor(node, peer.Next) > 0 : IsFarBehind(peer)))
             {
@@ -79,17 +79,17 @@ internal sealed partial class RaftMachine
     /// <summary>Something is committed that this node does not know to be.</summary>
     private bool HasNews(Progress peer) =>
         (peer.Next.CompareTo(CommitIndex) <= 0 && IsAnswering(peer))
-        || (peer.ToldCommit.CompareTo(CommitIndex) < 0 && peer.Match.CompareTo(CommitIndex) >= 0);
+        || (peer.SentCommit.CompareTo(CommitIndex) < 0 && peer.Match.CompareTo(CommitIndex) >= 0);
 
     /// <summary>Without a vote nobody waits for its copy: it gets what is committed with the beats, unless that is much.</summary>
     private bool IsFarBehind(Progress peer) =>
         log.CountAfter(peer.Next.Previous) - UncommittedCount >= options.EntriesPerAppendMax;
 
-    private bool IsAnswering(Progress peer) => peer.IsAnswering(outlet.Now, options.BeatEvery * AnsweringBeats);
+    private bool IsAnswering(Progress peer) => peer.IsAnswering(step.Now, options.BeatEvery * AnsweringBeats);
 
     private void WakeLeader(bool isHeartbeat)
     {
-        if (outlet.Now >= quorumDeadline)
+        if (step.Now >= quorumDeadline)
         {
             CheckQuorum();
             if (!IsLeader)
@@ -98,24 +98,20 @@ internal sealed partial class RaftMachine
             }
         }
 
-        if (
-            stuckSince is { } since
-            && outlet.Now - since >= options.ElectionTimeoutMin
-            && log.LastIndex != durableIndex
-        )
+        if (stuckSince is { } since && step.Now - since >= options.ElectionTimeoutMin && log.LastIndex != durableIndex)
         {
             HandOverStuckDisk();
         }
 
-        if (isHeartbeat || outlet.Now >= nextBeat)
+        if (isHeartbeat || step.Now >= nextBeat)
         {
-            nextBeat = outlet.Now + options.BeatEvery;
+            nextBeat = step.Now + options.BeatEvery;
 
             // However slow heartbeats are: who is not asked in time counts as one that does not answer (ADR 66).
             var gap = nextBeat - allBeatenAt;
             var isForAll =
                 isHeartbeat || gap >= options.ElectionTimeoutMin || gap >= options.BeatEvery * UnaskedBeatsMax;
-            allBeatenAt = isForAll ? outlet.Now : allBeatenAt;
+            allBeatenAt = isForAll ? step.Now : allBeatenAt;
             foreach (var (node, peer) in progress)
             {
                 // Without a vote nobody waits for the beat; the rhythm of heartbeats is enough to be followed.
@@ -126,12 +122,12 @@ internal sealed partial class RaftMachine
             }
         }
 
-        if (outlet.Now >= announceAt)
+        if (step.Now >= announceAt)
         {
             announceAt = Instant.Never;
             foreach (
                 var (node, peer) in progress.Where(pair =>
-                    pair.Value.ToldCommit != CommitIndex && IsAnswering(pair.Value)
+                    pair.Value.SentCommit != CommitIndex && IsAnswering(pair.Value)
                 )
             )
             {
@@ -156,7 +152,7 @@ internal sealed partial class RaftMachine
     /// <summary>A leader that does not hear a majority is none: it steps down before somebody else is elected for long.</summary>
     private void CheckQuorum()
     {
-        quorumDeadline = outlet.Now + (options.ElectionTimeoutMin / 2);
+        quorumDeadline = step.Now + (options.ElectionTimeoutMin / 2);
         var heard = 0;
         foreach (var voter in Voters)
         {
@@ -165,7 +161,7 @@ internal sealed partial class RaftMachine
                 || (
                     progress.TryGetValue(voter.Node, out var peer)
                     && peer.Holds(voter)
-                    && peer.IsAnswering(outlet.Now, options.ElectionTimeoutMax + host.MasterGrace)
+                    && peer.IsAnswering(step.Now, options.ElectionTimeoutMax + host.MasterGrace)
                 )
             )
             {
@@ -185,7 +181,7 @@ internal sealed partial class RaftMachine
         var isBehindLog = previous.CompareTo(log.SnapshotIndex) < 0;
         if (isBehindLog)
         {
-            if (IsAnswering(peer) && outlet.Now >= peer.SnapshotUntil)
+            if (IsAnswering(peer) && step.Now >= peer.SnapshotUntil)
             {
                 SendSnapshot(to, peer);
                 return;
@@ -197,9 +193,9 @@ internal sealed partial class RaftMachine
 
         var entries = !isBehindLog && IsAnswering(peer) ? log.Slice(peer.Next, MostOf(to, peer)) : [];
         var previousTerm = log.TermAt(previous) ?? throw new InvalidOperationException($"no term at {previous}");
-        peer.SentAt = outlet.Now;
-        peer.ToldCommit = CommitIndex;
-        peer.NoteProbe(probe + 1, outlet.Now, previous);
+        peer.SentAt = step.Now;
+        peer.SentCommit = CommitIndex;
+        peer.NoteProbe(probe + 1, step.Now, previous);
         var append = new Message.AppendEntries(term, disk, previous, previousTerm, CommitIndex, ++probe, entries)
         {
             PreviousUnixMs = log.Find(previous)?.UnixMs,
@@ -245,7 +241,7 @@ internal sealed partial class RaftMachine
             peer.TakeDisk(reply.Disk, probe);
         }
 
-        peer.RepliedAt = outlet.Now;
+        peer.RepliedAt = step.Now;
         NoteIfWentBack(from, peer, reply);
         if (reply.Accepted)
         {
@@ -260,7 +256,7 @@ internal sealed partial class RaftMachine
                 AdvanceCommit();
             }
 
-            peer.NoteTaken(outlet.Now);
+            peer.NoteTaken(step.Now);
         }
         else if (reply.Matched.Next.CompareTo(peer.Next) < 0 && reply.Probe >= peer.FirstProbeAgain)
         {
@@ -315,7 +311,7 @@ internal sealed partial class RaftMachine
             && entries.Any(static entry => entry.Payload is EntryPayload.Opened opened && opened.Kind.IsFatal())
         )
         {
-            announceAt = Instant.Min(announceAt, outlet.Now + AnnounceFailureAfter);
+            announceAt = Instant.Min(announceAt, step.Now + AnnounceFailureAfter);
         }
 
         listener.OnCommitted(entries);
@@ -442,8 +438,8 @@ internal sealed partial class RaftMachine
         if (!isLate)
         {
             failedCandidacies = 0;
-            lastLeaderBeat = leaderHeardAt = outlet.Now;
-            ResetElectionDeadline(outlet.Now);
+            lastLeaderBeat = leaderHeardAt = step.Now;
+            ResetElectionDeadline(step.Now);
         }
 
         // An empty disk belongs to no cluster yet and takes no log before it does (B2).

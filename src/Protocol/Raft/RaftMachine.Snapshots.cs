@@ -21,18 +21,18 @@ internal sealed partial class RaftMachine
         && progress.Values.Any(peer =>
             peer.Match.CompareTo(last) < 0
             && peer.Next.CompareTo(log.SnapshotIndex) > 0
-            && peer.IsAnswering(outlet.Now, BusyPeerAnswersWithin)
+            && peer.IsAnswering(step.Now, BusyPeerAnswersWithin)
         );
 
     public void Compact(Snapshot snapshot)
     {
         SendWhatIsToGo();
         log.Install(snapshot);
-        outlet.WriteSnapshot(snapshot);
+        step.WriteSnapshot(snapshot);
     }
 
     /// <summary>A link to that node has ended, and with it, perhaps, a snapshot that no link watches.</summary>
-    public void NoteCutOff(NodeId node) => progress.GetValueOrDefault(node)?.DoubtSnapshot(outlet.Now);
+    public void NoteCutOff(NodeId node) => progress.GetValueOrDefault(node)?.DoubtSnapshot(step.Now);
 
     /// <summary>Who has no vote is sent only what is committed, so it always lacks the entry that fills the log, and would need a snapshot for it.</summary>
     private void SendWhatIsToGo()
@@ -59,7 +59,7 @@ internal sealed partial class RaftMachine
 
     private void SendSnapshot(NodeId to, Progress peer)
     {
-        peer.NoteSnapshot(probe + 1, outlet.Now, log.Snapshot!);
+        peer.NoteSnapshot(probe + 1, step.Now, log.Snapshot!);
         Say(to, new Message.InstallSnapshot(term, disk, log.Snapshot!, ++probe));
     }
 
@@ -77,7 +77,7 @@ internal sealed partial class RaftMachine
             return;
         }
 
-        while (snapshotsUnwritten.TryPeek(out var oldest) && oldest.CompareTo(outlet.Persisted) <= 0)
+        while (snapshotsUnwritten.TryPeek(out var oldest) && oldest.CompareTo(step.Persisted) <= 0)
         {
             snapshotsUnwritten.Dequeue();
         }
@@ -99,16 +99,16 @@ internal sealed partial class RaftMachine
         {
             if (log.TermAt(snapshot.LastIndex) != snapshot.LastTerm)
             {
-                outlet.WriteTruncate(snapshot.LastIndex.Next);
+                step.WriteTruncate(snapshot.LastIndex.Next);
                 durableIndex = default;
                 appendsInFlight.Clear();
             }
 
             log.Install(snapshot);
             CommitIndex = snapshot.LastIndex;
-            outlet.WriteSnapshot(snapshot);
-            snapshotsUnwritten.Enqueue(outlet.Latest);
-            appendsInFlight.Enqueue((outlet.Latest, snapshot.LastIndex));
+            step.WriteSnapshot(snapshot);
+            snapshotsUnwritten.Enqueue(step.Latest);
+            appendsInFlight.Enqueue((step.Latest, snapshot.LastIndex));
             listener.OnRestored(snapshot);
         }
 

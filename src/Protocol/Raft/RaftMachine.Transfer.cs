@@ -8,10 +8,10 @@ internal sealed partial class RaftMachine
     private (Term In, Instant Until) awaited;
 
     /// <summary>The leader hands over to a caught-up voter on whom there is no word; nobody there: stays.</summary>
-    /// <param name="wished">This one and no other; null: the first in seat order.</param>
+    /// <param name="requested">This one and no other; null: the first in seat order.</param>
     /// <param name="upTo">Who has the log so far counts as caught up; null: who has all of it.</param>
     /// <returns>False: there is none that a road leads to, or it hands over already.</returns>
-    public bool TransferAway(NodeId? wished = null, LogIndex? upTo = null)
+    public bool TransferAway(NodeId? requested = null, LogIndex? upTo = null)
     {
         // One after the other: two successors at once would stand against each other.
         if (!IsLeader || IsTransferring)
@@ -23,13 +23,13 @@ internal sealed partial class RaftMachine
         {
             if (
                 voter.Node != self
-                && (wished is null || voter.Node == wished)
+                && (requested is null || voter.Node == requested)
                 && WhyNoSuccessor(voter, upTo is { } enough && progress[voter.Node].Match == enough) is null
                 // Its last answer may be older than the end of its links. To wait for one who was never asked would hold up the log for nothing.
-                && Say(voter.Node, new Message.TimeoutNow(term, outlet.Now), Spread.All)
+                && Say(voter.Node, new Message.TimeoutNow(term, step.Now), Spread.All)
             )
             {
-                transferUntil = outlet.Now + options.ElectionTimeoutMin;
+                transferUntil = step.Now + options.ElectionTimeoutMin;
                 return true;
             }
         }
@@ -37,7 +37,7 @@ internal sealed partial class RaftMachine
         return false;
     }
 
-    bool IReplicatedLog.TransferAway(NodeId? wished) => TransferAway(wished);
+    bool IReplicatedLog.TransferAway(NodeId? requested) => TransferAway(requested);
 
     public IEnumerable<(NodeId Node, string? Obstacle, bool IsBehind)> Successors(bool isBegun) =>
         from voter in Voters
@@ -47,17 +47,17 @@ internal sealed partial class RaftMachine
         select (voter.Node, obstacle, obstacle is not null && WhyNoSuccessor(voter, isCaughtUp: true) is null);
 
     /// <summary>This leader is about to hand over: what can wait is to stay out of the log, or nobody might ever have all of it (ADR 48).</summary>
-    public bool AwaitsSuccessor => awaited.In == term && outlet.Now < awaited.Until;
+    public bool AwaitsSuccessor => awaited.In == term && step.Now < awaited.Until;
 
     /// <summary>Gives the voters the least election timeout to catch up in.</summary>
-    public void AwaitSuccessor() => awaited = (term, outlet.Now + options.ElectionTimeoutMin);
+    public void AwaitSuccessor() => awaited = (term, step.Now + options.ElectionTimeoutMin);
 
     /// <summary>Why another voter cannot take over from this leader now; null: it can.</summary>
     /// <param name="isCaughtUp">Its log is not looked at.</param>
     public string? WhyNoSuccessor(Voter voter, bool isCaughtUp = false) =>
         progress[voter.Node] is var peer && !peer.Holds(voter)
             ? "it has not responded with the disk id that it votes under"
-        : !peer.IsAnswering(outlet.Now, options.BeatEvery * 3) ? "it does not answer the master"
+        : !peer.IsAnswering(step.Now, options.BeatEvery * 3) ? "it does not answer the master"
         : host.ReportOn(voter.Node) is not null ? "it is reported to be going down"
         : host.IsStopping(voter.Node) && !IsLostOfTwo ? "it is being drained or removed"
         : IsOut && !CanElectWithoutSelf
@@ -75,7 +75,7 @@ internal sealed partial class RaftMachine
     /// could be committed either, and no word: what could leave is enough then.</summary>
     private void HandOverStuckDisk()
     {
-        stuckSince = outlet.Now;
+        stuckSince = step.Now;
         var (caughtUp, last) = (0, LastToLeave);
         var voters = log.VotersAt(last);
         foreach (var voter in voters)

@@ -12,7 +12,7 @@ internal sealed partial class RaftMachine : ILogReplica
     private readonly ProtocolOptions options;
     private EquatableArray<NodeId> nodes;
     private readonly Prng prng;
-    private readonly Outlet outlet;
+    private readonly StepContext step;
     private readonly IRaftHost host;
     private readonly ILogListener listener;
     private readonly RaftLog log;
@@ -34,7 +34,7 @@ internal sealed partial class RaftMachine : ILogReplica
         StoredState stored,
         ProtocolOptions options,
         Prng prng,
-        Outlet outlet,
+        StepContext step,
         IRaftHost host,
         ILogListener listener
     )
@@ -43,7 +43,7 @@ internal sealed partial class RaftMachine : ILogReplica
         this.self = self;
         this.options = options;
         this.prng = prng;
-        this.outlet = outlet;
+        this.step = step;
         disk = stored.Disk;
         log = new RaftLog(stored);
         cluster = stored.HardState.Cluster;
@@ -55,7 +55,7 @@ internal sealed partial class RaftMachine : ILogReplica
 
         // What was committed once is committed; the disk may only have kept less of it.
         CommitIndex = LogIndex.Max(log.SnapshotIndex, LogIndex.Min(stored.CommitIndex, log.LastIndex));
-        ResetElectionDeadline(outlet.Now);
+        ResetElectionDeadline(step.Now);
     }
 
     public RaftRole Role { get; private set; } = RaftRole.Follower;
@@ -67,7 +67,7 @@ internal sealed partial class RaftMachine : ILogReplica
 
     /// <summary>The leader's last beat here; now, if it is this node; null: no leader is known.</summary>
     public Instant? LeaderHeardAt =>
-        IsLeader ? outlet.Now
+        IsLeader ? step.Now
         : Leader is null ? null
         : leaderHeardAt;
 
@@ -85,7 +85,7 @@ internal sealed partial class RaftMachine : ILogReplica
     /// <summary>The control group as of the newest entry.</summary>
     public EquatableArray<Voter> Voters => log.Voters;
 
-    public bool IsVoter => SeatOf(new Voter(self, disk)) >= 0 && !IsOut && log.Epoch >= Epoch;
+    public bool IsVoter => VoterOf(new Voter(self, disk)) >= 0 && !IsOut && log.Epoch >= Epoch;
 
     /// <summary>Entries from the start to <paramref name="last"/>, as far as they are still held.</summary>
     public IEnumerable<Entry> EntriesUpTo(LogIndex last) => log.UpTo(last);
@@ -98,34 +98,35 @@ internal sealed partial class RaftMachine : ILogReplica
     private bool IsDiskFarBehind => log.CountAfter(durableIndex) > options.UnpersistedMax;
 
     /// <summary>The entry that founded the cluster; null: empty.</summary>
-    public Entry? Founding => log.UpTo(log.LastIndex).FirstOrDefault(entry => entry.Payload is EntryPayload.Founded);
+    public Entry? BootstrapEntry =>
+        log.UpTo(log.LastIndex).FirstOrDefault(entry => entry.Payload is EntryPayload.Bootstrapped);
 
     /// <summary>Makes the first entry of a cluster (B3). It is on disk before anything of it is sent.</summary>
-    public void Found(EntryPayload.Founded founded)
+    public void Found(EntryPayload.Bootstrapped bootstrapped)
     {
-        AdoptFounding(new Entry(new LogIndex(1), new Term(1), founded), founded.Cluster);
-        outlet.Note(new Fact.ClusterFounded(founded.Cluster));
+        AdoptBootstrap(new Entry(new LogIndex(1), new Term(1), bootstrapped), bootstrapped.Cluster);
+        step.Note(new DiagnosticEvent.ClusterBootstrapped(bootstrapped.Cluster));
 
         // Nobody else can stand before this node has told them, so there is nothing to wait for.
-        electionDeadline = outlet.Now;
+        electionDeadline = step.Now;
     }
 
     /// <summary>Tells a peer whose disk is empty which cluster this is, once the founding entry is on disk here.</summary>
-    public void TellFounding(NodeId to)
+    public void AnnounceBootstrap(NodeId to)
     {
-        if (Founding is { } founding)
+        if (BootstrapEntry is { } bootstrapEntry)
         {
-            Say(to, new Message.Adopt(founding));
+            Say(to, new Message.Adopt(bootstrapEntry));
         }
     }
 
     /// <summary>Takes over a cluster's first entry on an empty disk.</summary>
-    public void Adopt(Entry founding)
+    public void Adopt(Entry bootstrapEntry)
     {
-        if (log.IsEmpty && founding.Payload is EntryPayload.Founded founded && cluster.IsNone)
+        if (log.IsEmpty && bootstrapEntry.Payload is EntryPayload.Bootstrapped bootstrapped && cluster.IsNone)
         {
-            AdoptFounding(founding, founded.Cluster);
-            outlet.Note(new Fact.ClusterAdopted(founded.Cluster));
+            AdoptBootstrap(bootstrapEntry, bootstrapped.Cluster);
+            step.Note(new DiagnosticEvent.ClusterAdopted(bootstrapped.Cluster));
         }
     }
 
@@ -143,7 +144,7 @@ internal sealed partial class RaftMachine : ILogReplica
     }
 
     /// <summary>True while this leader hands over and takes no new entries.</summary>
-    public bool IsTransferring => transferUntil is { } until && outlet.Now < until;
+    public bool IsTransferring => transferUntil is { } until && step.Now < until;
 
     /// <summary>When this machine wants to be woken.</summary>
     public Instant NextWake
@@ -156,7 +157,7 @@ internal sealed partial class RaftMachine : ILogReplica
             }
 
             return IsVoter
-                ? Instant.Min(RepeatsAt, yieldsUntil ?? Instant.Min(electionDeadline, DueByWord))
+                ? Instant.Min(RepeatsAt, yieldsUntil ?? Instant.Min(electionDeadline, DueByReport))
                 : Instant.Never;
         }
     }
@@ -178,7 +179,7 @@ internal sealed partial class RaftMachine : ILogReplica
     /// <summary>This process did not run: no deadline may be charged with that time.</summary>
     public void OnPaused(TimeSpan pause)
     {
-        pausedUntil = pause >= options.ElectionTimeoutMin ? outlet.Now : pausedUntil;
+        pausedUntil = pause >= options.ElectionTimeoutMin ? step.Now : pausedUntil;
         quorumDeadline += pause;
         electionDeadline += pause;
         lastLeaderBeat += pause;
@@ -204,7 +205,7 @@ internal sealed partial class RaftMachine : ILogReplica
         NoteDurableChange(before);
         NoteDurableRecovery();
 
-        stuckSince = durableIndex == log.LastIndex ? null : outlet.Now;
+        stuckSince = durableIndex == log.LastIndex ? null : step.Now;
         if (IsLeader)
         {
             AdvanceCommit();
@@ -254,14 +255,14 @@ internal sealed partial class RaftMachine : ILogReplica
     }
 
     /// <summary>Place of a voter in seat order; -1: it has no seat.</summary>
-    private int SeatOf(Voter voter)
+    private int VoterOf(Voter voter)
     {
         var voters = Voters.AsSpan();
-        for (var seat = 0; seat < voters.Length; seat++)
+        for (var voterPosition = 0; voterPosition < voters.Length; voterPosition++)
         {
-            if (voters[seat] == voter)
+            if (voters[voterPosition] == voter)
             {
-                return seat;
+                return voterPosition;
             }
         }
 
@@ -270,33 +271,33 @@ internal sealed partial class RaftMachine : ILogReplica
 
     private int Majority => (Voters.Count / 2) + 1;
 
-    private void AdoptFounding(Entry founding, ClusterId id)
+    private void AdoptBootstrap(Entry bootstrapEntry, ClusterId id)
     {
         cluster = id;
         Lineage = Lineage.Of(cluster, Recoveries);
-        if (founding.Term.CompareTo(term) > 0)
+        if (bootstrapEntry.Term.CompareTo(term) > 0)
         {
-            term = founding.Term;
+            term = bootstrapEntry.Term;
             vote = null;
         }
 
-        AppendToLog(founding);
+        AppendToLog(bootstrapEntry);
         WriteHardState();
     }
 
     private void AppendToLog(Entry entry)
     {
         log.Append(entry);
-        outlet.WriteAppend(entry);
-        appendsInFlight.Enqueue((outlet.Latest, entry.Index));
-        stuckSince ??= outlet.Now;
+        step.WriteAppend(entry);
+        appendsInFlight.Enqueue((step.Latest, entry.Index));
+        stuckSince ??= step.Now;
     }
 
     /// <summary>Drops the entries after this one.</summary>
     private void TruncateAfter(LogIndex last)
     {
         log.TruncateFrom(last.Next);
-        outlet.WriteTruncate(last.Next);
+        step.WriteTruncate(last.Next);
         durableIndex = LogIndex.Min(durableIndex, last);
         verifiedIndex = LogIndex.Min(verifiedIndex, last);
 
@@ -310,8 +311,8 @@ internal sealed partial class RaftMachine : ILogReplica
 
     private void WriteHardState()
     {
-        outlet.WriteHardState(new HardState(cluster, term, vote) { RetiredBy = RetiredBy });
-        termTicket = outlet.Latest;
+        step.WriteHardState(new HardState(cluster, term, vote) { RetiredBy = RetiredBy });
+        termTicket = step.Latest;
     }
 
     /// <summary>Sends once term and vote are on disk; not at all if the term is over by then.</summary>
@@ -320,9 +321,9 @@ internal sealed partial class RaftMachine : ILogReplica
     /// <returns>False: no road leads there now, and nothing has left or will.</returns>
     private bool Say(NodeId to, Message message, Spread spread = Spread.One)
     {
-        if (termTicket.CompareTo(outlet.Persisted) <= 0)
+        if (termTicket.CompareTo(step.Persisted) <= 0)
         {
-            return outlet.Send(to, message, spread);
+            return step.Send(to, message, spread);
         }
 
         SayLater(to, message, spread);
@@ -342,15 +343,15 @@ internal sealed partial class RaftMachine : ILogReplica
         unsaid[place] = (term, message, spread);
         if (isFirst)
         {
-            outlet.AfterWrites(termTicket, () => SayNow(place));
+            step.AfterWrites(termTicket, () => SayNow(place));
         }
     }
 
     private void SayNow((NodeId To, Type Kind, Ticket After) place)
     {
-        if (unsaid.Remove(place, out var said) && said.In == term)
+        if (unsaid.Remove(place, out var reported) && reported.In == term)
         {
-            outlet.Send(place.To, said.Message, said.Spread);
+            step.Send(place.To, reported.Message, reported.Spread);
         }
     }
 
@@ -371,31 +372,31 @@ internal sealed partial class RaftMachine : ILogReplica
         if (changed)
         {
             (verifiedIndex, lastProbeSeen) = (default, 0);
-            outlet.Note(new Fact.RoleChanged(Role, term));
+            step.Note(new DiagnosticEvent.RoleChanged(Role, term));
         }
 
         if (wasLeader)
         {
-            ResetElectionDeadline(outlet.Now);
+            ResetElectionDeadline(step.Now);
             listener.OnLeadership(false);
         }
     }
 
     private void SetLeader(NodeId? leader)
     {
-        triesByWord = leader is null ? triesByWord : 0;
+        triesByReport = leader is null ? triesByReport : 0;
         elect = null;
         if (Leader != leader)
         {
             Leader = leader;
             if (leader is not null)
             {
-                lastWordsDeadline = Instant.Never;
+                failureReportsDeadline = Instant.Never;
                 because = null;
                 yieldsUntil = null;
             }
 
-            outlet.Note(new Fact.MasterChanged(leader, term));
+            step.Note(new DiagnosticEvent.MasterChanged(leader, term));
         }
     }
 

@@ -16,12 +16,12 @@ public sealed class BackupLog
     {
         this.stored = stored;
         log = new RaftLog(stored);
-        Book = Replay(log.UpTo(log.LastIndex));
-        topologyText = Book.Map.Change?.Text ?? savedTopology;
+        State = Replay(log.UpTo(log.LastIndex));
+        topologyText = State.TopologyRecord.Change?.Text ?? savedTopology;
     }
 
     /// <summary>The state after its last entry.</summary>
-    public IncidentBook Book { get; }
+    public ClusterState State { get; }
 
     /// <summary>Its last entry's term and index.</summary>
     public (Term Term, LogIndex Index) Last => (log.LastTerm, log.LastIndex);
@@ -33,11 +33,11 @@ public sealed class BackupLog
     public bool HasTopology => topologyText is not null;
 
     /// <summary>Null: it has none, or it cannot be read.</summary>
-    private Topology? Topology => topologyText is null ? null : MapInForce.Read(topologyText, out _);
+    private Topology? Topology => topologyText is null ? null : ActiveTopology.Read(topologyText, out _);
 
     /// <summary>The state that these entries leave.</summary>
-    public static IncidentBook Replay(IEnumerable<Entry> entries) =>
-        entries.Aggregate(IncidentBook.Empty, static (book, entry) => book.Apply(entry, default));
+    public static ClusterState Replay(IEnumerable<Entry> entries) =>
+        entries.Aggregate(ClusterState.Empty, static (state, entry) => state.Apply(entry, default));
 
     /// <summary>The nodes that have joined with this ledger's disk, oldest first.</summary>
     public static IEnumerable<NodeId> UsersOf(StoredState state) =>
@@ -65,9 +65,9 @@ public sealed class BackupLog
     /// <summary>Why it cannot be restored into servers with this topology; null: it can.</summary>
     public string? WhyNot(Topology next)
     {
-        if (Book.Founding is null || stored.HardState.RetiredBy != 0)
+        if (State.BootstrapEntry is null || stored.HardState.RetiredBy != 0)
         {
-            return $"its server {(Book.Founding is null ? "had not joined a cluster" : "was excluded from the cluster")}; use another backup";
+            return $"its server {(State.BootstrapEntry is null ? "had not joined a cluster" : "was excluded from the cluster")}; use another backup";
         }
 
         if (log.Epoch >= RecoveryPlan.EpochMax)
@@ -75,7 +75,7 @@ public sealed class BackupLog
             return $"its cluster has reached the limit of {RecoveryPlan.EpochMax} recoveries";
         }
 
-        if (next.Nodes.FirstOrDefault(node => Book.Agents.IdOf(node.Name) is not null) is { } agent)
+        if (next.Nodes.FirstOrDefault(node => State.Agents.IdOf(node.Name) is not null) is { } agent)
         {
             return $"{agent.Name} is an agent in the backup; give the server another name in the topology";
         }
@@ -100,35 +100,35 @@ public sealed class BackupLog
             return $"its servers have {old.DieCount} rails, and those of the topology {next.DieCount}; keep that number";
         }
 
-        return MemberIds.WhyNot(old, Book.Map.Change?.Former ?? [], next);
+        return MemberIds.WhyNot(old, State.TopologyRecord.Change?.Former ?? [], next);
     }
 
     /// <summary>A quorum recovery that leaves <paramref name="self"/> as the only voter, and then the new topology.</summary>
-    public DiskWrite Continuation(Voter self, Topology next, Warrant warrant)
+    public DiskWrite Continuation(Voter self, Topology next, AuditDetails audit)
     {
         var term = new Term(stored.HardState.Term.Value + RaftMachine.TermsApart);
-        var restore = new EntryPayload.Recovered(log.Epoch + 1, log.LastTerm, self, log.Voters, warrant)
+        var restore = new EntryPayload.Recovered(log.Epoch + 1, log.LastTerm, self, log.Voters, audit)
         {
             IsRestore = true,
         };
-        var first = LostHistory.FirstEntryAfter(log.LastIndex, term, restore, warrant.UnixMs);
+        var first = LostHistory.FirstEntryAfter(log.LastIndex, term, restore, audit.UnixMs);
 
         // That entry is a format of this level. Raising it keeps out servers that cannot read it.
         List<EntryPayload> payloads =
-            Book.FeatureLevel < FeatureLevels.HistoryLoss
+            State.FeatureLevel < FeatureLevels.HistoryLoss
                 ? [new EntryPayload.FeatureLevelRaised(FeatureLevels.HistoryLoss)]
                 : [];
-        if (Book.Map.Change is { } change && Topology is { } old && old.Digest != next.Digest)
+        if (State.TopologyRecord.Change is { } change && Topology is { } old && old.Digest != next.Digest)
         {
             payloads.Add(
-                MapDesk.Change(
+                TopologyChanger.Change(
                     old,
                     change.Version,
                     change.Ancestors,
                     change.Former,
                     next,
                     TopologyFile.Write(next),
-                    warrant
+                    audit
                 )
             );
         }
@@ -140,11 +140,10 @@ public sealed class BackupLog
             [
                 first with
                 {
-                    UnixMs = warrant.UnixMs,
+                    UnixMs = audit.UnixMs,
                 },
                 .. payloads.Select(
-                    (payload, at) =>
-                        new Entry(new(first.Index.Value + 1 + at), term, payload) { UnixMs = warrant.UnixMs }
+                    (payload, at) => new Entry(new(first.Index.Value + 1 + at), term, payload) { UnixMs = audit.UnixMs }
                 ),
             ],
         };

@@ -9,9 +9,9 @@ namespace ClusterRas.Protocol;
 public readonly record struct HistoryId(uint Cluster, LogIndex ResumedAt)
 {
     /// <summary>That of the committed log.</summary>
-    public static HistoryId Of(IncidentBook book) =>
-        book.Founding?.Payload is EntryPayload.Founded founded
-            ? new((uint)(founded.Cluster.Value >> 96), book.LostHistory.ResumedAt)
+    public static HistoryId Of(ClusterState state) =>
+        state.BootstrapEntry?.Payload is EntryPayload.Bootstrapped bootstrapped
+            ? new((uint)(bootstrapped.Cluster.Value >> 96), state.LostHistory.ResumedAt)
             : default;
 
     /// <summary>Reads the result of <see cref="ToString"/>. Any other text is unknown.</summary>

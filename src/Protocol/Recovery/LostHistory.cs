@@ -27,7 +27,7 @@ public sealed record LostHistory
     public LogIndex ResumedAt => Latest?.Index ?? default;
 
     /// <summary>When the log continued after the latest loss; null: nothing was lost, or the time was not recorded.</summary>
-    public long? UnixMs => Latest?.UnixMs ?? (Latest?.Payload as EntryPayload.Recovered)?.Warrant.UnixMs;
+    public long? UnixMs => Latest?.UnixMs ?? (Latest?.Payload as EntryPayload.Recovered)?.Audit.UnixMs;
 
     /// <summary>People's tokens and console sessions from before this time have ended, because their revocation may be lost. 0: none have.</summary>
     public long CredentialsEndedUnixMs { get; private init; }
@@ -36,7 +36,7 @@ public sealed record LostHistory
     public bool IsUnconfirmed => Unconfirmed is not null;
 
     /// <summary>How that loss was noticed; null: none waits for an admin.</summary>
-    public Warrant? Unconfirmed { get; private init; }
+    public AuditDetails? Unconfirmed { get; private init; }
 
     /// <summary>The log knows that it replaces a lost ledger, so agents of an earlier cluster are no news.</summary>
     public bool ReplacesLedger { get; private init; }
@@ -75,10 +75,10 @@ public sealed record LostHistory
     internal LostHistory Apply(Entry entry) =>
         entry.Payload switch
         {
-            EntryPayload.Founded { StartsEmpty: true, Warrant: { } order } => Replacing(order),
-            EntryPayload.Recovered { IsRestore: true } restore => Replacing(restore.Warrant).With(entry),
-            EntryPayload.Recovered or EntryPayload.LedgerLost { Warrant: null } => With(entry),
-            EntryPayload.LedgerLost { Warrant: { } noticed } => Replacing(noticed).With(entry) with
+            EntryPayload.Bootstrapped { StartsEmpty: true, Audit: { } order } => Replacing(order),
+            EntryPayload.Recovered { IsRestore: true } restore => Replacing(restore.Audit).With(entry),
+            EntryPayload.Recovered or EntryPayload.LedgerLost { Audit: null } => With(entry),
+            EntryPayload.LedgerLost { Audit: { } noticed } => Replacing(noticed).With(entry) with
             {
                 Unconfirmed = noticed,
             },
@@ -91,7 +91,7 @@ public sealed record LostHistory
         };
 
     /// <summary>On the master, with the appended state: appends a request to record or accept the loss of the ledger, unless that is done.</summary>
-    internal static MasterReply Decide(IncidentBook appended, EntryPayload request, Func<EntryPayload, bool> propose)
+    internal static MasterReply Decide(ClusterState appended, EntryPayload request, Func<EntryPayload, bool> propose)
     {
         if (appended.FeatureLevel < FeatureLevels.HistoryLoss)
         {
@@ -107,7 +107,7 @@ public sealed record LostHistory
 
     private LostHistory With(Entry entry) => this with { Entries = Entries.Add(entry) };
 
-    private LostHistory Replacing(Warrant cause) =>
+    private LostHistory Replacing(AuditDetails cause) =>
         this with
         {
             ReplacesLedger = true,

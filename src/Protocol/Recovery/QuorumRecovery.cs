@@ -9,17 +9,17 @@ internal sealed class QuorumRecovery(BackendContext context, RaftMachine raft)
     {
         if (WhyNotRecover(ordered.Order, here, out var plan) is { } refusal)
         {
-            context.Outlet.Emit(new Effect.Granted(ordered.Nonce, refusal));
+            context.Step.Emit(new Effect.Granted(ordered.Nonce, refusal));
             return;
         }
 
-        var seen = ordered.Order.Said.Max(state => state.Term);
-        var committed = context.State.Committed;
+        var seen = ordered.Order.Survivors.Max(state => state.Term);
+        var committed = context.States.Committed;
         var skipsAhead = committed.FeatureLevel >= FeatureLevels.HistoryLoss;
 
         // rasd --restore gives a backup a new disk id, with which this node has never joined.
-        var isRestore = skipsAhead && committed.Lives.GetValueOrDefault(context.Self)?.Disk != context.Disk;
-        recovering = (ordered.Nonce, raft.Recover(plan!, ordered.Order.Warrant, seen, isRestore, skipsAhead));
+        var isRestore = skipsAhead && committed.NodeBoots.GetValueOrDefault(context.Self)?.Disk != context.Disk;
+        recovering = (ordered.Nonce, raft.Recover(plan!, ordered.Order.Audit, seen, isRestore, skipsAhead));
     }
 
     /// <summary>Nobody waits for it any more. A recovery that a full disk holds back would put out a cluster that is well again by then.</summary>
@@ -41,13 +41,13 @@ internal sealed class QuorumRecovery(BackendContext context, RaftMachine raft)
             return $"this node cannot write its ledger: {stalled}";
         }
 
-        if (order.Said.FirstOrDefault(state => state.Node == context.Self) is not { } said)
+        if (order.Survivors.FirstOrDefault(state => state.Node == context.Self) is not { } survivors)
         {
             return "this node is not named among the survivors";
         }
 
         if (
-            (said.Disk, said.Epoch, said.LastTerm, said.LastIndex)
+            (survivors.Disk, survivors.Epoch, survivors.LastTerm, survivors.LastIndex)
             != (here.Disk, here.Epoch, here.LastTerm, here.LastIndex)
         )
         {
@@ -55,9 +55,14 @@ internal sealed class QuorumRecovery(BackendContext context, RaftMachine raft)
         }
 
         EquatableArray<SurvivorState> now = new([
-            .. order.Said.Select(state => state.Node == context.Self ? here : state),
+            .. order.Survivors.Select(state => state.Node == context.Self ? here : state),
         ]);
-        (plan, var problems) = RecoveryPlan.Draw(context.Map.Topology, now, order.Lost, context.Map.Former);
+        (plan, var problems) = RecoveryPlan.Draw(
+            context.ActiveTopology.Topology,
+            now,
+            order.Lost,
+            context.ActiveTopology.Former
+        );
         if (plan is null)
         {
             return string.Join("; ", problems);
@@ -65,7 +70,7 @@ internal sealed class QuorumRecovery(BackendContext context, RaftMachine raft)
 
         if (plan.Chosen.Node != context.Self)
         {
-            return $"the log of {context.Map.Name(plan.Chosen.Node)} is newer: recover from that node";
+            return $"the log of {context.ActiveTopology.Name(plan.Chosen.Node)} is newer: recover from that node";
         }
 
         return plan.Confirmation == order.Confirmation
@@ -78,11 +83,11 @@ internal sealed class QuorumRecovery(BackendContext context, RaftMachine raft)
         if (
             recovering is { } going
             && raft.IsReady
-            && context.State.Committed.Group.Recoveries.Exists(entry => entry.Payload == going.Entry)
+            && context.States.Committed.Group.Recoveries.Exists(entry => entry.Payload == going.Entry)
         )
         {
             recovering = null;
-            context.Outlet.Emit(new Effect.Granted(going.Nonce, ""));
+            context.Step.Emit(new Effect.Granted(going.Nonce, ""));
         }
     }
 }

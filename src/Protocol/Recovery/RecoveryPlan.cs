@@ -18,43 +18,44 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
     private const int ConfirmationDigits = 12;
 
     /// <summary>Draws the plan, or says everything that is against one.</summary>
-    /// <param name="said">What each survivor says of itself.</param>
+    /// <param name="survivors">What each survivor says of itself.</param>
     /// <param name="lost">Nodes that are gone for ever, by the operator's word.</param>
     /// <param name="former">Names of the nodes that have left the map.</param>
     /// <returns>A plan and no problems, or none and at least one.</returns>
     public static (RecoveryPlan? Plan, EquatableArray<string> Problems) Draw(
         Topology topology,
-        EquatableArray<SurvivorState> said,
+        EquatableArray<SurvivorState> survivors,
         EquatableArray<NodeId> lost,
         EquatableArray<FormerNode> former = default
     )
     {
         var problems = new List<string>();
-        var newest = said.Where(state => !state.Cluster.IsNone && !state.IsRetired)
+        var newest = survivors
+            .Where(state => !state.Cluster.IsNone && !state.IsRetired)
             .OrderByDescending(state => state.Epoch)
             .ThenByDescending(state => state.LastTerm)
             .ThenByDescending(state => state.LastIndex)
             .ThenByDescending(state => state.Voters.Contains(new Voter(state.Node, state.Disk)))
             .ThenBy(state => state.Node)
             .FirstOrDefault();
-        FindMistakes(Name, newest, said, lost, problems);
+        FindMistakes(Name, newest, survivors, lost, problems);
         if (newest is null)
         {
             problems.Add("every survivor's ledger is empty; restore a backup: rasctl ledger restore FILE");
             return (null, new([.. problems]));
         }
 
-        var seats = newest.Voters.Where(voter => said.Any(state => Holds(state, voter))).ToArray();
-        FindUnnamed(topology, Name, newest, said, lost, problems);
-        if (seats.Length > newest.Voters.Count / 2)
+        var voters = newest.Voters.Where(voter => survivors.Any(state => Holds(state, voter))).ToArray();
+        FindUnnamed(topology, Name, newest, survivors, lost, problems);
+        if (voters.Length > newest.Voters.Count / 2)
         {
             problems.Add(
-                $"no recovery is needed, because a majority survives ({Names(Name, seats)} of {newest.Voters.Count} voters): "
+                $"no recovery is needed, because a majority survives ({Names(Name, voters)} of {newest.Voters.Count} voters): "
                     + "these nodes elect a master once they can reach each other"
             );
         }
 
-        foreach (var state in said.Where(state => state.EpochHeard > newest.Epoch))
+        foreach (var state in survivors.Where(state => state.EpochHeard > newest.Epoch))
         {
             problems.Add(
                 $"{Name(state.Node)} knows of recovery {state.EpochHeard}, which is in no survivor's log: start the node that performed it. "
@@ -72,9 +73,9 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
             return (null, new([.. problems]));
         }
 
-        EquatableArray<Voter> gone = new([.. newest.Voters.Except(seats)]);
+        EquatableArray<Voter> gone = new([.. newest.Voters.Except(voters)]);
         var epoch = newest.Epoch + 1;
-        return (new RecoveryPlan(epoch, newest, gone, Confirm(topology, epoch, newest, said, gone)), []);
+        return (new RecoveryPlan(epoch, newest, gone, Confirm(topology, epoch, newest, survivors, gone)), []);
 
         string Name(NodeId node) => FormerNode.NameOf(node, topology, former);
     }
@@ -82,13 +83,13 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
     private static void FindMistakes(
         Func<NodeId, string> nameOf,
         SurvivorState? newest,
-        EquatableArray<SurvivorState> said,
+        EquatableArray<SurvivorState> survivors,
         EquatableArray<NodeId> lost,
         List<string> problems
     )
     {
-        var named = said.Select(state => state.Node).ToHashSet();
-        foreach (var twice in said.GroupBy(state => state.Node).Where(group => group.Count() > 1))
+        var named = survivors.Select(state => state.Node).ToHashSet();
+        foreach (var twice in survivors.GroupBy(state => state.Node).Where(group => group.Count() > 1))
         {
             problems.Add($"{nameOf(twice.Key)} is named twice among the survivors");
         }
@@ -98,13 +99,13 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
             problems.Add($"{nameOf(node)} is listed as lost but still responds: remove it from --lost, or fence it");
         }
 
-        var clusters = said.Select(state => state.Cluster).Where(cluster => !cluster.IsNone).Distinct().ToArray();
+        var clusters = survivors.Select(state => state.Cluster).Where(cluster => !cluster.IsNone).Distinct().ToArray();
         if (clusters.Length > 1)
         {
             problems.Add($"the survivors belong to different clusters: {string.Join(", ", clusters)}");
         }
 
-        foreach (var state in said)
+        foreach (var state in survivors)
         {
             var name = nameOf(state.Node);
             if (state.IsRetired)
@@ -142,13 +143,13 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
         Topology topology,
         Func<NodeId, string> nameOf,
         SurvivorState newest,
-        EquatableArray<SurvivorState> said,
+        EquatableArray<SurvivorState> survivors,
         EquatableArray<NodeId> lost,
         List<string> problems
     )
     {
         var voters = newest.Voters.Select(voter => voter.Node).ToArray();
-        var named = said.Select(state => state.Node).Concat(lost);
+        var named = survivors.Select(state => state.Node).Concat(lost);
         foreach (var node in topology.Nodes.Select(node => node.Id).Concat(voters).Except(named))
         {
             var (why, how) =
@@ -160,15 +161,15 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
         }
     }
 
-    private static bool Holds(SurvivorState state, Voter seat) =>
-        state.Node == seat.Node && state.Disk == seat.Disk && !state.IsRetired;
+    private static bool Holds(SurvivorState state, Voter voter) =>
+        state.Node == voter.Node && state.Disk == voter.Disk && !state.IsRetired;
 
     /// <summary>Over what decides: an order is void once any survivor's log has moved. Terms may grow meanwhile.</summary>
     private static string Confirm(
         Topology topology,
         long epoch,
         SurvivorState newest,
-        EquatableArray<SurvivorState> said,
+        EquatableArray<SurvivorState> survivors,
         EquatableArray<Voter> lost
     )
     {
@@ -179,7 +180,7 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
             text.Append(CultureInfo.InvariantCulture, $"lost {voter.Node.Value} {voter.Disk.Value:x32}\n");
         }
 
-        foreach (var state in said.OrderBy(state => state.Node))
+        foreach (var state in survivors.OrderBy(state => state.Node))
         {
             text.Append(
                 CultureInfo.InvariantCulture,

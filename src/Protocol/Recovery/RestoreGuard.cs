@@ -21,16 +21,16 @@ public sealed record RestoreGuard(ClusterId Cluster, (Term Term, LogIndex Index)
         "the backup is newer, so if no other server has the ledger, stop this one, move its data directory away and start it again";
 
     /// <summary>Judges a server's ledger.</summary>
-    public RestoreFinding OfServer(ClusterId cluster, LogIndex last, IncidentBook book) =>
-        Of(cluster, last, book, last.Value < Last.Index.Value ? UseNewerBackup : UseOwnLedger);
+    public RestoreFinding OfServer(ClusterId cluster, LogIndex last, ClusterState state) =>
+        Of(cluster, last, state, last.Value < Last.Index.Value ? UseNewerBackup : UseOwnLedger);
 
     /// <summary>Judges a server on etcd. Its ledger is only a copy, so the restore is done once etcd has it.</summary>
     /// <param name="inStore">Null: etcd has no log.</param>
     public RestoreFinding OfServerOnStore(
         ClusterId cluster,
         LogIndex last,
-        IncidentBook book,
-        (StoreHead Head, IncidentBook Book)? inStore
+        ClusterState state,
+        (StoreHead Head, ClusterState State)? inStore
     )
     {
         var store = inStore is var (head, stored)
@@ -47,11 +47,11 @@ public sealed record RestoreGuard(ClusterId Cluster, (Term Term, LogIndex Index)
         }
 
         const string Migrate = "copy it into etcd with rasctl ledger migrate";
-        var copy = Of(cluster, last, book, Migrate);
+        var copy = Of(cluster, last, state, Migrate);
         if (copy.IsRestored)
         {
             // With only the restore's own entries, it was interrupted before etcd had the log.
-            var isInterrupted = last.Value < book.Group.Recoveries.Find(IsRestore)!.Index.Value + RestoreEntriesMax;
+            var isInterrupted = last.Value < state.Group.Recoveries.Find(IsRestore)!.Index.Value + RestoreEntriesMax;
             return new(Refusal: isInterrupted ? null : StillHas(last, Migrate));
         }
 
@@ -59,15 +59,15 @@ public sealed record RestoreGuard(ClusterId Cluster, (Term Term, LogIndex Index)
     }
 
     /// <summary>New servers bootstrap by themselves, and agents join them. All that they report again is no data.</summary>
-    private static string? DataOf(IncidentBook book)
+    private static string? DataOf(ClusterState state)
     {
-        var incidents = book.Incidents.Values.Count(static one =>
+        var incidents = state.Incidents.Values.Count(static one =>
             !one.IsDrill && one.Condition is null or { Condition.Type: Condition.Quarantine }
         );
 
         // Each server also keeps the revocations outside its ledger, so a restore does not lose them.
-        var orders = book.Audit.Acts.Count(static act =>
-            act.Payload is EntryPayload.Ordered { Order.Revokes: false } or EntryPayload.Muted
+        var orders = state.Audit.Entries.Count(static entry =>
+            entry.Payload is EntryPayload.Ordered { Order.Revokes: false } or EntryPayload.Muted
         );
         return incidents + orders == 0 ? null : $"incidents: {incidents}, operator orders: {orders}";
     }
@@ -75,16 +75,16 @@ public sealed record RestoreGuard(ClusterId Cluster, (Term Term, LogIndex Index)
     private static string StillHas(LogIndex last, string advice) =>
         $"still has the ledger of the backup's cluster, up to entry {last}; {advice}";
 
-    private RestoreFinding Of(ClusterId cluster, LogIndex last, IncidentBook book, string adviceIfSame)
+    private RestoreFinding Of(ClusterId cluster, LogIndex last, ClusterState state, string adviceIfSame)
     {
         if (cluster == Cluster)
         {
-            return book.Group.Recoveries.Exists(IsRestore)
+            return state.Group.Recoveries.Exists(IsRestore)
                 ? new(IsRestored: true)
                 : new(Refusal: last.Value > 1 ? StillHas(last, adviceIfSame) : null);
         }
 
-        if (DataOf(book) is not { } data)
+        if (DataOf(state) is not { } data)
         {
             return new();
         }

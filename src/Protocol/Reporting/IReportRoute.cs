@@ -15,7 +15,7 @@ internal interface IReportRoute
     IEnumerable<NodeId> Targets();
 
     /// <summary>The node that a report is about; null: unknown.</summary>
-    NodeId? VictimOf(Words words);
+    NodeId? VictimOf(EventReport report);
 
     /// <summary>Delivers a report whose target is this node.</summary>
     void ToOwnMaster(Report report);

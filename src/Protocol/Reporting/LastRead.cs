@@ -5,15 +5,15 @@ namespace ClusterRas.Protocol;
 /// <summary>Which word each device gave last under each msgid: an ack for an older one would let that one's waiter go (D2).</summary>
 internal sealed class LastRead
 {
-    private readonly Dictionary<(int Source, ulong Msgid), ReportId> words = [];
+    private readonly Dictionary<(int Source, ulong Msgid), ReportId> reports = [];
     private readonly Dictionary<(int Source, ulong Msgid), int> cases = [];
 
-    public void Note(DeviceRef device, ReportId word) => words[(device.Source, word.High)] = word;
+    public void Note(DeviceRef device, ReportId reportId) => reports[(device.Source, reportId.High)] = reportId;
 
     /// <summary>Another event has this word's msgid on its device now.</summary>
     public bool HasAnotherThan(ReportCase known) =>
         known.Device is { } device
-        && words.TryGetValue((device.Source, known.Report.Id.High), out var last)
+        && reports.TryGetValue((device.Source, known.Report.Id.High), out var last)
         && last != known.Report.Id;
 
     /// <summary>The word is forgotten, and with the last one of its msgid what is known of that.</summary>
@@ -22,7 +22,7 @@ internal sealed class LastRead
     {
         if (known.ReadFrom is { } source && Count(source, known, -1) == 0)
         {
-            words.Remove((source, known.Report.Id.High));
+            reports.Remove((source, known.Report.Id.High));
         }
     }
 

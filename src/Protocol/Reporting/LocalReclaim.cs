@@ -2,7 +2,7 @@ namespace ClusterRas.Protocol;
 
 /// <summary>A task of this node waits for memory: the handlers here answer at once, the quorum is not asked (protocol.md 9).</summary>
 /// <param name="process">A number that no other process has.</param>
-internal sealed class LocalReclaim(Outlet outlet, Instant startedAt, ulong process)
+internal sealed class LocalReclaim(StepContext step, Instant startedAt, ulong process)
 {
     private const int AnsweredMax = 256;
 
@@ -75,15 +75,15 @@ internal sealed class LocalReclaim(Outlet outlet, Instant startedAt, ulong proce
     public bool TryTake(Input.Raised raised, EquatableArray<string> present)
     {
         if (
-            raised.Report.Words.Detail is not EventDetail.OutOfMemory { Sync: true }
+            raised.Report.Event.Detail is not EventDetail.OutOfMemory { Sync: true }
             || raised.Report.WindowEnds is null
-            || raised.Report.Words.Waiter == Waiter.Nobody
+            || raised.Report.Event.Waiter == Waiter.Nobody
         )
         {
             return false;
         }
 
-        if (older.IsWithheld(outlet.Now, raised.Report, raised.Device))
+        if (older.IsWithheld(step.Now, raised.Report, raised.Device))
         {
             return true;
         }
@@ -100,9 +100,9 @@ internal sealed class LocalReclaim(Outlet outlet, Instant startedAt, ulong proce
             return true;
         }
 
-        var words = raised.Report.Words;
+        var report = raised.Report.Event;
         var answerBy = raised.Report.AckBy;
-        var left = answerBy - outlet.Now;
+        var left = answerBy - step.Now;
 
         // A record that is read too late leaves them no time, and its task waits no more.
         var wanted = Handlers()
@@ -121,10 +121,10 @@ internal sealed class LocalReclaim(Outlet outlet, Instant startedAt, ulong proce
         foreach (var handler in wanted)
         {
             var deadline = left < handler.Deadline ? left : handler.Deadline;
-            outlet.Emit(
+            step.Emit(
                 new Effect.StartHandler(
-                    new HandlerCall(call, handler.Name, words.Id.Witness, words.Kind, words, deadline, default),
-                    new Decision(default, outlet.Now)
+                    new HandlerCall(call, handler.Name, report.Id.Witness, report.Kind, report, deadline, default),
+                    new Decision(default, step.Now)
                 )
             );
         }
@@ -160,10 +160,10 @@ internal sealed class LocalReclaim(Outlet outlet, Instant startedAt, ulong proce
     /// <summary>A source is at another opening (D1), where the copy that an ack has left behind may be read yet (D3).</summary>
     public void OnDeviceReopened(DeviceRef device)
     {
-        older.OnDeviceReopened(outlet.Now, device);
+        older.OnDeviceReopened(step.Now, device);
         foreach (var reclaim in open.Values.Concat(answered.Values))
         {
-            reclaim.Reopened(outlet.Now, device);
+            reclaim.Reopened(step.Now, device);
         }
     }
 
@@ -179,7 +179,7 @@ internal sealed class LocalReclaim(Outlet outlet, Instant startedAt, ulong proce
         reclaim.ReleasingSince = null;
         if (outcome == ReleaseOutcome.Acked)
         {
-            reclaim.AckedAt = outlet.Now;
+            reclaim.AckedAt = step.Now;
         }
 
         return true;
@@ -194,7 +194,7 @@ internal sealed class LocalReclaim(Outlet outlet, Instant startedAt, ulong proce
             return false;
         }
 
-        outlet.Note(new Fact.DecisionStale($"release of {report}"));
+        step.Note(new DiagnosticEvent.DecisionStale($"release of {report}"));
         reclaim.ReleasingSince = null;
         Release(reclaim);
         return true;
@@ -212,14 +212,14 @@ internal sealed class LocalReclaim(Outlet outlet, Instant startedAt, ulong proce
         // Who has no time left is let go by the clock.
         if (
             open.TryGetValue(start.Call.Incident.Index.Value, out var reclaim)
-            && reclaim.AnswerBy - outlet.Now is var left
+            && reclaim.AnswerBy - step.Now is var left
             && left > TimeSpan.Zero
         )
         {
-            outlet.Note(new Fact.DecisionStale($"start of {start.Call.Handler}"));
+            step.Note(new DiagnosticEvent.DecisionStale($"start of {start.Call.Handler}"));
             var deadline = left < start.Call.Deadline ? left : start.Call.Deadline;
-            outlet.Emit(
-                new Effect.StartHandler(start.Call with { Deadline = deadline }, new Decision(default, outlet.Now))
+            step.Emit(
+                new Effect.StartHandler(start.Call with { Deadline = deadline }, new Decision(default, step.Now))
             );
         }
 
@@ -244,7 +244,7 @@ internal sealed class LocalReclaim(Outlet outlet, Instant startedAt, ulong proce
             return;
         }
 
-        foreach (var reclaim in open.Values.Where(reclaim => outlet.Now >= reclaim.AnswerBy).ToArray())
+        foreach (var reclaim in open.Values.Where(reclaim => step.Now >= reclaim.AnswerBy).ToArray())
         {
             Finish(reclaim);
         }
@@ -275,14 +275,14 @@ internal sealed class LocalReclaim(Outlet outlet, Instant startedAt, ulong proce
     private void OnCopy(Reclaim reclaim, DeviceRef? device)
     {
         reclaim.ReadAgain(device);
-        if (reclaim.ReleasingSince is { } since && outlet.Now - since <= ReporterMachine.CopyWithin)
+        if (reclaim.ReleasingSince is { } since && step.Now - since <= ReporterMachine.CopyWithin)
         {
             return;
         }
 
-        if (reclaim.AckedAt is { } at && outlet.Now - at <= ReporterMachine.CopyWithin && device is not null)
+        if (reclaim.AckedAt is { } at && step.Now - at <= ReporterMachine.CopyWithin && device is not null)
         {
-            outlet.Note(new Fact.CopySwallowed(reclaim.Report.Id));
+            step.Note(new DiagnosticEvent.CopySwallowed(reclaim.Report.Id));
         }
         else
         {
@@ -295,27 +295,29 @@ internal sealed class LocalReclaim(Outlet outlet, Instant startedAt, ulong proce
         if (reclaim.LostDevice)
         {
             // Whoever still waits is read again at the new opening, and answered from memory then.
-            outlet.Note(new Fact.ReleaseDone(reclaim.Report.Id, Verdict.Handled, ReleaseOutcome.Overtaken, null));
+            step.Note(
+                new DiagnosticEvent.ReleaseDone(reclaim.Report.Id, Verdict.Handled, ReleaseOutcome.Overtaken, null)
+            );
             return;
         }
 
         // We were stopped for so long that its kernel has gone on: an ack now would be one for its next event.
-        if (outlet.Now >= reclaim.Report.WindowOverAt)
+        if (step.Now >= reclaim.Report.WindowOverAt)
         {
-            outlet.Note(new Fact.WindowEnded(reclaim.Report.Id));
-            outlet.Emit(new Effect.WindowOver(reclaim.Report.Id));
+            step.Note(new DiagnosticEvent.WindowEnded(reclaim.Report.Id));
+            step.Emit(new Effect.WindowOver(reclaim.Report.Id));
             return;
         }
 
-        reclaim.ReleasingSince = outlet.Now;
-        outlet.Emit(
+        reclaim.ReleasingSince = step.Now;
+        step.Emit(
             new Effect.Release(
                 reclaim.Report.Id,
                 reclaim.Device,
                 null,
                 Verdict.Handled,
                 reclaim.PagesFreed,
-                new Decision(default, outlet.Now)
+                new Decision(default, step.Now)
             )
         );
     }

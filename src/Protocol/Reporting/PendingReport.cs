@@ -13,11 +13,11 @@ public readonly record struct PendingReport(NodeId? Victim, EventKind Kind, bool
     internal static EquatableArray<PendingReport> Of(IEnumerable<Report> reports, INodeDirectory nodes, Instant now) =>
         [
             .. reports
-                .Where(static report => report.Words.Kind.IsFatal())
+                .Where(static report => report.Event.Kind.IsFatal())
                 .Select(report => new PendingReport(
-                    Folding.Victim(report.Words, nodes),
-                    report.Words.Kind,
-                    report.Words.IsDrill,
+                    Correlation.Victim(report.Event, nodes),
+                    report.Event.Kind,
+                    report.Event.IsDrill,
                     now - report.RaisedAt
                 ))
                 .DistinctBy(static one => (one.Victim, one.Kind, one.IsDrill))

@@ -5,11 +5,11 @@ namespace ClusterRas.Protocol;
 /// Full outboxes that are said again whole leave no time for votes and entries, so nobody answers them, and they stay full. Words are
 /// counted by their haste: a storm of memory faults takes no turn from a panic. What is said for the first time is not counted.
 /// </remarks>
-/// <param name="resendEvery">In this time no more than <see cref="WordsMax"/> of a crowded lane are said, and one more for each answer.</param>
+/// <param name="resendEvery">In this time no more than <see cref="ReportsMax"/> of a crowded lane are said, and one more for each answer.</param>
 internal sealed class RepeatPace(TimeSpan resendEvery)
 {
     /// <summary>So many of one haste are not held back: the deaths of all other nodes of the largest cluster, each told by URMA and by UVB.</summary>
-    private const int WordsMax = 64;
+    private const int ReportsMax = 64;
 
     /// <summary>A turn's words come at once at every control node, and from every witness.</summary>
     private const int TurnsPerResend = 4;
@@ -38,21 +38,21 @@ internal sealed class RepeatPace(TimeSpan resendEvery)
     }
 
     /// <summary>The word must wait for a turn.</summary>
-    public bool IsCrowded(Instant now, ReportCase known) => LaneOf(now, known).Count > WordsMax;
+    public bool IsCrowded(Instant now, ReportCase known) => LaneOf(now, known).Count > ReportsMax;
 
     /// <summary>Nobody waits for it, and it tells of no death that may be unknown yet.</summary>
     public bool CanWait(Instant now, ReportCase known) => LaneOf(now, known) == rest;
 
     /// <summary>A word of a crowded lane is said again; not before it is due.</summary>
-    public void NoteSaid(Instant now, ReportCase known)
+    public void NoteSent(Instant now, ReportCase known)
     {
         var lane = LaneOf(now, known);
         if (now >= lane.TurnEnds)
         {
-            (lane.TurnEnds, lane.Said) = (now + (resendEvery / TurnsPerResend), 0);
+            (lane.TurnEnds, lane.Sent) = (now + (resendEvery / TurnsPerResend), 0);
         }
 
-        if (++lane.Said == WordsMax / TurnsPerResend)
+        if (++lane.Sent == ReportsMax / TurnsPerResend)
         {
             lane.HeldUntil = lane.TurnEnds;
         }
@@ -62,17 +62,18 @@ internal sealed class RepeatPace(TimeSpan resendEvery)
     public void NoteAnswered(Instant now, ReportCase known)
     {
         var lane = LaneOf(now, known);
-        lane.Said--;
+        lane.Sent--;
         lane.HeldUntil = Instant.Min(lane.HeldUntil, now + AnswersWithin);
     }
 
     private Lane LaneOf(Instant now, ReportCase known)
     {
         var isWaitedFor = now <= known.Report.WindowEnds;
-        var isLastWord = known.Report.Words.Kind is EventKind.Panic or EventKind.KernelReboot or EventKind.PowerOff;
+        var isFailureReport =
+            known.Report.Event.Kind is EventKind.Panic or EventKind.KernelReboot or EventKind.PowerOff;
         return known.Answer is not null ? rest
-            : isWaitedFor && isLastWord ? dying
-            : isWaitedFor || isLastWord ? pressing
+            : isWaitedFor && isFailureReport ? dying
+            : isWaitedFor || isFailureReport ? pressing
             : rest;
     }
 
@@ -83,7 +84,7 @@ internal sealed class RepeatPace(TimeSpan resendEvery)
         public Instant TurnEnds { get; set; }
 
         /// <summary>In this turn, less those that were answered in it.</summary>
-        public int Said { get; set; }
+        public int Sent { get; set; }
 
         public Instant HeldUntil { get; set; }
     }

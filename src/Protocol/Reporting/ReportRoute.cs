@@ -7,17 +7,17 @@ internal sealed class ReportRoute(
     Backend backend,
     MasterMachine master,
     INodeDirectory nodes,
-    ClusterState state,
-    Outlet outlet
+    StateVersions states,
+    StepContext step
 ) : IReportRoute
 {
     public NodeId? Master => backend.Log.Leader;
 
-    public int AgentCount => state.Committed.Agents.Active.Count;
+    public int AgentCount => states.Committed.Agents.Active.Count;
 
     public IEnumerable<NodeId> Targets() => backend.ReportTargets();
 
-    public NodeId? VictimOf(Words words) => Folding.Victim(words, nodes);
+    public NodeId? VictimOf(EventReport report) => Correlation.Victim(report, nodes);
 
     public void ToOwnMaster(Report report) => master.OnReport(report);
 
@@ -29,13 +29,13 @@ internal sealed class ReportRoute(
         }
         else if (Master is { } leader)
         {
-            outlet.Send(leader, releasing, Spread.All);
+            step.Send(leader, releasing, Spread.All);
         }
     }
 
     // A committed incident that is no longer retained takes no more outcomes (S12).
     public bool IsRecorded(Message.Releasing releasing) =>
-        state.Committed.Incidents.TryGetValue(releasing.Incident, out var incident)
+        states.Committed.Incidents.TryGetValue(releasing.Incident, out var incident)
             ? MasterMachine.IsRecorded(incident, releasing)
             : releasing.Incident.Index.CompareTo(backend.Log.CommitIndex) <= 0;
 }

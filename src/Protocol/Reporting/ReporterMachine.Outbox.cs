@@ -8,7 +8,7 @@ internal sealed partial class ReporterMachine
     {
         if (open.Remove(known.Order))
         {
-            outlet.DropFromOutbox(known.Report.Id);
+            step.DropFromOutbox(known.Report.Id);
             Remember(known);
         }
     }
@@ -41,9 +41,9 @@ internal sealed partial class ReporterMachine
         // More than one, where something was let go anew that was off the disk already.
         while (open.Count >= options.OutboxMax + Route.AgentCount)
         {
-            var spare = open.Values.FirstOrDefault(known => known.Report.Words.Kind.IsOnlyNoted())
+            var spare = open.Values.FirstOrDefault(known => known.Report.Event.Kind.IsOnlyNoted())
                 ?? open.Values.FirstOrDefault(known => known.Outcome is not null);
-            if (spare is null && report.Words.Kind.IsOnlyNoted())
+            if (spare is null && report.Event.Kind.IsOnlyNoted())
             {
                 return false;
             }
@@ -66,7 +66,7 @@ internal sealed partial class ReporterMachine
             Remember(victim);
         }
 
-        outlet.DropFromOutbox(victim.Report.Id);
-        outlet.Note(new Fact.OutboxShed(victim.Report.Id));
+        step.DropFromOutbox(victim.Report.Id);
+        step.Note(new DiagnosticEvent.OutboxShed(victim.Report.Id));
     }
 }

@@ -12,11 +12,11 @@ internal sealed partial class ReporterMachine
     /// <remarks>A node that reports its own failure without waiting may not live to send it again.</remarks>
     private void SendFirst(ReportCase raised)
     {
-        var words = raised.Report.Words;
+        var report = raised.Report.Event;
         if (
             Route.Master is not { } master
             || !raised.Report.IsWaitedFor
-            || (!words.Kind.IsOnlyNoted() && Route.VictimOf(words) == master)
+            || (!report.Kind.IsOnlyNoted() && Route.VictimOf(report) == master)
         )
         {
             Send(raised);
@@ -24,7 +24,7 @@ internal sealed partial class ReporterMachine
         }
 
         raised.SendAt = RepeatAt(raised);
-        raised.CopyAt = ReachesEveryServer(raised) ? Instant.Never : outlet.Now + VoterCopiesAfter;
+        raised.CopyAt = ReachesEveryServer(raised) ? Instant.Never : step.Now + VoterCopiesAfter;
         SendTo(master, raised.Report, Spread.All);
     }
 
@@ -33,13 +33,13 @@ internal sealed partial class ReporterMachine
         known
             is {
                 WindowIsOver: false,
-                Report: { IsWaitedFor: true, Words: { VictimNode.IsAgent: true, Id.Door: ReportDoor.KernelModule } }
+                Report: { IsWaitedFor: true, Event: { VictimNode.IsAgent: true, Id.Origin: ReportOrigin.KernelModule } }
             };
 
     /// <summary>Nothing gets lost between this node and its own master, so a storm that waits for handlers there is not repeated.</summary>
     private Instant RepeatAt(ReportCase known)
     {
-        var usual = outlet.Now + (known.WindowIsOver ? options.DeliverEvery : options.ResendEvery);
+        var usual = step.Now + (known.WindowIsOver ? options.DeliverEvery : options.ResendEvery);
         return Route.Master == self && ReachesEveryServer(known) ? Instant.Max(usual, known.Report.AckBy) : usual;
     }
 
@@ -57,12 +57,12 @@ internal sealed partial class ReporterMachine
     {
         foreach (var known in due.OrderBy(static known => known.SendAt))
         {
-            if (outlet.Now >= pace.DueAt(outlet.Now, known))
+            if (step.Now >= pace.DueAt(step.Now, known))
             {
-                pace.NoteSaid(outlet.Now, known);
+                pace.NoteSent(step.Now, known);
 
                 // Copies save a word the time of an election. Those of a backlog that nobody waits for would keep the voters from it.
-                Send(known, pace.CanWait(outlet.Now, known) ? Spread.One : Spread.All);
+                Send(known, pace.CanWait(step.Now, known) ? Spread.One : Spread.All);
             }
         }
     }
@@ -70,7 +70,7 @@ internal sealed partial class ReporterMachine
     /// <summary>A word is due now; one that waits for its turn keeps its place.</summary>
     private void Hasten(ReportCase known)
     {
-        known.SendAt = Instant.Min(known.SendAt, outlet.Now);
+        known.SendAt = Instant.Min(known.SendAt, step.Now);
         deadlines.Note(known);
     }
 
@@ -85,7 +85,7 @@ internal sealed partial class ReporterMachine
             }
             else
             {
-                known.SendAt = outlet.Now + ReleasingEvery;
+                known.SendAt = step.Now + ReleasingEvery;
                 Route.TellReleasing(releasing);
             }
 
@@ -122,7 +122,7 @@ internal sealed partial class ReporterMachine
         }
         else
         {
-            outlet.Send(target, new Message.Reporting(report), spread);
+            step.Send(target, new Message.Reporting(report), spread);
         }
     }
 }

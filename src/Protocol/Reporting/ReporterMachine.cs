@@ -15,7 +15,7 @@ internal sealed partial class ReporterMachine
 
     private readonly NodeId self;
     private readonly ProtocolOptions options;
-    private readonly Outlet outlet;
+    private readonly StepContext step;
     private readonly SortedList<long, ReportCase> open = [];
     private readonly Dictionary<ReportId, ReportCase> cases = [];
     private readonly Queue<ReportCase> done = new();
@@ -28,16 +28,16 @@ internal sealed partial class ReporterMachine
 
     public ReporterMachine(
         NodeId self,
-        Life life,
+        BootIdentity boot,
         StoredState stored,
         ProtocolOptions options,
-        Outlet outlet,
+        StepContext step,
         Instant now
     )
     {
         this.self = self;
         this.options = options;
-        this.outlet = outlet;
+        this.step = step;
         pace = new RepeatPace(options.ResendEvery);
         older = new OlderRecords(now);
         deadlines = new(DueAt);
@@ -46,7 +46,7 @@ internal sealed partial class ReporterMachine
             // The descriptor that it came from is gone with the old process, and with another boot so is the window (D1).
             // Another boot's clock means nothing here, but that the word is older than this boot.
             var report =
-                kept.Report.Id.Boot == life.Boot
+                kept.Report.Id.Boot == boot.Id
                     ? kept.Report
                     : kept.Report with
                     {
@@ -80,7 +80,7 @@ internal sealed partial class ReporterMachine
                 return Instant.Max(deadlines.Earliest, scannedAt + StormScanEvery);
             }
 
-            if (!pace.IsHolding(outlet.Now))
+            if (!pace.IsHolding(step.Now))
             {
                 return deadlines.Earliest;
             }
@@ -90,7 +90,7 @@ internal sealed partial class ReporterMachine
             for (var at = 0; at < open.Count; at++)
             {
                 var known = open.GetValueAtIndex(at);
-                wake = Instant.Min(Instant.Min(wake, known.CopyAt), pace.DueAt(outlet.Now, known));
+                wake = Instant.Min(Instant.Min(wake, known.CopyAt), pace.DueAt(step.Now, known));
                 if (known.Answer is null && !known.WindowIsOver)
                 {
                     wake = Instant.Min(wake, known.Report.WindowOverAt);
@@ -121,7 +121,7 @@ internal sealed partial class ReporterMachine
             lastRead.Note(at, report.Id);
         }
 
-        var isWithheld = older.IsWithheld(outlet.Now, report, device);
+        var isWithheld = older.IsWithheld(step.Now, report, device);
         if (cases.TryGetValue(report.Id, out var known))
         {
             lastRead.NoteSource(known, device?.Source);
@@ -135,7 +135,7 @@ internal sealed partial class ReporterMachine
 
         if (!TryMakeRoom(report))
         {
-            outlet.Note(new Fact.OutboxShed(report.Id));
+            step.Note(new DiagnosticEvent.OutboxShed(report.Id));
             return;
         }
 
@@ -143,8 +143,8 @@ internal sealed partial class ReporterMachine
         lastRead.NoteSource(raised, device?.Source);
         cases[report.Id] = raised;
         open.Add(raised.Order, raised);
-        outlet.WriteOutbox(new StoredReport(report, device));
-        outlet.Note(new Fact.WordRaised(report.Words, LeftMs(report)));
+        step.WriteOutbox(new StoredReport(report, device));
+        step.Note(new DiagnosticEvent.ReportRaised(report.Event, LeftMs(report)));
         deadlines.Note(raised);
         SendFirst(raised);
     }
@@ -152,13 +152,13 @@ internal sealed partial class ReporterMachine
     /// <summary>Nothing is written to the former opening (D1), and the copy that an ack has left behind may have waited for this one (D3).</summary>
     public void OnDeviceReopened(DeviceRef device)
     {
-        older.OnDeviceReopened(outlet.Now, device);
+        older.OnDeviceReopened(step.Now, device);
         foreach (var known in cases.Values)
         {
             if (known.Device is { } from && from.Source == device.Source && from.Epoch != device.Epoch)
             {
                 known.LostDevice = true;
-                known.AckedAt = device.KeepsCopies && known.AckedAt is not null ? outlet.Now : known.AckedAt;
+                known.AckedAt = device.KeepsCopies && known.AckedAt is not null ? step.Now : known.AckedAt;
             }
         }
     }
@@ -171,13 +171,13 @@ internal sealed partial class ReporterMachine
             return;
         }
 
-        if (answer.Verdict == Verdict.UnknownVictim && Route.VictimOf(known.Report.Words) is not null)
+        if (answer.Verdict == Verdict.UnknownVictim && Route.VictimOf(known.Report.Event) is not null)
         {
             // Two maps: a master that was cut off may have an older one than we. The word is said again until both agree.
             return;
         }
 
-        pace.NoteAnswered(outlet.Now, known);
+        pace.NoteAnswered(step.Now, known);
         known.Answer = answer;
         known.CopyAt = Instant.Never;
         if (known.Report.IsWaitedFor)
@@ -199,7 +199,7 @@ internal sealed partial class ReporterMachine
             known.ReleasingSince = null;
             if (outcome == ReleaseOutcome.Acked)
             {
-                known.AckedAt = outlet.Now;
+                known.AckedAt = step.Now;
             }
 
             Finish(known, outcome);
@@ -211,7 +211,7 @@ internal sealed partial class ReporterMachine
     {
         if (cases.TryGetValue(release.Report, out var known) && known.ReleasingSince is not null)
         {
-            outlet.Note(new Fact.DecisionStale($"release of {release.Report}"));
+            step.Note(new DiagnosticEvent.DecisionStale($"release of {release.Report}"));
             known.ReleasingSince = null;
             Release(known);
         }
@@ -222,8 +222,8 @@ internal sealed partial class ReporterMachine
     {
         if (
             cases.TryGetValue(released.Report, out var known)
-            && ReleasingOf(known) is { } told
-            && Route.IsRecorded(told)
+            && ReleasingOf(known) is { } reported
+            && Route.IsRecorded(reported)
         )
         {
             Retire(known);
@@ -254,35 +254,35 @@ internal sealed partial class ReporterMachine
     /// <summary>Windows that are over, and words that are to be said again.</summary>
     public void Wake()
     {
-        if (outlet.Now < NextWake)
+        if (step.Now < NextWake)
         {
             return;
         }
 
-        scannedAt = outlet.Now;
-        var words = open.Values.ToArray();
+        scannedAt = step.Now;
+        var reports = open.Values.ToArray();
         List<ReportCase>? crowded = null;
-        pace.Count(outlet.Now, words);
-        foreach (var known in words)
+        pace.Count(step.Now, reports);
+        foreach (var known in reports)
         {
-            if (known.Answer is null && !known.WindowIsOver && outlet.Now >= known.Report.WindowOverAt)
+            if (known.Answer is null && !known.WindowIsOver && step.Now >= known.Report.WindowOverAt)
             {
                 known.WindowIsOver = true;
-                outlet.Note(new Fact.WindowEnded(known.Report.Id));
-                outlet.Emit(new Effect.WindowOver(known.Report.Id));
+                step.Note(new DiagnosticEvent.WindowEnded(known.Report.Id));
+                step.Emit(new Effect.WindowOver(known.Report.Id));
             }
 
-            if (outlet.Now >= known.CopyAt)
+            if (step.Now >= known.CopyAt)
             {
                 CopyToVoters(known);
             }
 
-            if (outlet.Now < pace.DueAt(outlet.Now, known))
+            if (step.Now < pace.DueAt(step.Now, known))
             {
                 continue;
             }
 
-            if (pace.IsCrowded(outlet.Now, known))
+            if (pace.IsCrowded(step.Now, known))
             {
                 (crowded ??= []).Add(known);
             }
@@ -319,16 +319,16 @@ internal sealed partial class ReporterMachine
         }
 
         // An ack is under way, or written and not yet told: this may be the very copy that the kernel leaves behind it.
-        if (known.ReleasingSince is { } since && outlet.Now - since <= CopyWithin)
+        if (known.ReleasingSince is { } since && step.Now - since <= CopyWithin)
         {
             return;
         }
 
         // The kernel leaves one equal copy behind an ack that it took, and one that it showed before may be read after it. To ack
         // either would ack a later event; a kernel that waits yet shows another (D3).
-        if (known.AckedAt is { } ackedAt && outlet.Now - ackedAt <= CopyWithin && device is not null)
+        if (known.AckedAt is { } ackedAt && step.Now - ackedAt <= CopyWithin && device is not null)
         {
-            outlet.Note(new Fact.CopySwallowed(known.Report.Id));
+            step.Note(new DiagnosticEvent.CopySwallowed(known.Report.Id));
             return;
         }
 
@@ -338,7 +338,7 @@ internal sealed partial class ReporterMachine
     private void Release(ReportCase known)
     {
         var answer = known.Answer!;
-        if (outlet.Now >= known.Report.WindowOverAt)
+        if (step.Now >= known.Report.WindowOverAt)
         {
             Deliver(known, isLate: true);
             Finish(known, ReleaseOutcome.Late);
@@ -349,15 +349,15 @@ internal sealed partial class ReporterMachine
         }
         else
         {
-            known.ReleasingSince = outlet.Now;
-            outlet.Emit(
+            known.ReleasingSince = step.Now;
+            step.Emit(
                 new Effect.Release(
                     answer.Report,
                     known.Device,
                     answer.Incident,
                     answer.Verdict,
                     answer.Result,
-                    new Decision(answer.Term, outlet.Now)
+                    new Decision(answer.Term, step.Now)
                 )
             );
         }
@@ -365,15 +365,20 @@ internal sealed partial class ReporterMachine
 
     private void Deliver(ReportCase known, bool isLate)
     {
-        if (known.Answer is { } answer && !IsAnsweredHere(known.Report.Words))
+        if (known.Answer is { } answer && !IsAnsweredHere(known.Report.Event))
         {
-            outlet.Emit(new Effect.Delivered(answer.Report, answer.Incident, answer.Verdict, answer.Result, isLate));
+            step.Emit(new Effect.Delivered(answer.Report, answer.Incident, answer.Verdict, answer.Result, isLate));
         }
     }
 
     /// <summary>Its caller waits for the handlers of this node, and not for the cluster (protocol.md 9).</summary>
-    private static bool IsAnsweredHere(Words words) =>
-        words is { Id.Door: not ReportDoor.Device, WindowMs: not null, Detail: EventDetail.OutOfMemory { Sync: true } };
+    private static bool IsAnsweredHere(EventReport report) =>
+        report
+            is {
+                Id.Origin: not ReportOrigin.Device,
+                WindowMs: not null,
+                Detail: EventDetail.OutOfMemory { Sync: true }
+            };
 
     /// <summary>What the log is to know of the end of a word; null: nothing, or not yet.</summary>
     private static Message.Releasing? ReleasingOf(ReportCase known) =>
@@ -391,14 +396,16 @@ internal sealed partial class ReporterMachine
 
         known.Outcome = outcome;
         known.LeftAtReleaseMs = LeftMs(known.Report);
-        outlet.Note(new Fact.ReleaseDone(known.Report.Id, known.Answer!.Verdict, outcome, known.LeftAtReleaseMs));
+        step.Note(
+            new DiagnosticEvent.ReleaseDone(known.Report.Id, known.Answer!.Verdict, outcome, known.LeftAtReleaseMs)
+        );
         if (known.Answer.Incident is null || outcome == ReleaseOutcome.NobodyWaits)
         {
             Retire(known);
             return;
         }
 
-        known.SendAt = outlet.Now;
+        known.SendAt = step.Now;
         if (!open.ContainsKey(known.Order))
         {
             open.Add(known.Order, known);
@@ -417,5 +424,5 @@ internal sealed partial class ReporterMachine
             );
 
     private long? LeftMs(Report report) =>
-        report.WindowEnds is { } ends ? Math.Max(0, (long)(ends - outlet.Now).TotalMilliseconds) : null;
+        report.WindowEnds is { } ends ? Math.Max(0, (long)(ends - step.Now).TotalMilliseconds) : null;
 }

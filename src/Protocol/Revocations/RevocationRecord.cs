@@ -52,7 +52,7 @@ public sealed record RevocationRecord(ImmutableHashSet<string> Serials, Immutabl
             }
             : this with
             {
-                Holders = Holders.SetItem(order.Subject, order.Warrant.UnixMs),
+                Holders = Holders.SetItem(order.Subject, order.Audit.UnixMs),
                 HolderOrders = HolderOrders + 1,
                 Retained = Retained.Add(index),
             };
@@ -63,7 +63,7 @@ public sealed record RevocationRecord(ImmutableHashSet<string> Serials, Immutabl
         var isRevoked =
             order.Kind == OrderKind.RevokeSerial
                 ? Serials.Contains(order.Subject) || TokenSerials.Contains(order.Subject)
-                : Holders.GetValueOrDefault(order.Subject) >= order.Warrant.UnixMs;
+                : Holders.GetValueOrDefault(order.Subject) >= order.Audit.UnixMs;
         return isRevoked
             ? new(order with { Subject = "" }, OrderRefusal.None)
             : new(order, Count < CountMax ? OrderRefusal.None : OrderRefusal.TooManyRevocations);
@@ -79,14 +79,14 @@ public sealed record RevocationRecord(ImmutableHashSet<string> Serials, Immutabl
         : MasterReply.Busy;
 
     /// <summary>On the master: an operator's request was admitted by a node that knew fewer revocations, perhaps not its caller's.</summary>
-    internal bool Outdates(EntryPayload request, int known, IncidentBook appended) =>
+    internal bool Outdates(EntryPayload request, int known, ClusterState appended) =>
         known < Generation
         && request switch
         {
-            EntryPayload.MapChanged changed => appended.Audit.FindMap(changed) is null,
+            EntryPayload.TopologyChanged changed => appended.Audit.FindTopology(changed) is null,
             EntryPayload.HandlerDropped => true,
             EntryPayload.Revoked => false,
             EntryPayload.OrderRequested asked => appended.Orders.Find(asked.Order.Id) is null,
-            _ => AuditRecord.IsAct(request) && appended.Audit.Find(request) is null,
+            _ => AuditRecord.IsAudited(request) && appended.Audit.Find(request) is null,
         };
 }

@@ -19,10 +19,10 @@ internal sealed class Job<T>
     // Not Lazy<T>, which would make the trimmer keep a default constructor of every T.
     private readonly Lazy<StrongBox<T>> result;
 
-    public Job(JobKind kind, Outlet outlet, Func<T> compute)
+    public Job(JobKind kind, StepContext step, Func<T> compute)
     {
         result = new(() => new StrongBox<T>(compute()));
-        outlet.Emit(new Effect.RunJob(kind, () => _ = result.Value));
+        step.Emit(new Effect.RunJob(kind, () => _ = result.Value));
     }
 
     /// <summary>Read after <see cref="Input.JobDone"/>. Runs the job if nobody has, and throws what it threw.</summary>

@@ -6,8 +6,8 @@ internal sealed class LogCompactor(
     SnapshotSchedule schedule,
     ProtocolOptions options,
     ILogReplica log,
-    ClusterState state,
-    Outlet outlet,
+    StateVersions states,
+    StepContext step,
     Action<IEnumerable<IncidentId>> drop
 )
 {
@@ -24,13 +24,13 @@ internal sealed class LogCompactor(
     private Instant builtAt;
     private Instant checkPeersAt = Instant.Never;
 
-    public Instant NextWake => drops.Count > 0 ? outlet.Now : checkPeersAt;
+    public Instant NextWake => drops.Count > 0 ? step.Now : checkPeersAt;
 
     public void OnCommitted(EquatableArray<Entry> entries)
     {
         if (entries.Any(static entry => entry.Payload is EntryPayload.Opened))
         {
-            schedule.NoteIncident(outlet.Now);
+            schedule.NoteIncident(step.Now);
         }
 
         StartIfDue();
@@ -45,7 +45,7 @@ internal sealed class LogCompactor(
 
     public void OnBuilt()
     {
-        builtAt = outlet.Now;
+        builtAt = step.Now;
         Install();
     }
 
@@ -55,24 +55,24 @@ internal sealed class LogCompactor(
         {
             Continue();
         }
-        else if (outlet.Now >= checkPeersAt)
+        else if (step.Now >= checkPeersAt)
         {
             Install();
         }
     }
 
     /// <param name="entries">All that made the book.</param>
-    private static (Snapshot, IncidentId[]) Build(IncidentBook book, IEnumerable<Entry> entries, int closedMax)
+    private static (Snapshot, IncidentId[]) Build(ClusterState state, IEnumerable<Entry> entries, int closedMax)
     {
-        var (kept, retained) = book.Retain(RetentionRule.Limit(book, closedMax));
+        var (kept, retained) = state.Retain(RetentionRule.Limit(state, closedMax));
         var keptIds = kept.Incidents.Keys.ToHashSet();
         var needed = entries.Where(entry =>
-            (IncidentBook.IncidentOf(entry) is { } id && keptIds.Contains(id)) || retained.Contains(entry.Index)
+            (ClusterState.IncidentOf(entry) is { } id && keptIds.Contains(id)) || retained.Contains(entry.Index)
         );
         var last = entries.Last();
         return (
             new Snapshot(last.Index, last.Term, [.. needed]),
-            [.. book.Incidents.Keys.Where(id => !keptIds.Contains(id))]
+            [.. state.Incidents.Keys.Where(id => !keptIds.Contains(id))]
         );
     }
 
@@ -84,11 +84,11 @@ internal sealed class LogCompactor(
             var (snapshot, dropped) = job.Result;
             if (
                 snapshot.Entries.Count > SmallEntriesMax
-                && outlet.Now - builtAt < AwaitPeersFor
+                && step.Now - builtAt < AwaitPeersFor
                 && log.IsAwaited(snapshot.LastIndex)
             )
             {
-                checkPeersAt = outlet.Now + CheckPeersEvery;
+                checkPeersAt = step.Now + CheckPeersEvery;
                 return;
             }
 
@@ -112,22 +112,22 @@ internal sealed class LogCompactor(
 
         if (drops.Count == 0)
         {
-            state.Committed = state.Committed.WithoutUnusedRecords();
+            states.Committed = states.Committed.WithoutUnusedRecords();
             StartIfDue();
         }
     }
 
     private void StartIfDue()
     {
-        var book = state.Committed;
+        var state = states.Committed;
         if (
             building is null
             && drops.Count == 0
-            && log.CommittedInMemory > schedule.EntriesMax(book.Agents.Active.Count, outlet.Now)
+            && log.CommittedInMemory > schedule.EntriesMax(state.Agents.Active.Count, step.Now)
         )
         {
             var (entries, closedMax) = (log.EntriesUpTo(log.CommitIndex), options.ClosedIncidentsMax);
-            building = new(JobKind.BuildSnapshot, outlet, () => Build(book, entries, closedMax));
+            building = new(JobKind.BuildSnapshot, step, () => Build(state, entries, closedMax));
         }
     }
 }

@@ -1,11 +1,11 @@
 namespace ClusterRas.Protocol;
 
 /// <summary>Holds back another node's large snapshot until a job has replayed it. To the log, it merely arrives later.</summary>
-internal sealed class SnapshotReplayer(ProtocolOptions options, IReplicatedLog log, Outlet outlet)
+internal sealed class SnapshotReplayer(ProtocolOptions options, IReplicatedLog log, StepContext step)
 {
     private const int EntriesInOneStepMax = 4096;
 
-    private (Snapshot Snapshot, Action Deliver, Job<IncidentBook> Book)? replaying;
+    private (Snapshot Snapshot, Action Deliver, Job<ClusterState> State)? replaying;
     private (Snapshot? Snapshot, Action Deliver)? next;
 
     /// <summary>Delivers an input once its snapshot, and the one before it, is replayed. Only the newest input waits for its turn.</summary>
@@ -21,8 +21,8 @@ internal sealed class SnapshotReplayer(ProtocolOptions options, IReplicatedLog l
             && snapshot.LastIndex.Value > log.CommitIndex.Value
         )
         {
-            var now = outlet.Now;
-            replaying = (snapshot, deliver, new(JobKind.ReplaySnapshot, outlet, () => Replay(snapshot, now)));
+            var now = step.Now;
+            replaying = (snapshot, deliver, new(JobKind.ReplaySnapshot, step, () => Replay(snapshot, now)));
         }
         else
         {
@@ -42,11 +42,11 @@ internal sealed class SnapshotReplayer(ProtocolOptions options, IReplicatedLog l
     }
 
     /// <summary>The state that a snapshot being delivered stands for.</summary>
-    public IncidentBook BookOf(Snapshot snapshot) =>
-        replaying is var (replayed, _, book) && ReferenceEquals(replayed, snapshot)
-            ? book.Result
-            : Replay(snapshot, outlet.Now);
+    public ClusterState StateOf(Snapshot snapshot) =>
+        replaying is var (replayed, _, state) && ReferenceEquals(replayed, snapshot)
+            ? state.Result
+            : Replay(snapshot, step.Now);
 
-    private static IncidentBook Replay(Snapshot snapshot, Instant now) =>
-        snapshot.Entries.Aggregate(IncidentBook.Empty, (book, entry) => book.Apply(entry, now));
+    private static ClusterState Replay(Snapshot snapshot, Instant now) =>
+        snapshot.Entries.Aggregate(ClusterState.Empty, (state, entry) => state.Apply(entry, now));
 }

@@ -4,7 +4,7 @@ namespace ClusterRas.Protocol;
 
 /// <summary>When a node replaces its log by a snapshot.</summary>
 /// <remarks>Appends wait while the ledger writes a snapshot, so the nodes take turns and a majority keeps committing.</remarks>
-internal sealed class SnapshotSchedule(NodeId self, MapInForce map, ProtocolOptions options)
+internal sealed class SnapshotSchedule(NodeId self, ActiveTopology activeTopology, ProtocolOptions options)
 {
     private const int EntriesPerAgent = 4;
 
@@ -18,7 +18,7 @@ internal sealed class SnapshotSchedule(NodeId self, MapInForce map, ProtocolOpti
     /// <summary>A snapshot is due when the log has more committed entries than this.</summary>
     public int EntriesMax(int agents, Instant now)
     {
-        var members = map.Topology.Nodes;
+        var members = activeTopology.Topology.Nodes;
         var rank = 0;
         foreach (var member in members)
         {

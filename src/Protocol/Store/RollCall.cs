@@ -5,7 +5,7 @@ namespace ClusterRas.Protocol;
 /// <summary>Asks through the store whether nodes that are missed on the links are alive, and answers such questions.</summary>
 /// <remarks>The wait starts when the question is committed and ends with a read. So neither an unavailable store, nor this
 /// node's broken watch, nor its own pause makes another node look absent.</remarks>
-internal sealed class RollCall(NodeId self, ProtocolOptions options, Outlet outlet, StoreSession session)
+internal sealed class RollCall(NodeId self, ProtocolOptions options, StepContext step, StoreSession session)
 {
     private readonly SortedSet<NodeId> wanted = [];
     private readonly Dictionary<NodeId, Instant> signalledAt = [];
@@ -26,7 +26,7 @@ internal sealed class RollCall(NodeId self, ProtocolOptions options, Outlet outl
             return true;
         }
 
-        if (!(outlet.Now - answeredAt < answerLasts) && round?.Asks.Contains(node) != true)
+        if (!(step.Now - answeredAt < answerLasts) && round?.Asks.Contains(node) != true)
         {
             wanted.Add(node);
         }
@@ -56,7 +56,7 @@ internal sealed class RollCall(NodeId self, ProtocolOptions options, Outlet outl
         owesAnswer = false;
         if (asks)
         {
-            round = new Round(nodes, outlet.Now);
+            round = new Round(nodes, step.Now);
             wanted.Clear();
         }
     }
@@ -65,18 +65,18 @@ internal sealed class RollCall(NodeId self, ProtocolOptions options, Outlet outl
     {
         if (signal.Node != self)
         {
-            signalledAt[signal.Node] = outlet.Now;
+            signalledAt[signal.Node] = step.Now;
             wanted.Remove(signal.Node);
             owesAnswer |= signal.Asks.Contains(self);
         }
         else if (round is { EndsAt: null } && round.Asks == signal.Asks)
         {
             // A store that was slow for the question is slow for the answer.
-            var took = Instant.Min(outlet.Now, round.AskedAt + StoreSession.BackOffMax) - round.AskedAt;
+            var took = Instant.Min(step.Now, round.AskedAt + StoreSession.BackOffMax) - round.AskedAt;
             round = round with
             {
                 Revision = signal.Revision,
-                EndsAt = outlet.Now + (options.ElectionTimeoutMin / 2) + (took * 2),
+                EndsAt = step.Now + (options.ElectionTimeoutMin / 2) + (took * 2),
             };
         }
     }

@@ -32,16 +32,16 @@ internal sealed class StoreBackend : Backend
         isRefused || log.IsAbsent(node, lastSign);
 
     public override MasterReply OnDrainRequest(EntryPayload.StopPlanned request) =>
-        DrainRules.OnWish(request, context.State.Appended, context.Map, log, () =>
+        DrainRules.OnProposal(request, context.States.Appended, context.ActiveTopology, log, () =>
             log.Successors(isBegun: false).Any(other => other.Node != request.Node && other.Obstacle is null)
                 ? null
                 : "no other node can be master; start the nodes that are down first"
         );
 
     public override bool IsDrainDone(EntryPayload.StopPlanned request) =>
-        DrainRules.IsCommitted(request, context.State.Committed, log) && (request.IsOff || log.Leader != request.Node);
+        DrainRules.IsCommitted(request, context.States.Committed, log) && (request.IsOff || log.Leader != request.Node);
 
-    public override void OnBootstrapOrdered(Input.FoundingOrdered ordered) =>
+    public override void OnBootstrapOrdered(Input.BootstrapOrdered ordered) =>
         log.Bootstrap.OnOrdered(ordered, log.Cluster);
 
     public override void OnWithdrawn(ulong nonce) => log.Bootstrap.OnWithdrawn(nonce);
@@ -61,5 +61,5 @@ internal sealed class StoreBackend : Backend
 
     public override void OnStoreEvent(StoreEvent news) => log.OnEvent(news);
 
-    private void Refuse(ulong nonce, string reason) => context.Outlet.Emit(new Effect.Granted(nonce, reason));
+    private void Refuse(ulong nonce, string reason) => context.Step.Emit(new Effect.Granted(nonce, reason));
 }

@@ -4,7 +4,7 @@ namespace ClusterRas.Protocol;
 internal sealed class StoreBootstrap(BackendContext context)
 {
     private readonly BootstrapGuard guard = new(context);
-    private Input.FoundingOrdered? order;
+    private Input.BootstrapOrdered? order;
 
     /// <summary>The last read found no log, and this node has no cluster.</summary>
     public bool IsStoreEmpty { get; set; }
@@ -15,14 +15,14 @@ internal sealed class StoreBootstrap(BackendContext context)
 
     public bool IsAllowed => !context.Peers.KnowsCluster && (order is not null || guard.Loss is null);
 
-    public EntryPayload.Founded FirstEntry(ClusterId cluster) =>
-        new(cluster, [], order?.Warrant) { StartsEmpty = order is not null };
+    public EntryPayload.Bootstrapped FirstEntry(ClusterId cluster) =>
+        new(cluster, [], order?.Audit) { StartsEmpty = order is not null };
 
-    public void OnOrdered(Input.FoundingOrdered ordered, ClusterId cluster)
+    public void OnOrdered(Input.BootstrapOrdered ordered, ClusterId cluster)
     {
         if (WhyNot(ordered, cluster) is { } refusal)
         {
-            context.Outlet.Emit(new Effect.Granted(ordered.Nonce, refusal));
+            context.Step.Emit(new Effect.Granted(ordered.Nonce, refusal));
             return;
         }
 
@@ -37,12 +37,12 @@ internal sealed class StoreBootstrap(BackendContext context)
         guard.NoteWait(IsStoreEmpty ? guard.LossReason : null);
         if (order is not null && hasMaster)
         {
-            context.Outlet.Emit(new Effect.Granted(order.Nonce, ""));
+            context.Step.Emit(new Effect.Granted(order.Nonce, ""));
             order = null;
         }
     }
 
-    private string? WhyNot(Input.FoundingOrdered ordered, ClusterId cluster)
+    private string? WhyNot(Input.BootstrapOrdered ordered, ClusterId cluster)
     {
         if (!ordered.StartsEmpty && Loss is null)
         {

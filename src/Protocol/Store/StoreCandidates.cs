@@ -9,22 +9,24 @@ internal sealed class StoreCandidates(BackendContext context)
     private const int Standbys = 4;
 
     private readonly NodeIdentity self = context.Identity;
-    private readonly MapInForce map = context.Map;
+    private readonly ActiveTopology activeTopology = context.ActiveTopology;
     private readonly PeerView peers = context.Peers;
 
     /// <summary>The control nodes first.</summary>
-    public IEnumerable<NodeId> InOrder => map.Topology.ControlGroup.Union(map.Topology.Nodes.Select(node => node.Id));
+    public IEnumerable<NodeId> InOrder =>
+        activeTopology.Topology.ControlGroup.Union(activeTopology.Topology.Nodes.Select(node => node.Id));
 
     /// <summary>See <see cref="StoreSignal.Reach"/>.</summary>
-    public int Reach => map.Topology.Nodes.Count(node => IsReached(node.Id));
+    public int Reach => activeTopology.Topology.Nodes.Count(node => IsReached(node.Id));
 
     /// <summary>This node is in the topology and understands the whole log.</summary>
-    public bool MayLead => !map.IsTakenOut && context.State.Committed.FeatureLevel <= self.SupportedFeatureLevel;
+    public bool MayLead =>
+        !activeTopology.IsTakenOut && context.States.Committed.FeatureLevel <= self.SupportedFeatureLevel;
 
     /// <summary>The node is reported to be going down.</summary>
     public bool IsReported(NodeId node) => context.Host.ReportOn(node) is not null;
 
-    public bool IsLeaving(NodeId node) => context.State.Committed.Group.IsStopping(node) || !map.Has(node);
+    public bool IsLeaving(NodeId node) => context.States.Committed.Group.IsStopping(node) || !activeTopology.Has(node);
 
     /// <summary>Why a node should not become master; null: it may.</summary>
     public string? Obstacle(NodeId node) =>
@@ -42,7 +44,10 @@ internal sealed class StoreCandidates(BackendContext context)
 
     /// <summary>This node is not in a majority partition, and the signal's sender is in a larger one.</summary>
     public bool IsOutreachedBy(StoreSignal signal) =>
-        Reach is var reach && reach * 2 <= map.Topology.Nodes.Length && signal.Reach > reach && !IsLeaving(signal.Node);
+        Reach is var reach
+        && reach * 2 <= activeTopology.Topology.Nodes.Length
+        && signal.Reach > reach
+        && !IsLeaving(signal.Node);
 
     private bool IsReached(NodeId node) =>
         node == self.Node || (peers.IsHeard(node) && !peers.IsSilentAt(node, self.Node));

@@ -10,15 +10,15 @@ internal sealed class StoreCopy
         "stop all nodes and import the newest ledger with rasctl ledger migrate (docs/guides/etcd.md)";
 
     private readonly ProtocolOptions options;
-    private readonly Outlet outlet;
+    private readonly StepContext step;
     private readonly Queue<(Ticket Ticket, int Entries)> unwritten = new();
     private long unwrittenEntries;
     private Ticket snapshotWritten;
     private bool hasUnconfirmedTail;
 
-    public StoreCopy(StoredState stored, ProtocolOptions options, Outlet outlet)
+    public StoreCopy(StoredState stored, ProtocolOptions options, StepContext step)
     {
-        (this.options, this.outlet, State) = (options, outlet, stored.HardState);
+        (this.options, this.step, State) = (options, step, stored.HardState);
         Log = new RaftLog(stored);
 
         // The embedded Raft may have left uncommitted entries. They stay on disk until the store's log replaces them.
@@ -38,7 +38,7 @@ internal sealed class StoreCopy
     public bool IsBacklogged =>
         unwritten.Count >= options.UnpersistedMax
         || unwrittenEntries >= (long)options.UnpersistedMax * EntriesPerWriteAllowed
-        || snapshotWritten.Value > outlet.Persisted.Value;
+        || snapshotWritten.Value > step.Persisted.Value;
 
     /// <summary>Why what was read does not continue this copy; null: it does.</summary>
     /// <param name="topology">The digest of this node's topology.</param>
@@ -58,7 +58,7 @@ internal sealed class StoreCopy
                 head.Topology.Length == 0
                 || head.Topology == topology
                 || entries.Any(entry =>
-                    entry.Payload is EntryPayload.MapChanged map && map.Ancestors.Contains(topology)
+                    entry.Payload is EntryPayload.TopologyChanged change && change.Ancestors.Contains(topology)
                 )
                 ? null
                 : "etcd holds a cluster of this name with another topology: use its topology file, or another cluster name";
@@ -78,7 +78,7 @@ internal sealed class StoreCopy
         if (state != State || State.Cluster.IsNone)
         {
             State = state with { Cluster = head.Cluster };
-            outlet.WriteHardState(State);
+            step.WriteHardState(State);
             NoteWrite(entries: 0);
         }
     }
@@ -89,7 +89,7 @@ internal sealed class StoreCopy
         foreach (var entry in entries)
         {
             Log.Append(entry);
-            outlet.WriteAppend(entry);
+            step.WriteAppend(entry);
         }
 
         NoteWrite(entries.Count);
@@ -99,14 +99,14 @@ internal sealed class StoreCopy
     {
         DropTail();
         Log.Install(snapshot);
-        outlet.WriteSnapshot(snapshot);
-        snapshotWritten = outlet.Latest;
+        step.WriteSnapshot(snapshot);
+        snapshotWritten = step.Latest;
     }
 
     public void Compact(Snapshot snapshot)
     {
         Log.Install(snapshot);
-        outlet.WriteSnapshot(snapshot);
+        step.WriteSnapshot(snapshot);
     }
 
     public void OnPersisted(Ticket ticket)
@@ -119,7 +119,7 @@ internal sealed class StoreCopy
 
     private void NoteWrite(int entries)
     {
-        unwritten.Enqueue((outlet.Latest, entries));
+        unwritten.Enqueue((step.Latest, entries));
         unwrittenEntries += entries;
     }
 
@@ -133,7 +133,7 @@ internal sealed class StoreCopy
         if (hasUnconfirmedTail)
         {
             hasUnconfirmedTail = false;
-            outlet.WriteTruncate(Log.LastIndex.Next);
+            step.WriteTruncate(Log.LastIndex.Next);
         }
     }
 }

@@ -7,7 +7,7 @@ internal sealed class StoreLeader(
     NodeId self,
     LogIndex firstIndex,
     ProtocolOptions options,
-    Outlet outlet,
+    StepContext step,
     StoreSession session,
     StoreCandidates candidates
 )
@@ -27,34 +27,34 @@ internal sealed class StoreLeader(
     /// <summary>The upload in flight is of this term. Another master may have deleted parts of an earlier one.</summary>
     public bool HasSentUpload { get; private set; }
 
-    public NodeId? Successor => transfer is var (node, until) && outlet.Now < until ? node : null;
+    public NodeId? Successor => transfer is var (node, until) && step.Now < until ? node : null;
 
     /// <summary>How long the store has been failing, or has committed none of the waiting entries.</summary>
     public TimeSpan StalledFor =>
-        outlet.Now - Instant.Min(session.FailingSince ?? outlet.Now, uncommitted.Count > 0 ? progressAt : outlet.Now);
+        step.Now - Instant.Min(session.FailingSince ?? step.Now, uncommitted.Count > 0 ? progressAt : step.Now);
 
     /// <summary>A handover blocks proposals, so one that failed is not repeated at once.</summary>
     public bool MayRetryTransfer =>
-        transfer is not var (_, until) || outlet.Now >= until + (options.ElectionTimeoutMax * 2);
+        transfer is not var (_, until) || step.Now >= until + (options.ElectionTimeoutMax * 2);
 
     public void Append(Entry entry)
     {
-        progressAt = uncommitted.Count == 0 ? outlet.Now : progressAt;
+        progressAt = uncommitted.Count == 0 ? step.Now : progressAt;
         uncommitted.Add(entry);
     }
 
     public void OnCommitted(int count)
     {
         uncommitted.RemoveRange(0, count);
-        progressAt = outlet.Now;
+        progressAt = step.Now;
     }
 
-    public void OnPaused(TimeSpan pause) => progressAt = Instant.Min(progressAt + pause, outlet.Now);
+    public void OnPaused(TimeSpan pause) => progressAt = Instant.Min(progressAt + pause, step.Now);
 
-    public bool TransferAway(NodeId? wished)
+    public bool TransferAway(NodeId? requested)
     {
         var fit = candidates
-            .InOrder.Where(node => node != self && (wished ?? node) == node && candidates.Obstacle(node) is null)
+            .InOrder.Where(node => node != self && (requested ?? node) == node && candidates.Obstacle(node) is null)
             .ToList();
         if (Successor is not null || fit.Count == 0)
         {
@@ -75,10 +75,9 @@ internal sealed class StoreLeader(
         }
 
         // The two sides notice a cut at different times.
-        var since =
-            outreached is var (first, last) && outlet.Now - last <= options.SilentAfter * 3 ? first : outlet.Now;
-        outreached = (since, outlet.Now);
-        if (outlet.Now - since >= options.SilentAfter && MayRetryTransfer)
+        var since = outreached is var (first, last) && step.Now - last <= options.SilentAfter * 3 ? first : step.Now;
+        outreached = (since, step.Now);
+        if (step.Now - since >= options.SilentAfter && MayRetryTransfer)
         {
             TransferTo(signal.Node);
         }
@@ -115,5 +114,5 @@ internal sealed class StoreLeader(
         }
     }
 
-    private void TransferTo(NodeId node) => transfer = (node, outlet.Now + options.ElectionTimeoutMin);
+    private void TransferTo(NodeId node) => transfer = (node, step.Now + options.ElectionTimeoutMin);
 }

@@ -12,9 +12,9 @@ internal sealed class StoreLog : ILogReplica
     private readonly BackendContext context;
     private readonly NodeId self;
     private readonly DiskId disk;
-    private readonly MapInForce map;
+    private readonly ActiveTopology activeTopology;
     private readonly ProtocolOptions options;
-    private readonly Outlet outlet;
+    private readonly StepContext step;
     private readonly ILogListener listener;
     private readonly StoreCandidates candidates;
     private readonly ulong process;
@@ -47,16 +47,16 @@ internal sealed class StoreLog : ILogReplica
     public StoreLog(BackendContext context, StoredState stored, Prng prng, StoreCandidates candidates)
     {
         this.context = context;
-        (self, disk, map, options) = (context.Self, stored.Disk, context.Map, context.Options);
-        (outlet, listener, this.candidates) = (context.Outlet, context.Host, candidates);
+        (self, disk, activeTopology, options) = (context.Self, stored.Disk, context.ActiveTopology, context.Options);
+        (step, listener, this.candidates) = (context.Step, context.Host, candidates);
         process = prng.NextBits() | 1;
         newCluster = ClusterId.New(prng.NextWide(), isOrdered: false);
-        session = new StoreSession(options, outlet);
-        copy = new StoreCopy(stored, options, outlet);
-        rollCall = new RollCall(self, options, outlet, session);
+        session = new StoreSession(options, step);
+        copy = new StoreCopy(stored, options, step);
+        rollCall = new RollCall(self, options, step, session);
         Bootstrap = new StoreBootstrap(context);
         Term = copy.Log.LastTerm;
-        missedAt = waitingSince = outlet.Now;
+        missedAt = waitingSince = step.Now;
     }
 
     public StoreBootstrap Bootstrap { get; }
@@ -76,14 +76,14 @@ internal sealed class StoreLog : ILogReplica
     public EquatableArray<Entry> Uncommitted => [.. leader?.Uncommitted ?? []];
 
     public Instant? LeaderHeardAt =>
-        IsLeader ? outlet.Now
+        IsLeader ? step.Now
         : Leader is null ? null
         : heardAt;
 
     public Instant NextWake =>
         IsLeader ? nextBeat
-        : backlog is not null && !copy.IsBacklogged ? outlet.Now
-        : Instant.Max(waitingSince + MissedBeats, outlet.Now + (options.BeatEvery / 4));
+        : backlog is not null && !copy.IsBacklogged ? step.Now
+        : Instant.Max(waitingSince + MissedBeats, step.Now + (options.BeatEvery / 4));
 
     // More than a master has uncommitted, so only a node that catches up needs several steps.
     private int EntriesPerStepMax => 2 * options.UnpersistedMax;
@@ -98,7 +98,11 @@ internal sealed class StoreLog : ILogReplica
     private bool MayLead => candidates.MayLead && !copy.IsBacklogged;
 
     private string Digest =>
-        (digest = ReferenceEquals(digest.Of, map.Topology) ? digest : (map.Topology, map.Digest)).Text;
+        (
+            digest = ReferenceEquals(digest.Of, activeTopology.Topology)
+                ? digest
+                : (activeTopology.Topology, activeTopology.Digest)
+        ).Text;
 
     public IEnumerable<Entry> EntriesUpTo(LogIndex last) => copy.Log.UpTo(last);
 
@@ -114,7 +118,7 @@ internal sealed class StoreLog : ILogReplica
     /// <summary>Nothing to prepare: a successor reads the log from the store.</summary>
     public void AwaitSuccessor() { }
 
-    public bool TransferAway(NodeId? wished = null) => leader?.TransferAway(wished) ?? false;
+    public bool TransferAway(NodeId? requested = null) => leader?.TransferAway(requested) ?? false;
 
     public IEnumerable<(NodeId Node, string? Obstacle, bool IsBehind)> Successors(bool isBegun) =>
         candidates.InOrder.Select(node => (node, candidates.Obstacle(node), false));
@@ -122,7 +126,7 @@ internal sealed class StoreLog : ILogReplica
     /// <summary>On the master: a node that was last heard then does not answer through the store either.</summary>
     /// <remarks>After an outage of the store, nodes first get time to reconnect.</remarks>
     public bool IsAbsent(NodeId node, Instant lastHeardAt) =>
-        !(outlet.Now - session.FailedAt < StoreSession.BackOffMax * 3)
+        !(step.Now - session.FailedAt < StoreSession.BackOffMax * 3)
         && rollCall.IsAbsent(node, lastHeardAt, options.SilentAfter);
 
     public bool Propose(EntryPayload payload)
@@ -140,17 +144,17 @@ internal sealed class StoreLog : ILogReplica
 
     public bool HasLedAt(Instant then)
     {
-        readDue = confirmedAt >= then ? readDue : outlet.Now;
+        readDue = confirmedAt >= then ? readDue : step.Now;
         return IsReady && confirmedAt >= then;
     }
 
     public void OnPaused(TimeSpan pause)
     {
-        waitingSince = Instant.Min(waitingSince + pause, outlet.Now);
+        waitingSince = Instant.Min(waitingSince + pause, step.Now);
         leader?.OnPaused(pause);
         if (pause >= options.BeatEvery)
         {
-            pausedAt = readDue = outlet.Now;
+            pausedAt = readDue = step.Now;
         }
     }
 
@@ -164,7 +168,7 @@ internal sealed class StoreLog : ILogReplica
 
         if (beat.Term != Term || lastBeat?.CommitIndex.Value > CommitIndex.Value)
         {
-            readDue = outlet.Now;
+            readDue = step.Now;
         }
 
         EnterTerm(beat.Term);
@@ -186,7 +190,7 @@ internal sealed class StoreLog : ILogReplica
                 Advance(changed.Head, changed.Entries);
                 break;
             case StoreEvent.Changed or StoreEvent.Missed:
-                missedAt = outlet.Now;
+                missedAt = step.Now;
                 break;
             case StoreEvent.Loaded loaded when read is var (request, sentAt):
                 OnLoaded(request, sentAt, loaded);
@@ -205,7 +209,7 @@ internal sealed class StoreLog : ILogReplica
                 break;
             case StoreEvent.Finished finished:
                 session.OnFinished(finished);
-                readDue = finished.Problem is null ? readDue : outlet.Now;
+                readDue = finished.Problem is null ? readDue : step.Now;
                 if (finished is { Operation: StoreOperation.Signal, Problem: not null })
                 {
                     rollCall.OnSignalFailed();
@@ -223,7 +227,7 @@ internal sealed class StoreLog : ILogReplica
         Bootstrap.Wake(hasMaster: Leader is not null);
         if (leader is null)
         {
-            SetLeader(outlet.Now - waitingSince > GiveUpAfter ? null : Leader);
+            SetLeader(step.Now - waitingSince > GiveUpAfter ? null : Leader);
             return;
         }
 
@@ -236,15 +240,15 @@ internal sealed class StoreLog : ILogReplica
         {
             StepDown();
         }
-        else if (isHeartbeat || outlet.Now >= nextBeat)
+        else if (isHeartbeat || step.Now >= nextBeat)
         {
-            nextBeat = outlet.Now + options.BeatEvery;
+            nextBeat = step.Now + options.BeatEvery;
             var beat = new Message.AppendEntries(Term, disk, CommitIndex, copy.Log.LastTerm, CommitIndex, 0, []);
 
             // Without heartbeats, a node that can still write to the store takes over.
             foreach (var peer in IsStalled ? [] : peers)
             {
-                outlet.Send(peer, beat);
+                step.Send(peer, beat);
             }
         }
     }
@@ -266,16 +270,16 @@ internal sealed class StoreLog : ILogReplica
 
         // A signal from the head's master means that it still leads.
         rollCall.Flush(maySignal: head is not null && (IsLeader || head.Master != self), candidates);
-        var endsRollCall = outlet.Now >= rollCall.ReadAt;
+        var endsRollCall = step.Now >= rollCall.ReadAt;
         if (
-            (endsRollCall || missedAt is not null || outlet.Now >= readDue)
+            (endsRollCall || missedAt is not null || step.Now >= readDue)
             && backlog is null
             && !copy.IsBacklogged
             && session.CanSend(StoreOperation.Read)
         )
         {
-            read = (new StoreRequest.Read(head, CommitIndex, endsRollCall), outlet.Now);
-            readDue = outlet.Now + ReadEvery;
+            read = (new StoreRequest.Read(head, CommitIndex, endsRollCall), step.Now);
+            readDue = step.Now + ReadEvery;
             session.Send(read.Value.Request);
         }
 
@@ -284,7 +288,7 @@ internal sealed class StoreLog : ILogReplica
 
     private bool ShouldCampaign()
     {
-        var waited = outlet.Now - waitingSince;
+        var waited = step.Now - waitingSince;
         var isInvited = head?.Successor == self;
         if (!MayLead || (waited < MissedBeats && !isInvited))
         {
@@ -348,7 +352,7 @@ internal sealed class StoreLog : ILogReplica
             Adopt(found);
             copy.Install(snapshot);
             listener.OnRestored(snapshot);
-            (head, missedAt) = (null, outlet.Now);
+            (head, missedAt) = (null, step.Now);
         }
         else if (loaded.Head is { } ahead && AreTooMany(loaded.Entries))
         {
@@ -384,7 +388,7 @@ internal sealed class StoreLog : ILogReplica
         else
         {
             // The head is old by now.
-            (backlog, missedAt) = (null, outlet.Now);
+            (backlog, missedAt) = (null, step.Now);
             Advance(next, entries);
         }
     }
@@ -401,7 +405,7 @@ internal sealed class StoreLog : ILogReplica
                 : fresh[0].Previous == CommitIndex && fresh[^1].Index == next.LastIndex;
         if (copy.IsBacklogged || !reachesHead)
         {
-            missedAt = outlet.Now;
+            missedAt = step.Now;
             return;
         }
 
@@ -423,10 +427,10 @@ internal sealed class StoreLog : ILogReplica
         if (next.Process == process && next.Term == Term && Term.Value > ledIn.Value)
         {
             ledIn = Term;
-            leader = new StoreLeader(self, CommitIndex.Next, options, outlet, session, candidates);
-            nextBeat = outlet.Now;
+            leader = new StoreLeader(self, CommitIndex.Next, options, step, session, candidates);
+            nextBeat = step.Now;
             SetLeader(self);
-            outlet.Note(new Fact.RoleChanged(Role, Term));
+            step.Note(new DiagnosticEvent.RoleChanged(Role, Term));
             Propose(new EntryPayload.NoOp());
             listener.OnLeadership(true);
         }
@@ -436,10 +440,10 @@ internal sealed class StoreLog : ILogReplica
     {
         if (Cluster.IsNone)
         {
-            outlet.Note(
+            step.Note(
                 found.Cluster == newCluster
-                    ? new Fact.ClusterFounded(newCluster)
-                    : new Fact.ClusterAdopted(found.Cluster)
+                    ? new DiagnosticEvent.ClusterBootstrapped(newCluster)
+                    : new DiagnosticEvent.ClusterAdopted(found.Cluster)
             );
         }
 
@@ -459,12 +463,12 @@ internal sealed class StoreLog : ILogReplica
     private void StepDown()
     {
         var wasLeader = IsLeader;
-        (leader, waitingSince) = (null, outlet.Now);
+        (leader, waitingSince) = (null, step.Now);
         rollCall.Cancel();
         SetLeader(null);
         if (wasLeader)
         {
-            outlet.Note(new Fact.RoleChanged(Role, Term));
+            step.Note(new DiagnosticEvent.RoleChanged(Role, Term));
             listener.OnLeadership(false);
         }
     }
@@ -479,7 +483,7 @@ internal sealed class StoreLog : ILogReplica
 
     private void Hear(NodeId master)
     {
-        heardAt = waitingSince = outlet.Now;
+        heardAt = waitingSince = step.Now;
         rollCall.Cancel();
         SetLeader(master);
     }
@@ -489,7 +493,7 @@ internal sealed class StoreLog : ILogReplica
         if (Leader != node)
         {
             Leader = node;
-            outlet.Note(new Fact.MasterChanged(node, Term));
+            step.Note(new DiagnosticEvent.MasterChanged(node, Term));
         }
     }
 }

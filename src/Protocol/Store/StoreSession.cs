@@ -1,7 +1,7 @@
 namespace ClusterRas.Protocol;
 
 /// <summary>Tracks the requests in flight to the store, their failures and the back-off after them.</summary>
-internal sealed class StoreSession(ProtocolOptions options, Outlet outlet)
+internal sealed class StoreSession(ProtocolOptions options, StepContext step)
 {
     public static readonly TimeSpan BackOffMax = TimeSpan.FromSeconds(1);
 
@@ -24,7 +24,7 @@ internal sealed class StoreSession(ProtocolOptions options, Outlet outlet)
     public Instant? FailedAt { get; private set; }
 
     public bool CanSend(StoreOperation operation) =>
-        slots[(int)operation] is { IsBusy: false } slot && outlet.Now >= slot.RetryAt;
+        slots[(int)operation] is { IsBusy: false } slot && step.Now >= slot.RetryAt;
 
     /// <summary>Whether to send a write now. The failure of one that is no longer needed is forgotten.</summary>
     public bool ShouldSend(StoreOperation operation, bool isNeeded)
@@ -40,30 +40,30 @@ internal sealed class StoreSession(ProtocolOptions options, Outlet outlet)
     public void Send(StoreRequest request)
     {
         slots[(int)request.Operation].IsBusy = true;
-        outlet.Emit(new Effect.ToStore(request));
+        step.Emit(new Effect.ToStore(request));
     }
 
     public void OnFinished(StoreEvent.Finished finished)
     {
-        var failingFor = outlet.Now - (FailingSince ?? outlet.Now);
+        var failingFor = step.Now - (FailingSince ?? step.Now);
         var backOff = new TimeSpan(Math.Min(BackOffMax.Ticks, Math.Max(options.BeatEvery.Ticks, failingFor.Ticks / 8)));
         var isGood = (finished.Problem ?? Mismatch) is null;
-        slots[(int)finished.Operation] = isGood ? default : (false, outlet.Now + backOff, finished.Problem);
-        FailedAt = isGood ? FailedAt : outlet.Now;
+        slots[(int)finished.Operation] = isGood ? default : (false, step.Now + backOff, finished.Problem);
+        FailedAt = isGood ? FailedAt : step.Now;
     }
 
     /// <summary>Logs the start and end of a problem, and now and then a changed reason.</summary>
     public void NoteProblem()
     {
         var problem = Problem;
-        FailingSince = problem is null ? null : FailingSince ?? outlet.Now;
+        FailingSince = problem is null ? null : FailingSince ?? step.Now;
         if (
             problem != logged.Problem
-            && (problem is null || logged.Problem is null || outlet.Now - logged.At >= LogEvery)
+            && (problem is null || logged.Problem is null || step.Now - logged.At >= LogEvery)
         )
         {
-            logged = (problem, outlet.Now);
-            outlet.Note(new Fact.StoreProblem(problem));
+            logged = (problem, step.Now);
+            step.Note(new DiagnosticEvent.StoreProblem(problem));
         }
     }
 }

@@ -6,9 +6,9 @@ namespace ClusterRas.Protocol;
 public readonly record struct FormerNode(NodeId Node, string Name)
 {
     /// <summary>The node's name by the map, or by an earlier one; its number where none has it.</summary>
-    public static string NameOf(NodeId node, Topology map, EquatableArray<FormerNode> former)
+    public static string NameOf(NodeId node, Topology topology, EquatableArray<FormerNode> former)
     {
-        if (map.FindNode(node) is { } known)
+        if (topology.FindNode(node) is { } known)
         {
             return known.Name;
         }

@@ -31,5 +31,5 @@ public sealed record IncidentNote(LogIndex Index, OrderKind Kind, string By, str
     }
 
     internal static IncidentNote Of(Entry entry, Order order) =>
-        new(entry.Index, order.Kind, order.Warrant.By, order.Warrant.Why, entry.UnixMs ?? order.Warrant.UnixMs);
+        new(entry.Index, order.Kind, order.Audit.By, order.Audit.Why, entry.UnixMs ?? order.Audit.UnixMs);
 }

@@ -54,7 +54,7 @@ public sealed record KnownIssues
                 ? BySignature.Remove(details.Signature)
                 : BySignature.SetItem(
                     details.Signature,
-                    new(index, details, order.Kind == OrderKind.MarkFixed, order.Warrant)
+                    new(index, details, order.Kind == OrderKind.MarkFixed, order.Audit)
                 );
         return new()
         {

@@ -5,18 +5,18 @@ internal static class TriageRules
 {
     /// <summary>The incident may be only in the archive. So the request has its state as of one entry, and the master adds what it has decided since.</summary>
     /// <param name="after">That entry. The master still has every later decision.</param>
-    public static EntryPayload.Ordered Decide(IncidentBook book, Order order, IncidentId incident, LogIndex after)
+    public static EntryPayload.Ordered Decide(ClusterState state, Order order, IncidentId incident, LogIndex after)
     {
-        var since = book.Orders.NotesAfter(incident, after).ToList();
+        var since = state.Orders.NotesAfter(incident, after).ToList();
         var (count, owner) = (order.NoteCount + since.Count, IncidentNote.OwnerAfter(since, order.Owner));
-        var wantedOwner = order.Kind == OrderKind.Take ? order.Warrant.By : "";
+        var wantedOwner = order.Kind == OrderKind.Take ? order.Audit.By : "";
         order = order with { NoteCount = count, Owner = owner };
         if (order.Kind != OrderKind.Note && owner == wantedOwner)
         {
             return new(order with { Incident = null }, OrderRefusal.None);
         }
 
-        if (order.Kind != OrderKind.Note && owner.Length > 0 && owner != order.Warrant.By && !order.IsForced)
+        if (order.Kind != OrderKind.Note && owner.Length > 0 && owner != order.Audit.By && !order.IsForced)
         {
             return new(order, OrderRefusal.Taken);
         }

@@ -83,15 +83,15 @@ public sealed class CasualtyFinder
             failure = "not all jobs may have been told";
             var fresh = tenants.FindAll(one => IsFirstLoss(one, mark.Incident));
             var due = tells ? fresh : [];
-            if (due.FindAll(static one => one.CommentObstacle is null) is [_, ..] told)
+            if (due.FindAll(static one => one.CommentObstacle is null) is [_, ..] reported)
             {
-                await telling.JoinAsync(told.Select(one => (mark, one)), stop).WaitAsync(Patience, time, stop);
+                await telling.JoinAsync(reported.Select(one => (mark, one)), stop).WaitAsync(Patience, time, stop);
             }
 
-            var untold = due.Where(static one => one.CommentObstacle is not null)
+            var unreported = due.Where(static one => one.CommentObstacle is not null)
                 .GroupBy(static one => one.CommentObstacle)
-                .Select(static same => NoteOnUntold([.. same]));
-            return (isLate ? $"; some of {Unknown}: {MarkedEarlier}" : "") + string.Concat(untold);
+                .Select(static same => NoteOnUnreported([.. same]));
+            return (isLate ? $"; some of {Unknown}: {MarkedEarlier}" : "") + string.Concat(unreported);
         }
         catch (Exception error) when (!stop.IsCancellationRequested && error is not OutOfMemoryException)
         {
@@ -133,7 +133,7 @@ public sealed class CasualtyFinder
     public void Forget(ulong incident) => unrecorded.TryRemove(incident, out _);
 
     /// <summary>Offers each incident the workloads that its list leaves out, until it knows which one was running.</summary>
-    public async Task NameRunningAsync(IClusterState cluster, CancellationToken stop)
+    public async Task NameRunningAsync(IClusterAccess cluster, CancellationToken stop)
     {
         Expire(unlisted);
         await Task.WhenAll(unlisted.Select(OfferAsync));
@@ -147,10 +147,10 @@ public sealed class CasualtyFinder
         }
     }
 
-    private static string NoteOnUntold(List<Tenant> untold) =>
-        untold is [var only]
+    private static string NoteOnUnreported(List<Tenant> unreported) =>
+        unreported is [var only]
             ? $"; the AdminComment of {only.Workload.Clipped().Text} is {only.CommentObstacle}, and was left as it is"
-            : $"; the AdminComments of {untold.Count} jobs are {untold[0].CommentObstacle}, and were left as they are";
+            : $"; the AdminComments of {unreported.Count} jobs are {unreported[0].CommentObstacle}, and were left as they are";
 
     private static string ReasonOf(Exception error) =>
         error is TimeoutException ? $"no answer within {Patience.TotalSeconds} s" : error.Message;

@@ -15,7 +15,7 @@ public sealed class NodeSettings(string? name, Place at)
     public Place At { get; internal set; } = at;
 
     /// <summary>True: it was spoken of, if only by a command that was refused.</summary>
-    public bool IsTold { get; internal set; }
+    public bool IsMentioned { get; internal set; }
 
     /// <summary>True: a command of it was refused.</summary>
     internal bool HasBadCommand { get; set; }
@@ -26,10 +26,10 @@ public sealed class NodeSettings(string? name, Place at)
     /// <summary>True: an own CNA was set, right or wrong.</summary>
     internal bool HasCna { get; set; }
 
-    internal Said<Cna>? Cna { get; set; }
+    internal Located<Cna>? Cna { get; set; }
 
     /// <summary>Null in it: an eid that is none.</summary>
-    internal List<Said<Eid>?>? OwnEids { get; set; }
+    internal List<Located<Eid>?>? OwnEids { get; set; }
 
     internal Place? OwnEidsAt { get; set; }
 
@@ -37,7 +37,7 @@ public sealed class NodeSettings(string? name, Place at)
 
     internal List<DraftList<Eid>>? Lists { get; set; }
 
-    internal Said<int>? Jetty { get; set; }
+    internal Located<int>? Jetty { get; set; }
 
     internal DraftList<Cna>? Cnas { get; set; }
 }

@@ -179,7 +179,7 @@ public sealed class ScriptReader
             ? CommandReader.Read([.. words], call.At, problems)
             : null;
         var node = call.Host is { } host ? Find(NameIn(host.Text), call.At) : LocalNode(call, options ?? []);
-        node.IsTold = true;
+        node.IsMentioned = true;
         node.HasBadCommand |= options is null;
         commands?.Take(
             new SetCommand(

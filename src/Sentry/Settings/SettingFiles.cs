@@ -74,7 +74,7 @@ public sealed class SettingFiles
 
     private void Take(string option, ShellWord text)
     {
-        node.At = node.IsTold ? node.At : text.At;
+        node.At = node.IsMentioned ? node.At : text.At;
         var owner = node.Name is { } name ? $"node {Spelling.Shown(name)}" : "node";
         sink.Take(node, owner, new GivenOption(SettingOption.All.First(known => known.Name == option), text, text));
     }
@@ -82,7 +82,7 @@ public sealed class SettingFiles
     // rasd arms whole seconds and its life's tag below them: the map has the seconds.
     private void TakeTimeout(string option, ShellWord text)
     {
-        if (ulong.TryParse(text.Text, out var ms) && ArmedTimeout.TryRead(ms, out var armed) && armed.Tag > 0)
+        if (ulong.TryParse(text.Text, out var ms) && ArmedTimeout.TryRead(ms, out var armed) && armed.BootCounter > 0)
         {
             var seconds = new ArmedTimeout(armed.Seconds, 0).Ms.ToString(
                 System.Globalization.CultureInfo.InvariantCulture

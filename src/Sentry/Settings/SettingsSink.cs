@@ -12,7 +12,7 @@ internal sealed class SettingsSink(ProblemList problems, OtherSettings others)
     public void Take(NodeSettings node, string owner, GivenOption given)
     {
         var value = given.Value;
-        node.IsTold = true;
+        node.IsMentioned = true;
         switch (given.Option.Name)
         {
             case SettingOption.Cna:
@@ -67,7 +67,7 @@ internal sealed class SettingsSink(ProblemList problems, OtherSettings others)
         }
     }
 
-    private Said<int>? Timeout(string owner, GivenOption given) =>
+    private Located<int>? Timeout(string owner, GivenOption given) =>
         values.Number(
             $"{owner}: --{given.Option.Name}",
             given.Value,

@@ -21,11 +21,11 @@ internal sealed class ValueReader(ProblemList problems)
     }
 
     /// <summary>A whole number; null, with a problem: it is none, or beyond 32 bits.</summary>
-    public Said<int>? Number(string owner, ShellWord text, string expected, TopologyProblemCode code)
+    public Located<int>? Number(string owner, ShellWord text, string expected, TopologyProblemCode code)
     {
         if (int.TryParse(text.Text, CultureInfo.InvariantCulture, out var value))
         {
-            return new Said<int>(value, text.At);
+            return new Located<int>(value, text.At);
         }
 
         problems.Add(text.At, code, $"{owner} is {Shown(text)}", expected, "write a whole number");
@@ -33,18 +33,18 @@ internal sealed class ValueReader(ProblemList problems)
     }
 
     /// <summary>The own CNA.</summary>
-    public Said<Cna>? OwnCna(string owner, ShellWord text)
+    public Located<Cna>? OwnCna(string owner, ShellWord text)
     {
         return AddressReader.ReadCna(
             owner,
-            new Said<string>(Spelling.Shown(text.Text), text.At),
+            new Located<string>(Spelling.Shown(text.Text), text.At),
             BigInteger.TryParse(text.Text, CultureInfo.InvariantCulture, out var value) ? value : null,
             problems
         );
     }
 
     /// <summary>The own eids, in the order of the DIEs.</summary>
-    public List<Said<Eid>?> OwnEids(string owner, ShellWord text)
+    public List<Located<Eid>?> OwnEids(string owner, ShellWord text)
     {
         var parts = text.Split(';').ToList();
         if (parts.Count > Limits.DieCountMax)
@@ -108,7 +108,7 @@ internal sealed class ValueReader(ProblemList problems)
 
             var items = list.Split(',').Select(part => EidOf(owner, part)).ToList();
             lists.Add(
-                new DraftList<Eid>(list.At, [.. items.OfType<Said<Eid>>()]) { HasBadItems = items.Contains(null) }
+                new DraftList<Eid>(list.At, [.. items.OfType<Located<Eid>>()]) { HasBadItems = items.Contains(null) }
             );
         }
 
@@ -118,7 +118,7 @@ internal sealed class ValueReader(ProblemList problems)
     /// <summary>The CNAs of the peers.</summary>
     public DraftList<Cna> Cnas(string owner, ShellWord text)
     {
-        var items = new List<Said<Cna>>();
+        var items = new List<Located<Cna>>();
         var count = 0;
         foreach (var part in Stripped(text).Split(';'))
         {
@@ -162,11 +162,11 @@ internal sealed class ValueReader(ProblemList problems)
         return text.Part(start..(start + kept.Length));
     }
 
-    private Said<Cna>? CnaOf(string owner, ShellWord text, BigInteger value) =>
-        AddressReader.ReadCna(owner, new Said<string>(Spelling.Plain(text.Text, 64), text.At), value, problems);
+    private Located<Cna>? CnaOf(string owner, ShellWord text, BigInteger value) =>
+        AddressReader.ReadCna(owner, new Located<string>(Spelling.Plain(text.Text, 64), text.At), value, problems);
 
-    private Said<Eid>? EidOf(string owner, ShellWord text) =>
-        AddressReader.ReadEid(owner, new Said<string>(text.Text, text.At), problems);
+    private Located<Eid>? EidOf(string owner, ShellWord text) =>
+        AddressReader.ReadEid(owner, new Located<string>(text.Text, text.At), problems);
 
     private void Refuse(Place at, string found, string expected, string advice) =>
         problems.Add(at, TopologyProblemCode.Setting, found, expected, advice);

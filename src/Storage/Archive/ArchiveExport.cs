@@ -27,11 +27,11 @@ internal sealed class ArchiveExport(SqliteConnection database, DamageTracker dam
             static (row, part) => Add(part.Incidents, Incident(row))
         ),
         new(V1.ArchiveTable.Acts, "SELECT id, term, payload FROM acts", "id > ?1 ORDER BY id", static (row, part) =>
-            Add(part.Acts, Act(row))
+            Add(part.Acts, AuditEntry(row))
         ),
     ];
 
-    public static V1.ArchivedEntry Act(SqliteStatement row) =>
+    public static V1.ArchivedEntry AuditEntry(SqliteStatement row) =>
         new()
         {
             Index = row.Long(0),

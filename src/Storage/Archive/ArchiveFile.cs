@@ -364,20 +364,20 @@ public sealed class ArchiveFile : IDisposable
             ArchiveMigration.Run(transaction, ledger, snapshot.LastIndex.Value);
         }
 
-        var book = new ArchiveRecorder(transaction).Adopt(snapshot);
+        var state = new ArchiveRecorder(transaction).Adopt(snapshot);
         if (!hasHistory)
         {
-            summary.CompleteFromUnixMs = RetentionRule.OldestCertain(book, ClosedMax)?.OpenedUnixMs ?? 0;
+            summary.CompleteFromUnixMs = RetentionRule.OldestCertain(state, ClosedMax)?.OpenedUnixMs ?? 0;
         }
 
-        var oldestAct = book.Audit.Acts.Count == AuditRecord.ActsMax ? book.Audit.Acts[0] : null;
-        if (after == 0 && ledger.LastTabledIncident >= (book.NewestFirst().FirstOrDefault()?.Id.Index.Value ?? 0))
+        var oldestAuditEntry = state.Audit.Entries.Count == AuditRecord.EntriesMax ? state.Audit.Entries[0] : null;
+        if (after == 0 && ledger.LastTabledIncident >= (state.NewestFirst().FirstOrDefault()?.Id.Index.Value ?? 0))
         {
-            extent.AuditFromUnixMs = oldestAct?.UnixMs ?? 0;
+            extent.AuditFromUnixMs = oldestAuditEntry?.UnixMs ?? 0;
             return;
         }
 
-        var mayHaveDropped = book.Audit.CompleteAfter.Value > 0 || book.Incidents.Count >= ClosedMax / 2;
+        var mayHaveDropped = state.Audit.CompleteAfter.Value > 0 || state.Incidents.Count >= ClosedMax / 2;
         extent.Gaps.Add(
             new V1.ArchiveGap
             {

@@ -49,23 +49,23 @@ public sealed class ArchiveImport : IDisposable
 
         foreach (var incident in part.Incidents)
         {
-            var story = IncidentStory.Of(HistoryMessages.Decode(incident.Entries.Span));
+            var archived = ReplayableIncident.Of(HistoryMessages.Decode(incident.Entries.Span));
 
             // An old incident can change at any time, also during an earlier gap of the source.
-            var id = story.Incident.Id.Index.Value;
-            if (id <= after && transaction.Stories.Find(id) is { } ours)
+            var id = archived.Incident.Id.Index.Value;
+            if (id <= after && transaction.Incidents.Find(id) is { } ours)
             {
-                story = story.WithChangesOf(ours, after, earlierGapEnds);
+                archived = archived.WithChangesOf(ours, after, earlierGapEnds);
             }
 
-            transaction.Stories.Put(story, incident.TextsDroppedIndex);
+            transaction.Incidents.Put(archived, incident.TextsDroppedIndex);
         }
 
-        foreach (var act in part.Acts.Select(HistoryMessages.Read))
+        foreach (var entry in part.Acts.Select(HistoryMessages.Read))
         {
-            ArchiveRecorder.PutAct(database, act);
-            nodes.ApplyMaintenance(act);
-            AddNote(act);
+            ArchiveRecorder.PutAuditEntry(database, entry);
+            nodes.ApplyMaintenance(entry);
+            AddNote(entry);
         }
     }
 
@@ -78,16 +78,18 @@ public sealed class ArchiveImport : IDisposable
     public void Dispose() => transaction.Dispose();
 
     /// <summary>The source has a note only as an audit entry if it lacks the incident.</summary>
-    private void AddNote(Entry act)
+    private void AddNote(Entry auditEntry)
     {
         if (
-            act.Payload is EntryPayload.Ordered
-            && IncidentStory.NamedBy(act) is [var id]
-            && transaction.Stories.Find(id.Index.Value)?.Entries.ToList() is { } entries
-            && !entries.Exists(entry => entry.Index == act.Index)
+            auditEntry.Payload is EntryPayload.Ordered
+            && ReplayableIncident.NamedBy(auditEntry) is [var id]
+            && transaction.Incidents.Find(id.Index.Value)?.Entries.ToList() is { } entries
+            && !entries.Exists(entry => entry.Index == auditEntry.Index)
         )
         {
-            transaction.Stories.Put(IncidentStory.Of([.. entries.Append(act).OrderBy(static one => one.Index.Value)]));
+            transaction.Incidents.Put(
+                ReplayableIncident.Of([.. entries.Append(auditEntry).OrderBy(static one => one.Index.Value)])
+            );
         }
     }
 

@@ -11,10 +11,12 @@ internal static class ArchiveMigration
         var (database, history) = (transaction.Database, new HistoryTables(transaction.Database));
         foreach (var entries in ledger.TabledIncidents())
         {
-            var story = IncidentStory.Of(entries);
-            if (story.Incident.Id.Index.Value is var id && id <= upTo)
+            var archived = ReplayableIncident.Of(entries);
+            if (archived.Incident.Id.Index.Value is var id && id <= upTo)
             {
-                transaction.Stories.Put(history.FindOutage(id) is { } outage ? Diagnosed(story, outage) : story);
+                transaction.Incidents.Put(
+                    history.FindOutage(id) is { } outage ? Diagnosed(archived, outage) : archived
+                );
             }
         }
 
@@ -29,11 +31,11 @@ internal static class ArchiveMigration
                 .Statement("SELECT * FROM boots WHERE id = ?1")
                 .Bind(1, outage.BootRowId)
                 .First(HistoryTables.ReadBoot);
-            transaction.Stories.Put(Diagnosed(StoryOf(outage, outage.IsOtherBoot ? default : boot.Boot), outage));
+            transaction.Incidents.Put(Diagnosed(EntriesOf(outage, outage.IsOtherBoot ? default : boot.Boot), outage));
         }
     }
 
-    private static IncidentStory StoryOf(OutageRow outage, BootId boot)
+    private static ReplayableIncident EntriesOf(OutageRow outage, BootId boot)
     {
         var (kind, ending) = outage.Kind switch
         {
@@ -45,19 +47,19 @@ internal static class ArchiveMigration
         };
         var index = new LogIndex(outage.Id);
         var opened = new EntryPayload.Opened(outage.Node, new(boot, 0), 0, kind, null, 0, null, []);
-        return IncidentStory.Of([
+        return ReplayableIncident.Of([
             new(index, default, opened) { UnixMs = outage.StartUnixMs > 0 ? outage.StartUnixMs : null },
             new(index, default, new EntryPayload.Closed(new(index), ending, "")),
         ]);
     }
 
     /// <summary>The tables have no attachments, but the history has what they said.</summary>
-    private static IncidentStory Diagnosed(IncidentStory story, OutageRow outage)
+    private static ReplayableIncident Diagnosed(ReplayableIncident archived, OutageRow outage)
     {
-        var incident = story.Incident;
+        var incident = archived.Incident;
         if (outage.Signature.Length == 0 && (outage.Cause.Length == 0 || outage.Cause == incident.Message))
         {
-            return story;
+            return archived;
         }
 
         var type = outage.Signature.Length > 0 ? AttachmentTypes.StackTrace : AttachmentTypes.KernelLog;
@@ -68,8 +70,8 @@ internal static class ArchiveMigration
             Signature = outage.Signature,
             Collector = outage.Node,
         };
-        return story.After(
-            new(story.Changed, incident.OpenedIn, new EntryPayload.Attached(incident.Id, diagnosis, default))
+        return archived.After(
+            new(archived.Changed, incident.OpenedIn, new EntryPayload.Attached(incident.Id, diagnosis, default))
         );
     }
 }

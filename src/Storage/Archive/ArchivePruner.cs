@@ -15,9 +15,9 @@ internal sealed class ArchivePruner(ArchiveTransaction transaction, ArchiveLimit
     private const int RoundDivisor = 20;
 
     /// <summary>With its other rows and indexes, an incident takes about this multiple of its entries.</summary>
-    private const int StoryOverhead = 2;
+    private const int IncidentOverhead = 2;
 
-    private const string KeptStoryBytes =
+    private const string KeptIncidentBytes =
         "SELECT sum(length(entries)) FROM temp.working_set CROSS JOIN stories USING(id)";
     private const string Closed = "NOT ongoing AND id NOT IN (SELECT id FROM temp.working_set)";
     private const string WithText = "id IN (SELECT incident FROM texts)";
@@ -83,7 +83,7 @@ internal sealed class ArchivePruner(ArchiveTransaction transaction, ArchiveLimit
     public void DropSurplus()
     {
         // What cannot be dropped does not count, or it would push out everything else.
-        var keptBytes = Bytes > limits.Bytes ? StoryOverhead * database.Number(KeptStoryBytes) ?? 0 : 0;
+        var keptBytes = Bytes > limits.Bytes ? IncidentOverhead * database.Number(KeptIncidentBytes) ?? 0 : 0;
         while (!IsExhausted && Bytes - keptBytes > limits.Bytes && (DropRepeats() || DropOldest())) { }
 
         while (!IsExhausted && TextsExceed("texts", divisor: 1))
@@ -94,7 +94,7 @@ internal sealed class ArchivePruner(ArchiveTransaction transaction, ArchiveLimit
                 Repeats(WithText) is [_, ..] repeats ? repeats
                 : TextsExceed(conditions, divisor: 2) ? OldestIn(conditions)
                 : OldestIn("texts");
-            surplus.ForEach(transaction.Stories.DropTexts);
+            surplus.ForEach(transaction.Incidents.DropTexts);
             rowsDropped += surplus.Count;
         }
     }
@@ -124,7 +124,7 @@ internal sealed class ArchivePruner(ArchiveTransaction transaction, ArchiveLimit
         {
             var opened = database.Statement("SELECT opened_ms FROM incidents WHERE id = ?1").Bind(1, id).Number() ?? 0;
             NoteDropped(extent, 1, opened, opened);
-            transaction.Stories.Delete(id);
+            transaction.Incidents.Delete(id);
         }
 
         rowsDropped += repeats.Count;
@@ -208,13 +208,13 @@ internal sealed class ArchivePruner(ArchiveTransaction transaction, ArchiveLimit
         extent.DroppedActIndex = Math.Max(extent.DroppedActIndex, lastAct.Bind(1, unixMs).Number() ?? 0);
         var dated = database.Statement($"SELECT id FROM incidents WHERE opened_ms < ?1 AND {Closed}");
         var old = dated.Bind(1, unixMs).Numbers();
-        old.ForEach(transaction.Stories.Delete);
+        old.ForEach(transaction.Incidents.Delete);
 
         // Those of release 0.1.0 have no time, and are older than all that have one.
         if (old.Count > 0 || unixMs == 1)
         {
             var undated = database.Statement($"SELECT id FROM incidents WHERE opened_ms IS NULL AND {Closed}");
-            undated.Numbers().ForEach(transaction.Stories.Delete);
+            undated.Numbers().ForEach(transaction.Incidents.Delete);
             database.Execute("DELETE FROM acts WHERE unix_ms IS NULL");
         }
 

@@ -20,7 +20,7 @@ public sealed class ArchiveReader : IDisposable
         """;
 
     private readonly SqliteConnection database;
-    private readonly StoryTable stories;
+    private readonly IncidentTable incidents;
     private readonly DamageTracker damage;
 
     public ArchiveReader(string folder)
@@ -33,7 +33,7 @@ public sealed class ArchiveReader : IDisposable
                 ? ArchiveSchema.ReadSummary(database)
                 : throw new IOException("it is empty");
             damage = new(database);
-            (stories, History) = (new(database, damage), new(database, Summary, damage));
+            (incidents, History) = (new(database, damage), new(database, Summary, damage));
         }
         catch
         {
@@ -73,19 +73,19 @@ public sealed class ArchiveReader : IDisposable
     }
 
     /// <summary>Null: the archive does not have it.</summary>
-    public IncidentStory? Find(long id) => stories.Find(id);
+    public ReplayableIncident? Find(long id) => incidents.Find(id);
 
     /// <summary>Newest first. Lazy.</summary>
     public IEnumerable<long> Select(IncidentFilter filter) => filter.Select(database);
 
     /// <summary>The audit entries below a log index, newest first. Lazy.</summary>
-    public IEnumerable<Entry> Acts(long before) => Acts("id < ?1 ORDER BY id DESC", before);
+    public IEnumerable<Entry> AuditEntries(long before) => AuditEntries("id < ?1 ORDER BY id DESC", before);
 
     /// <summary>The audit entries above a log index, oldest first. Lazy.</summary>
-    public IEnumerable<Entry> ActsAfter(long index) => Acts("id > ?1 ORDER BY id", index);
+    public IEnumerable<Entry> ActsAfter(long index) => AuditEntries("id > ?1 ORDER BY id", index);
 
     /// <summary>Null: no audit entry has this log index.</summary>
-    public Entry? FindAct(long index) => Acts("id = ?1", index).FirstOrDefault();
+    public Entry? FindAuditEntry(long index) => AuditEntries("id = ?1", index).FirstOrDefault();
 
     /// <summary>Every agent that the cluster has had, also those whose names the core has dropped.</summary>
     public IEnumerable<(NodeId Node, string Name)> Agents() =>
@@ -150,7 +150,7 @@ public sealed class ArchiveReader : IDisposable
                     .Bind(1, incident.Victim.Value)
                     .Bind(2, (long)EventKind.Condition)
                     .Bind(3, incident.Id.Index.Value)
-                    .Bind(4, StoryTable.KeyOf(incident.Life.Boot))
+                    .Bind(4, IncidentTable.KeyOf(incident.Boot.Id))
             )
             .Select(static one => one.Condition)
             .OfType<ConditionRecord>()
@@ -205,14 +205,14 @@ public sealed class ArchiveReader : IDisposable
 
     public void Dispose() => database.Dispose();
 
-    private IEnumerable<Entry> Acts(string condition, long index)
+    private IEnumerable<Entry> AuditEntries(string condition, long index)
     {
         var rows = database.Statement($"SELECT id, term, payload FROM acts WHERE {condition}").Bind(1, index);
-        foreach (var row in rows.Rows(ArchiveExport.Act))
+        foreach (var row in rows.Rows(ArchiveExport.AuditEntry))
         {
-            if (RowDecoder.Act(row) is { } act)
+            if (RowDecoder.AuditEntry(row) is { } entry)
             {
-                yield return act;
+                yield return entry;
             }
             else
             {

@@ -10,27 +10,26 @@ internal sealed class ArchiveRecorder
     private readonly SqliteConnection database;
     private readonly V1.HistorySummary summary;
     private readonly V1.ArchiveExtent extent;
-    private readonly StoryTable stories;
+    private readonly IncidentTable incidents;
     private readonly NodeTable nodes;
     private readonly HistoryRecorder history;
-    private readonly SortedDictionary<long, IncidentStory> unsaved = [];
+    private readonly SortedDictionary<long, ReplayableIncident> unsaved = [];
 
     // Boots and outages from release 0.4.0 can be ahead of the rest.
     private long historyIndex;
 
     public ArchiveRecorder(ArchiveTransaction transaction)
     {
-        (database, summary, stories) = (transaction.Database, transaction.Summary, transaction.Stories);
+        (database, summary, incidents) = (transaction.Database, transaction.Summary, transaction.Incidents);
         (extent, historyIndex) = (summary.Archive, summary.LogIndex);
         nodes = new(database);
         history = new(new(database), nodes);
     }
 
     /// <summary>A recovery is appended without the master's time.</summary>
-    public static long? TimeOf(Entry entry) =>
-        entry.UnixMs ?? (entry.Payload as EntryPayload.Recovered)?.Warrant.UnixMs;
+    public static long? TimeOf(Entry entry) => entry.UnixMs ?? (entry.Payload as EntryPayload.Recovered)?.Audit.UnixMs;
 
-    public static void PutAct(SqliteConnection database, Entry entry) =>
+    public static void PutAuditEntry(SqliteConnection database, Entry entry) =>
         database
             .Statement("INSERT OR REPLACE INTO acts VALUES(?1, ?2, ?3, ?4)")
             .Bind(1, entry.Index.Value)
@@ -52,16 +51,19 @@ internal sealed class ArchiveRecorder
 
             if (entry.Payload is EntryPayload.Opened opened)
             {
-                var story = unsaved[entry.Index.Value] = IncidentStory.Of([.. nodes.BootsOf(opened.Victim), entry]);
-                RecordOutage(story);
+                var archived = unsaved[entry.Index.Value] = ReplayableIncident.Of([
+                    .. nodes.BootsOf(opened.Victim),
+                    entry,
+                ]);
+                RecordOutage(archived);
                 continue;
             }
 
             foreach (var id in Affected(entry))
             {
-                if ((unsaved.GetValueOrDefault(id) ?? stories.Find(id)) is { } story)
+                if ((unsaved.GetValueOrDefault(id) ?? incidents.Find(id)) is { } archived)
                 {
-                    unsaved[id] = story.After(entry);
+                    unsaved[id] = archived.After(entry);
                 }
             }
         }
@@ -71,9 +73,9 @@ internal sealed class ArchiveRecorder
 
     /// <summary>Takes over all that a snapshot holds, and ends the incidents that it no longer has.</summary>
     /// <returns>The snapshot's state.</returns>
-    public IncidentBook Adopt(Snapshot snapshot)
+    public ClusterState Adopt(Snapshot snapshot)
     {
-        var (before, book) = (extent.LogIndex, IncidentStory.Replay(snapshot.Entries));
+        var (before, state) = (extent.LogIndex, ReplayableIncident.Replay(snapshot.Entries));
         nodes.Reset();
         foreach (var entry in snapshot.Entries)
         {
@@ -84,21 +86,21 @@ internal sealed class ArchiveRecorder
             }
         }
 
-        foreach (var story in IncidentStory.AllOf(book, snapshot.Entries))
+        foreach (var archived in ReplayableIncident.AllOf(state, snapshot.Entries))
         {
-            Put(story);
+            Put(archived);
         }
 
         Advance(snapshot.LastIndex, snapshot.LastTerm);
         foreach (var id in database.Statement("SELECT id FROM incidents WHERE ongoing").Numbers())
         {
-            if (!book.Incidents.ContainsKey(new(new(id))) && stories.Find(id) is { } story)
+            if (!state.Incidents.ContainsKey(new(new(id))) && incidents.Find(id) is { } archived)
             {
-                Put(story.After(new(snapshot.LastIndex, snapshot.LastTerm, Ending(story.Incident, book))));
+                Put(archived.After(new(snapshot.LastIndex, snapshot.LastTerm, Ending(archived.Incident, state))));
             }
         }
 
-        return book;
+        return state;
     }
 
     /// <summary>Undoes this entry and all later ones, which a quorum recovery has discarded.</summary>
@@ -106,7 +108,7 @@ internal sealed class ArchiveRecorder
     {
         foreach (var id in database.Statement("SELECT id FROM incidents WHERE id >= ?1").Bind(1, index).Numbers())
         {
-            stories.Delete(id);
+            incidents.Delete(id);
         }
 
         string[] undo =
@@ -121,9 +123,9 @@ internal sealed class ArchiveRecorder
         historyIndex = 0;
         foreach (var id in database.Statement("SELECT id FROM incidents WHERE changed >= ?1").Bind(1, index).Numbers())
         {
-            if (stories.Find(id) is { } story)
+            if (incidents.Find(id) is { } archived)
             {
-                Put(IncidentStory.Of([.. story.Entries.Where(entry => entry.Index.Value < index)]));
+                Put(ReplayableIncident.Of([.. archived.Entries.Where(entry => entry.Index.Value < index)]));
             }
         }
 
@@ -139,21 +141,21 @@ internal sealed class ArchiveRecorder
     }
 
     /// <summary>How an incident most likely ended while this server was away. A peer's copy replaces the guess.</summary>
-    private static EntryPayload Ending(Incident incident, IncidentBook now)
+    private static EntryPayload Ending(Incident incident, ClusterState now)
     {
         if (incident.Condition is { } record)
         {
             return new EntryPayload.ConditionChanged(incident.Id, record.Condition, IsCleared: true, "");
         }
 
-        var isSameBoot = now.Lives.GetValueOrDefault(incident.Victim)?.Current == incident.Life;
+        var isSameBoot = now.NodeBoots.GetValueOrDefault(incident.Victim)?.Current == incident.Boot;
         return new EntryPayload.Closed(incident.Id, isSameBoot ? CloseReason.HeardAgain : CloseReason.Rebooted, "");
     }
 
     /// <summary>Records what an entry means apart from incidents.</summary>
     private void Note(Entry entry)
     {
-        if (entry.Payload is EntryPayload.Recovered { Warrant.UnixMs: var recoveredAt })
+        if (entry.Payload is EntryPayload.Recovered { Audit.UnixMs: var recoveredAt })
         {
             var (index, lostFrom) = (entry.Index.Value, Math.Min(extent.LastUnixMs, recoveredAt));
             extent.Gaps.Add(
@@ -171,9 +173,9 @@ internal sealed class ArchiveRecorder
             extent.FeatureLevel = Math.Max(extent.FeatureLevel, raised.Level);
         }
 
-        if (AuditRecord.IsAct(entry.Payload))
+        if (AuditRecord.IsAudited(entry.Payload))
         {
-            PutAct(database, entry);
+            PutAuditEntry(database, entry);
         }
 
         Advance(entry.Index, entry.Term);
@@ -193,8 +195,8 @@ internal sealed class ArchiveRecorder
 
     private List<long> Affected(Entry entry)
     {
-        List<long> ids = [.. IncidentStory.NamedBy(entry).Select(static id => id.Index.Value)];
-        foreach (var node in IncidentStory.NodesAffectedBy(entry))
+        List<long> ids = [.. ReplayableIncident.NamedBy(entry).Select(static id => id.Index.Value)];
+        foreach (var node in ReplayableIncident.NodesAffectedBy(entry))
         {
             Save();
             var open = database.Statement(
@@ -210,7 +212,7 @@ internal sealed class ArchiveRecorder
                 .Statement("SELECT id FROM incidents WHERE node = ?1 AND id > ?2 AND boot = ?3")
                 .Bind(1, described.Node.Value)
                 .Bind(2, nodes.BootsOf(described.Node) is [var first, _, _, ..] ? first.Index.Value : 0)
-                .Bind(3, StoryTable.KeyOf(described.Boot));
+                .Bind(3, IncidentTable.KeyOf(described.Boot));
             ids.AddRange(ofBoot.Numbers());
         }
 
@@ -219,25 +221,25 @@ internal sealed class ArchiveRecorder
 
     private void Save()
     {
-        foreach (var story in unsaved.Values)
+        foreach (var archived in unsaved.Values)
         {
-            Put(story);
+            Put(archived);
         }
 
         unsaved.Clear();
     }
 
-    private void Put(IncidentStory story)
+    private void Put(ReplayableIncident archived)
     {
-        stories.Put(story);
-        RecordOutage(story);
+        incidents.Put(archived);
+        RecordOutage(archived);
     }
 
-    private void RecordOutage(IncidentStory story)
+    private void RecordOutage(ReplayableIncident archived)
     {
-        if (story.Changed.Value > historyIndex)
+        if (archived.Changed.Value > historyIndex)
         {
-            history.Record(story, summary.NewestUnixMs);
+            history.Record(archived, summary.NewestUnixMs);
         }
     }
 }

@@ -15,17 +15,17 @@ internal sealed class ArchiveRepair(ArchiveTransaction transaction)
     public void From(Snapshot state)
     {
         var damaged = extent.Damaged.Select(DamagedRows.Key).ToHashSet();
-        foreach (var story in IncidentStory.AllOf(IncidentStory.Replay(state.Entries), state.Entries))
+        foreach (var archived in ReplayableIncident.AllOf(ReplayableIncident.Replay(state.Entries), state.Entries))
         {
-            var row = new V1.DamagedRow { Table = V1.ArchiveTable.Incidents, Id = story.Incident.Id.Index.Value };
+            var row = new V1.DamagedRow { Table = V1.ArchiveTable.Incidents, Id = archived.Incident.Id.Index.Value };
             if (damaged.Contains(row.Key()))
             {
-                Put(story, textsDropped: 0);
+                Put(archived, textsDropped: 0);
             }
             else if (extent.Damaged.FirstOrDefault(IsUnnamedIncident) is { } unnamed && !transaction.Damage.Exists(row))
             {
                 // No limit drops an incident that the ledger has, so this is one that the restore skipped.
-                Put(story, textsDropped: 0);
+                Put(archived, textsDropped: 0);
                 extent.Damaged.Remove(unnamed);
             }
         }
@@ -40,7 +40,7 @@ internal sealed class ArchiveRepair(ArchiveTransaction transaction)
             }
             else if (damaged.Contains((V1.ArchiveTable.Acts, entry.Index.Value)))
             {
-                ArchiveRecorder.PutAct(transaction.Database, entry);
+                ArchiveRecorder.PutAuditEntry(transaction.Database, entry);
             }
         }
 
@@ -69,16 +69,19 @@ internal sealed class ArchiveRepair(ArchiveTransaction transaction)
                 nodes.Put(node);
             }
 
-            foreach (var act in part.Acts.Where(row => Takes(V1.ArchiveTable.Acts, row.Index, row.Index)))
+            foreach (var entry in part.Acts.Where(row => Takes(V1.ArchiveTable.Acts, row.Index, row.Index)))
             {
-                ArchiveRecorder.PutAct(transaction.Database, HistoryMessages.Read(act));
+                ArchiveRecorder.PutAuditEntry(transaction.Database, HistoryMessages.Read(entry));
             }
 
             foreach (var row in part.Incidents)
             {
-                if (RowDecoder.Story(row) is { } story && Takes(V1.ArchiveTable.Incidents, row.Id, story.Changed.Value))
+                if (
+                    RowDecoder.Archived(row) is { } archived
+                    && Takes(V1.ArchiveTable.Incidents, row.Id, archived.Changed.Value)
+                )
                 {
-                    Put(story, row.TextsDroppedIndex);
+                    Put(archived, row.TextsDroppedIndex);
                 }
             }
         }
@@ -91,14 +94,14 @@ internal sealed class ArchiveRepair(ArchiveTransaction transaction)
 
     private static bool IsUnnamedIncident(V1.DamagedRow row) => row is { Table: V1.ArchiveTable.Incidents, Id: < 0 };
 
-    private void Put(IncidentStory story, long textsDropped)
+    private void Put(ReplayableIncident archived, long textsDropped)
     {
-        transaction.Stories.Put(story, textsDropped);
+        transaction.Incidents.Put(archived, textsDropped);
 
         // The outage has missed the entries that came while its incident could not be read.
-        if (history.FindOutage(story.Incident.Id.Index.Value)?.Changed < story.Changed.Value)
+        if (history.FindOutage(archived.Incident.Id.Index.Value)?.Changed < archived.Changed.Value)
         {
-            new HistoryRecorder(history, nodes).Record(story, transaction.Summary.NewestUnixMs);
+            new HistoryRecorder(history, nodes).Record(archived, transaction.Summary.NewestUnixMs);
         }
     }
 }

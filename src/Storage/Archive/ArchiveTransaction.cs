@@ -11,13 +11,13 @@ internal sealed class ArchiveTransaction : IDisposable
     public ArchiveTransaction(SqliteConnection database)
     {
         (Database, Damage, Summary) = (database, new(database), ArchiveSchema.ReadSummary(database));
-        Stories = new(database, Damage);
+        Incidents = new(database, Damage);
         database.Execute("BEGIN IMMEDIATE");
     }
 
     public SqliteConnection Database { get; }
 
-    public StoryTable Stories { get; }
+    public IncidentTable Incidents { get; }
 
     /// <summary>The commit lists what this has found in the summary.</summary>
     public DamageTracker Damage { get; }
@@ -27,7 +27,7 @@ internal sealed class ArchiveTransaction : IDisposable
 
     public V1.HistorySummary Commit()
     {
-        Summary.Archive.IncidentCount += Stories.CountChange;
+        Summary.Archive.IncidentCount += Incidents.CountChange;
         Damage.AddTo(Summary.Archive);
 
         // A transaction that changes nothing costs no sync.

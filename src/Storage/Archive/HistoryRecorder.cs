@@ -23,7 +23,7 @@ internal sealed class HistoryRecorder(HistoryTables tables, NodeTable nodes)
         switch (entry.Payload)
         {
             case EntryPayload.Joined joined:
-                tables.Put(Running(joined.Node, joined.Life.Boot) with { Changed = index });
+                tables.Put(Running(joined.Node, joined.Boot.Id) with { Changed = index });
                 break;
             case EntryPayload.BootDescribed boot:
                 tables.Put(Running(boot.Node, boot.Boot) with { Details = boot.Details, Changed = index });
@@ -31,7 +31,7 @@ internal sealed class HistoryRecorder(HistoryTables tables, NodeTable nodes)
             case EntryPayload.AgentsRemoved removed:
                 Remove(removed.Nodes);
                 break;
-            case EntryPayload.MapChanged changed:
+            case EntryPayload.TopologyChanged changed:
                 Remove(changed.Former.Select(static former => former.Node));
                 break;
             default:
@@ -59,15 +59,15 @@ internal sealed class HistoryRecorder(HistoryTables tables, NodeTable nodes)
     }
 
     /// <summary>The first call for an incident decides whether it was in maintenance.</summary>
-    public void Record(IncidentStory story, long newest)
+    public void Record(ReplayableIncident archived, long newest)
     {
-        var incident = story.Incident;
+        var incident = archived.Incident;
         if (incident.IsDrill || incident.Kind.IsOnlyNoted() || incident.OpenedUnixMs is not { } start)
         {
             return;
         }
 
-        var (id, changed) = (incident.Id.Index.Value, story.Changed.Value);
+        var (id, changed) = (incident.Id.Index.Value, archived.Changed.Value);
         var known = tables.FindOutage(id);
         start = start < PlausibleFromUnixMs ? known?.StartUnixMs ?? newest : start;
         var inMaintenance = known?.InMaintenance ?? nodes.IsInMaintenance(incident.Victim, start);
@@ -80,7 +80,7 @@ internal sealed class HistoryRecorder(HistoryTables tables, NodeTable nodes)
                 id,
                 incident.Victim,
                 boot.Id,
-                boot.Boot != incident.Life.Boot,
+                boot.Boot != incident.Boot.Id,
                 start,
                 KindOf(incident, inMaintenance),
                 inMaintenance,
@@ -108,7 +108,7 @@ internal sealed class HistoryRecorder(HistoryTables tables, NodeTable nodes)
 
     private BootRow BootOf(Incident incident, long start, long asOf)
     {
-        var (boots, boot) = (tables.BootsOf(incident.Victim, asOf), incident.Life.Boot);
+        var (boots, boot) = (tables.BootsOf(incident.Victim, asOf), incident.Boot.Id);
         var same = boot == default ? null : First(boots.Where(row => row.Boot == boot));
 
         // A node that has booted since is not down in its present boot, whatever the report's time.

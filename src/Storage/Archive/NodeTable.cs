@@ -35,7 +35,7 @@ internal sealed class NodeTable(SqliteConnection database)
             case EntryPayload.Joined joined:
                 var before = BootsOf(joined.Node);
                 var current = before.FindLastIndex(static one => one.Payload is EntryPayload.Joined);
-                if (current >= 0 && ((EntryPayload.Joined)before[current].Payload).Life == joined.Life)
+                if (current >= 0 && ((EntryPayload.Joined)before[current].Payload).Boot == joined.Boot)
                 {
                     return false;
                 }

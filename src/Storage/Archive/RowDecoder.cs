@@ -11,16 +11,16 @@ namespace ClusterRas.Storage.Archive;
 internal static class RowDecoder
 {
     /// <param name="id">Zero: unknown.</param>
-    public static IncidentStory? Story(long id, byte[] entries) =>
-        Try(() => IncidentStory.Of(HistoryMessages.Decode(entries))) is { } story
-        && (id == 0 || story.Incident.Id.Index.Value == id)
-            ? story
+    public static ReplayableIncident? Archived(long id, byte[] entries) =>
+        Try(() => ReplayableIncident.Of(HistoryMessages.Decode(entries))) is { } archived
+        && (id == 0 || archived.Incident.Id.Index.Value == id)
+            ? archived
             : null;
 
-    public static IncidentStory? Story(V1.ArchivedIncident row) => Story(row.Id, row.Entries.ToByteArray());
+    public static ReplayableIncident? Archived(V1.ArchivedIncident row) => Archived(row.Id, row.Entries.ToByteArray());
 
-    public static Entry? Act(V1.ArchivedEntry row) =>
-        Try(() => HistoryMessages.Read(row)) is { } entry && AuditRecord.IsAct(entry.Payload) ? entry : null;
+    public static Entry? AuditEntry(V1.ArchivedEntry row) =>
+        Try(() => HistoryMessages.Read(row)) is { } entry && AuditRecord.IsAudited(entry.Payload) ? entry : null;
 
     public static List<Entry>? BootsOfNode(byte[] entries) => Try(() => HistoryMessages.Decode(entries));
 
@@ -34,8 +34,8 @@ internal static class RowDecoder
     {
         Remove(part.Boots, V1.ArchiveTable.Boots, static row => Boot(row) is null ? row.Id : null);
         Remove(part.Outages, V1.ArchiveTable.Outages, static row => Outage(row) is null ? row.Id : null);
-        Remove(part.Incidents, V1.ArchiveTable.Incidents, static row => Story(row) is null ? IdOf(row) : null);
-        Remove(part.Acts, V1.ArchiveTable.Acts, static row => Act(row) is null ? row.Index : null);
+        Remove(part.Incidents, V1.ArchiveTable.Incidents, static row => Archived(row) is null ? IdOf(row) : null);
+        Remove(part.Acts, V1.ArchiveTable.Acts, static row => AuditEntry(row) is null ? row.Index : null);
 
         // The row stays for the node's name, which may be stored nowhere else.
         foreach (var node in part.Nodes.Where(static row => BootsOfNode(row.Entries.ToByteArray()) is null))

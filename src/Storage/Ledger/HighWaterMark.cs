@@ -8,7 +8,7 @@ namespace ClusterRas.Storage;
 /// copy is sound altogether. The second file tells both.</remarks>
 /// <param name="Disk">The database's own id.</param>
 /// <param name="Boot">The boot that last took a tag; also kept here so that it outlives a broken database.</param>
-/// <param name="Tag">That boot's tag; 0: none yet.</param>
+/// <param name="BootCounter">That boot's tag; 0: none yet.</param>
 /// <param name="Writes">Counts durable transactions, from 0.</param>
 /// <param name="LastIndex">The log's last index.</param>
 /// <param name="Chain">The chain's hash there.</param>
@@ -16,7 +16,7 @@ namespace ClusterRas.Storage;
 internal readonly record struct HighWaterMark(
     DiskId Disk,
     BootId Boot,
-    int Tag,
+    int BootCounter,
     long Writes,
     LogIndex LastIndex,
     ChainHash Chain,
@@ -27,8 +27,8 @@ internal readonly record struct HighWaterMark(
     internal const int Length = 16 + 16 + 4 + 8 + 8 + ChainHash.Length + ChainHash.Length;
 
     /// <summary>A new database.</summary>
-    internal static HighWaterMark Fresh(DiskId disk, BootId boot, int tag) =>
-        new(disk, boot, tag, 0, default, ChainHash.Start, Hash(default));
+    internal static HighWaterMark Fresh(DiskId disk, BootId boot, int bootCounter) =>
+        new(disk, boot, bootCounter, 0, default, ChainHash.Start, Hash(default));
 
     /// <summary>What stands for a hard state in the mark.</summary>
     internal static ChainHash Hash(HardState? state)
@@ -72,7 +72,7 @@ internal readonly record struct HighWaterMark(
     {
         BinaryPrimitives.WriteUInt128BigEndian(bytes, Disk.Value);
         BinaryPrimitives.WriteUInt128BigEndian(bytes[16..], Boot.Value);
-        BinaryPrimitives.WriteInt32BigEndian(bytes[32..], Tag);
+        BinaryPrimitives.WriteInt32BigEndian(bytes[32..], BootCounter);
         BinaryPrimitives.WriteInt64BigEndian(bytes[36..], Writes);
         BinaryPrimitives.WriteInt64BigEndian(bytes[44..], LastIndex.Value);
         Chain.CopyTo(bytes[52..]);

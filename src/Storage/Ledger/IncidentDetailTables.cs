@@ -10,13 +10,22 @@ internal sealed class IncidentDetailTables(SqliteConnection ledger, HashSet<stri
 {
     private const string ReportColumns = "witness, witness_boot, door, kind, id_high, id_low";
 
-    /// <param name="door">Stands for one that is unreadable.</param>
-    public List<(long Index, EntryPayload.Reported Payload)> Reports(IncidentId id, EventKind kind, ReportDoor door) =>
+    /// <param name="origin">Stands for one that is unreadable.</param>
+    public List<(long Index, EntryPayload.Reported Payload)> Reports(
+        IncidentId id,
+        EventKind kind,
+        ReportOrigin origin
+    ) =>
         Rows(
             "reports",
             $"{ReportColumns}, victim_eid, victim_cna, victim_node, tag, waiter, window_ms, age_ms, left_ms, detail",
             id,
-            row => new EntryPayload.Reported(id, WordsOf(row, kind, door), row.DurationMs(13) ?? 0, row.DurationMs(14))
+            row => new EntryPayload.Reported(
+                id,
+                EventReportOf(row, kind, origin),
+                row.DurationMs(13) ?? 0,
+                row.DurationMs(14)
+            )
         );
 
     /// <summary>The incident's own verdict and result stand in for an answer that has no row.</summary>
@@ -50,7 +59,7 @@ internal sealed class IncidentDetailTables(SqliteConnection ledger, HashSet<stri
     public List<(long Index, EntryPayload.Released Payload)> Releases(IncidentId id, EventKind kind) =>
         Rows("releases", $"{ReportColumns}, verdict, outcome, left_ms", id, row => new EntryPayload.Released(
             id,
-            ReportOf(row, kind, ReportDoor.Said),
+            ReportOf(row, kind, ReportOrigin.Said),
             row.Choice(7, Verdict.Recorded),
             row.Choice(8, ReleaseOutcome.Failed),
             row.DurationMs(9)
@@ -65,17 +74,17 @@ internal sealed class IncidentDetailTables(SqliteConnection ledger, HashSet<stri
                 .Select(name => DeclaredBefore(id, name) ?? new(name, [kind], TimeSpan.Zero, false, false, false)),
         ];
 
-    private static ReportId ReportOf(SqliteStatement row, EventKind kind, ReportDoor door) =>
-        new(row.Node(1), row.Boot(2), row.Choice(3, door), row.Choice(4, kind), (ulong)row.Hex(5), (ulong)row.Hex(6));
+    private static ReportId ReportOf(SqliteStatement row, EventKind kind, ReportOrigin origin) =>
+        new(row.Node(1), row.Boot(2), row.Choice(3, origin), row.Choice(4, kind), (ulong)row.Hex(5), (ulong)row.Hex(6));
 
-    private static Words WordsOf(SqliteStatement row, EventKind kind, ReportDoor door) =>
+    private static EventReport EventReportOf(SqliteStatement row, EventKind kind, ReportOrigin origin) =>
         new(
-            ReportOf(row, kind, door),
+            ReportOf(row, kind, origin),
             Eid.TryParse(row.Text(7), out var eid) ? eid : null,
             row.Cna(8),
             row.IsNull(9) ? null : row.Node(9),
             VictimBoot: default,
-            row.Tag(10),
+            row.BootCounter(10),
             row.Choice(11, Waiter.Nobody),
             row.DurationMs(12),
             row.TextOrNull(15) is { } detail ? PrintedDetail.Parse(detail) : null

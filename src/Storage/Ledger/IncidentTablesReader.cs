@@ -74,8 +74,8 @@ internal static class IncidentTablesReader
             Id: new(new(row.Long(0))),
             Term: new(Math.Max(0, row.Long(1))),
             Victim: row.Node(2),
-            Life: new(row.Boot(3), row.Tag(4)),
-            Claim: (int)Math.Clamp(row.Long(5), 0, int.MaxValue),
+            Boot: new(row.Boot(3), row.BootCounter(4)),
+            SurvivedIncidents: (int)Math.Clamp(row.Long(5), 0, int.MaxValue),
             Kind: kind,
             OpenedKind: row.Choice(7, kind),
             IsDrill: row.Long(8) != 0,
@@ -96,7 +96,7 @@ internal static class IncidentTablesReader
     private static List<Entry> EntriesOf(Row row, IncidentDetailTables details)
     {
         var id = row.Id.Index.Value;
-        var reports = details.Reports(row.Id, row.Kind, row.IsDrill ? ReportDoor.Drill : ReportDoor.Said);
+        var reports = details.Reports(row.Id, row.Kind, row.IsDrill ? ReportOrigin.Drill : ReportOrigin.Said);
         var opened = OpenedOf(row, reports, details);
         List<(long Index, EntryPayload Payload)> later =
         [
@@ -108,7 +108,7 @@ internal static class IncidentTablesReader
             row.OpenedKind == EventKind.Silent && opened is { Kind: not EventKind.Silent, IsFoundAtBoot: false };
         if (row.FellSilentAt is not null || lacksItsSilence)
         {
-            later.Add((row.FellSilentAt ?? id, new EntryPayload.FellSilent(row.Id, row.Life)));
+            later.Add((row.FellSilentAt ?? id, new EntryPayload.FellSilent(row.Id, row.Boot)));
         }
 
         if (row.Closed is { } reason && !opened.IsFoundAtBoot && !opened.Kind.IsOnlyNoted())
@@ -139,14 +139,14 @@ internal static class IncidentTablesReader
         var growsUntil = isFoundAtBoot ? long.MaxValue : row.ClosedAt ?? long.MaxValue;
         var grows =
             row.OpenedKind.MayBecome(row.Kind)
-            && reports.Exists(one => one.Payload.Words.Kind == row.Kind && one.Index > id && one.Index < growsUntil);
+            && reports.Exists(one => one.Payload.Report.Kind == row.Kind && one.Index > id && one.Index < growsUntil);
         var first = reports.Find(report => report.Index == id).Payload;
         return new(
             row.Victim,
-            row.Life,
-            row.Claim,
+            row.Boot,
+            row.SurvivedIncidents,
             grows ? row.OpenedKind : row.Kind,
-            first?.Words ?? (row.IsDrill ? DrillOf(row) : null),
+            first?.Report ?? (row.IsDrill ? DrillOf(row) : null),
             first?.AgeMs ?? 0,
             first is null ? row.LeftMs : first.LeftMs,
             details.Handlers(row.Id, row.Handlers, row.Kind)
@@ -157,9 +157,9 @@ internal static class IncidentTablesReader
     }
 
     /// <summary>Only its first report marks an incident as a drill, so one that lacks it gets this.</summary>
-    private static Words DrillOf(Row row) =>
+    private static EventReport DrillOf(Row row) =>
         new(
-            new(row.Victim, default, ReportDoor.Drill, row.Kind, 0, 0),
+            new(row.Victim, default, ReportOrigin.Drill, row.Kind, 0, 0),
             null,
             null,
             row.Victim,
@@ -174,8 +174,8 @@ internal static class IncidentTablesReader
         IncidentId Id,
         Term Term,
         NodeId Victim,
-        Life Life,
-        int Claim,
+        BootIdentity Boot,
+        int SurvivedIncidents,
         EventKind Kind,
         EventKind OpenedKind,
         bool IsDrill,

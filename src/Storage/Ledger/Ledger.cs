@@ -54,7 +54,7 @@ public sealed class Ledger : IDisposable
     /// <param name="given">The tag that this boot has already, maybe of another ledger: it goes before both, and the count
     /// goes on from it. Null: none is known.</param>
     /// <exception cref="LedgerException">The disk did not take it; the process cannot go on without a life.</exception>
-    public int NextTag(BootId boot, int? given = null)
+    public int NextBootCounter(BootId boot, int? given = null)
     {
         if (thread is not null)
         {
@@ -62,12 +62,17 @@ public sealed class Ledger : IDisposable
         }
 
         var at = writer.At;
-        if (at.Tag != 0 && at.Boot == boot && (given ?? at.Tag) == at.Tag)
+        if (at.BootCounter != 0 && at.Boot == boot && (given ?? at.BootCounter) == at.BootCounter)
         {
-            return at.Tag;
+            return at.BootCounter;
         }
 
-        var next = at with { Boot = boot, Tag = given ?? TagAfter(at.Tag), Writes = at.Writes + 1 };
+        var next = at with
+        {
+            Boot = boot,
+            BootCounter = given ?? BootCounterAfter(at.BootCounter),
+            Writes = at.Writes + 1,
+        };
         try
         {
             if (writer.IsDeferred)
@@ -88,7 +93,7 @@ public sealed class Ledger : IDisposable
             throw new LedgerException($"Cannot write the boot counter to the ledger. {trouble.Message}", trouble);
         }
 
-        return next.Tag;
+        return next.BootCounter;
     }
 
     /// <summary>Leaves the opening's writes to the ledger's thread, which reports the stall at once and retries.</summary>
@@ -99,7 +104,7 @@ public sealed class Ledger : IDisposable
     }
 
     /// <summary>1 to 999, then 1 again; 0 is nobody's.</summary>
-    internal static int TagAfter(int tag) => (tag % Life.TagMax) + 1;
+    internal static int BootCounterAfter(int bootCounter) => (bootCounter % BootIdentity.CounterMax) + 1;
 
     /// <summary>A node may append so many entries without having them on disk: while that hangs, all of them wait here. The map says how
     /// many, and which map counts is read from the ledger. To be called before <see cref="Start"/>.</summary>

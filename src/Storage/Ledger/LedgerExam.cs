@@ -24,7 +24,7 @@ internal abstract record LedgerFinding
 /// <summary>Reads a whole database and checks it: SQLite's own check, the chains, and the mark beside it.</summary>
 internal sealed class LedgerExam(SqliteConnection connection)
 {
-    private readonly record struct Meta(DiskId Disk, long Writes, long Shown, BootId Boot, int Tag);
+    private readonly record struct Meta(DiskId Disk, long Writes, long Shown, BootId Boot, int BootCounter);
 
     private string? reason;
 
@@ -60,7 +60,7 @@ internal sealed class LedgerExam(SqliteConnection connection)
         {
             Disk = meta.Disk,
             Boot = meta.Boot,
-            Tag = meta.Tag,
+            BootCounter = meta.BootCounter,
             Writes = meta.Writes,
             HardState = HighWaterMark.Hash(hardState),
         };

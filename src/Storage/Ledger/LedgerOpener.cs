@@ -33,7 +33,7 @@ internal sealed class LedgerOpener(LedgerOptions options)
             var finding = Examine(marks, ref connection);
             if (finding is LedgerFinding.Untrusted untrusted)
             {
-                var (boot, tag) = Salvage(marks, ref connection);
+                var (boot, bootCounter) = Salvage(marks, ref connection);
                 connection?.Dispose();
                 connection = null;
                 marks.Dispose();
@@ -41,7 +41,7 @@ internal sealed class LedgerOpener(LedgerOptions options)
                 Loss.Set();
                 var setAside = files.SetAside(options.Clock.GetUtcNow());
                 marks = MarkFile.Open(files.Mark);
-                finding = Create(marks, HighWaterMark.Fresh(options.NewDisk(), boot, tag), ref connection);
+                finding = Create(marks, HighWaterMark.Fresh(options.NewDisk(), boot, bootCounter), ref connection);
                 return Finish(finding, marks, connection, LedgerCondition.TreatedAsWiped, untrusted.Reason, setAside);
             }
 
@@ -252,11 +252,11 @@ internal sealed class LedgerOpener(LedgerOptions options)
 
     /// <summary>Boot and tag of a ledger that is not trusted otherwise: a tag that is used again would join two
     /// lives.</summary>
-    private (BootId Boot, int Tag) Salvage(MarkFile marks, ref SqliteConnection? connection)
+    private (BootId Boot, int BootCounter) Salvage(MarkFile marks, ref SqliteConnection? connection)
     {
         if (marks.Latest is { } mark)
         {
-            return (mark.Boot, mark.Tag);
+            return (mark.Boot, mark.BootCounter);
         }
 
         if (connection is null && !files.HasDatabase)
@@ -269,8 +269,8 @@ internal sealed class LedgerOpener(LedgerOptions options)
             connection ??= SqliteConnection.Open(files.Database, create: false, LedgerWriter.BusyTimeout);
             return
                 connection.Text("SELECT boot_id FROM meta") is { Length: 32 } boot
-                && connection.Number("SELECT tag FROM meta") is { } tag and >= 0 and <= Life.TagMax
-                ? (new BootId(LedgerSchema.ReadId(boot)), (int)tag)
+                && connection.Number("SELECT tag FROM meta") is { } bootCounter and >= 0 and <= BootIdentity.CounterMax
+                ? (new BootId(LedgerSchema.ReadId(boot)), (int)bootCounter)
                 : default;
         }
         catch (Exception trouble) when (trouble is SqliteException or FormatException)

@@ -79,7 +79,7 @@ internal static class LedgerSchema
             .Bind(2, Spell(fresh.Disk.Value))
             .Bind(3, Spell(now))
             .Bind(4, Spell(fresh.Boot.Value))
-            .Bind(5, fresh.Tag)
+            .Bind(5, fresh.BootCounter)
             .Run();
         connection
             .Statement("INSERT INTO hard_state VALUES(1, ?1, 0, NULL, NULL, 0)")
@@ -114,19 +114,19 @@ internal static class LedgerSchema
     internal static string Spell(ReportId id) =>
         string.Create(
             CultureInfo.InvariantCulture,
-            $"{id.Witness.Value}:{Spell(id.Boot.Value)}:{id.Door}:{id.Kind}:{id.High:x16}:{id.Low:x16}"
+            $"{id.Witness.Value}:{Spell(id.Boot.Value)}:{id.Origin}:{id.Kind}:{id.High:x16}:{id.Low:x16}"
         );
 
     /// <summary>The reverse of <see cref="Spell(ReportId)"/>.</summary>
     /// <exception cref="InvalidDataException">This version cannot read it.</exception>
     internal static ReportId ReadReportId(string text) =>
-        text.Split(':') is [var witness, var boot, var doorName, var kindName, var high, var low]
-        && Enum.TryParse<ReportDoor>(doorName, out var door)
+        text.Split(':') is [var witness, var boot, var originName, var kindName, var high, var low]
+        && Enum.TryParse<ReportOrigin>(originName, out var origin)
         && Enum.TryParse<EventKind>(kindName, out var kind)
             ? new ReportId(
                 new(int.Parse(witness, CultureInfo.InvariantCulture)),
                 new(ReadId(boot)),
-                door,
+                origin,
                 kind,
                 (ulong)ReadId(high),
                 (ulong)ReadId(low)

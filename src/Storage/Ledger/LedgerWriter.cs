@@ -130,7 +130,7 @@ internal sealed class LedgerWriter : IDisposable
         }
     }
 
-    /// <summary>Takes the tag of a new boot or a new disk id, fsynced; see <see cref="Ledger.NextTag"/>.</summary>
+    /// <summary>Takes the tag of a new boot or a new disk id, fsynced; see <see cref="Ledger.NextBootCounter"/>.</summary>
     internal void Take(HighWaterMark next)
     {
         var (open, logTables) = Connected();
@@ -144,7 +144,7 @@ internal sealed class LedgerWriter : IDisposable
             open.Statement("UPDATE meta SET writes = ?1, boot_id = ?2, tag = ?3, disk_id = ?4")
                 .Bind(1, next.Writes)
                 .Bind(2, LedgerSchema.Spell(next.Boot.Value))
-                .Bind(3, next.Tag)
+                .Bind(3, next.BootCounter)
                 .Bind(4, LedgerSchema.Spell(next.Disk.Value))
                 .Run();
             open.Execute("COMMIT");

@@ -34,8 +34,8 @@ internal static class LenientColumns
 
     public static BootId Boot(this SqliteStatement row, int column) => new(row.Hex(column));
 
-    public static int Tag(this SqliteStatement row, int column) =>
-        row.Long(column) is >= 0 and <= Life.TagMax and var tag ? (int)tag : 0;
+    public static int BootCounter(this SqliteStatement row, int column) =>
+        row.Long(column) is >= 0 and <= BootIdentity.CounterMax and var bootCounter ? (int)bootCounter : 0;
 
     public static ulong Unsigned(this SqliteStatement row, int column) => unchecked((ulong)row.Long(column));
 

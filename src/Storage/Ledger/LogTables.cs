@@ -160,7 +160,7 @@ internal sealed class LogTables(SqliteConnection connection, LedgerOptions optio
             .Statement("INSERT INTO entries VALUES(?1, ?2, ?3, ?4, ?5)")
             .Bind(1, entry.Index.Value)
             .Bind(2, entry.Term.Value)
-            .Bind(3, entry.Payload.GetType().Name)
+            .Bind(3, StoredKind.Of(entry.Payload))
             .Bind(4, payload)
             .Bind(5, chain.ToArray())
             .Run();

@@ -71,7 +71,7 @@ internal static class SnapshotRows
                 .Statement("INSERT INTO snapshot_entries VALUES(?1, ?2, ?3, ?4)")
                 .Bind(1, entry.Index.Value)
                 .Bind(2, entry.Term.Value)
-                .Bind(3, entry.Payload.GetType().Name)
+                .Bind(3, StoredKind.Of(entry.Payload))
                 .Bind(4, payload)
                 .Run();
         }

@@ -80,12 +80,12 @@ public sealed class NativeLinks<TAddress, TLink, TKey, TRail>(
     {
         lock (following)
         {
-            var roads = kept.Select(link => (link.Peer, link.Die)).ToHashSet();
-            var next = links.Where(link => roads.Contains((link.Key.Peer, link.Key.Die))).ToDictionary();
+            var routes = kept.Select(link => (link.Peer, link.Die)).ToHashSet();
+            var next = links.Where(link => routes.Contains((link.Key.Peer, link.Key.Die))).ToDictionary();
             foreach (var address in addresses)
             {
                 var known = next.GetValueOrDefault(address.Link);
-                if (roads.Contains((address.Link.Peer, address.Link.Die)) && !address.Equals(known?.Address))
+                if (routes.Contains((address.Link.Peer, address.Link.Die)) && !address.Equals(known?.Address))
                 {
                     var before = known?.Gone ?? ended.GetValueOrDefault(address.Link, Task.CompletedTask);
                     next[address.Link] = newLink(address, before);

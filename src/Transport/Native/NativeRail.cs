@@ -5,14 +5,14 @@ namespace ClusterRas.Transport;
 /// <summary>One address of this node on a native wire: finds its port, runs its links on it, and begins again when that is lost.</summary>
 /// <typeparam name="TLink">The wire's links.</typeparam>
 /// <typeparam name="TPort">What its driver opens.</typeparam>
-/// <param name="livesFor">A port that is lost sooner counts as a failed attempt.</param>
+/// <param name="lifetime">A port that is lost sooner counts as a failed attempt.</param>
 /// <param name="lookAgainAfter">Pause after a failed attempt.</param>
 [SuppressMessage(
     "Reliability",
     "CA1001",
     Justification = "Whoever ends it may come after its end; the sources hold no handle."
 )]
-public abstract class NativeRail<TLink, TPort>(TimeSpan livesFor, TimeSpan lookAgainAfter) : INativeRail<TLink>
+public abstract class NativeRail<TLink, TPort>(TimeSpan lifetime, TimeSpan lookAgainAfter) : INativeRail<TLink>
     where TLink : class, INativeLink<INativeAddress>
     where TPort : class, IDisposable
 {
@@ -103,7 +103,7 @@ public abstract class NativeRail<TLink, TPort>(TimeSpan livesFor, TimeSpan lookA
             NoteNoPort(reason ?? "no reason was given");
 
             // Nobody is heard meanwhile: a port that has served is tried again at once.
-            if (port is null || MonotonicClock.Now - openedAt < livesFor)
+            if (port is null || MonotonicClock.Now - openedAt < lifetime)
             {
                 await Task.WhenAny(Task.Delay(lookAgainAfter, stop));
             }

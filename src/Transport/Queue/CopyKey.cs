@@ -6,7 +6,7 @@ namespace ClusterRas.Transport;
 
 /// <summary>Equal for two messages of which the later one says all that the earlier one said.</summary>
 /// <remarks>Used only under overload: of two copies the earlier one is worth nothing.</remarks>
-internal readonly record struct CopyKey(Type Said)
+internal readonly record struct CopyKey(Type MessageType)
 {
     private ReportId Report { get; init; }
     private long Number { get; init; }
@@ -76,8 +76,8 @@ internal readonly record struct CopyKey(Type Said)
             or Message.Refused
             or Message.Heartbeat
             or Message.LinkAck
-            or Message.LifeProbe
-            or Message.LifeReply
+            or Message.LivenessProbe
+            or Message.LivenessReply
             or Message.Adopt
             or Message.Presence
             or Message.AgentsObserved

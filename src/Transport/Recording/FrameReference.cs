@@ -11,8 +11,8 @@ internal static class FrameReference
         message switch
         {
             Message.Reporting reporting => reporting.ReadAt ?? reporting.Report.RaisedAt,
-            Message.PreVote { Because: { } word } => word.RaisedAt,
-            Message.RequestVote { Because: { } word } => word.RaisedAt,
+            Message.PreVote { Because: { } report } => report.RaisedAt,
+            Message.RequestVote { Because: { } report } => report.RaisedAt,
             Message.Relayed relayed => Of(relayed.Inner),
             _ => Freshness.DecidedAt(message) ?? Instant.Zero,
         };

@@ -15,54 +15,54 @@ internal static class RecoveryRecord
         {
             Nonce = input.Nonce,
             Confirmation = order.Confirmation,
-            By = order.Warrant.By,
-            Why = order.Warrant.Why,
-            UnixMs = order.Warrant.UnixMs,
+            By = order.Audit.By,
+            Why = order.Audit.Why,
+            UnixMs = order.Audit.UnixMs,
         };
-        wire.Said.Add(order.Said.Select(Write));
+        wire.Said.Add(order.Survivors.Select(Write));
         wire.Lost.Add(order.Lost.Select(node => (uint)node.Value));
         return wire;
     }
 
     public static Input.RecoveryOrdered Read(V1.RecordedRecovery wire, ref FieldCheck check)
     {
-        var said = new List<SurvivorState>();
+        var survivors = new List<SurvivorState>();
         foreach (var survivor in wire.Said)
         {
-            said.Add(Read(survivor, ref check));
+            survivors.Add(Read(survivor, ref check));
         }
 
         return new Input.RecoveryOrdered(
             wire.Nonce,
             new RecoveryOrder(
-                [.. said],
+                [.. survivors],
                 Nodes(wire.Lost, ref check),
                 wire.Confirmation,
-                new Warrant(wire.By, wire.Why, wire.UnixMs)
+                new AuditDetails(wire.By, wire.Why, wire.UnixMs)
             )
         );
     }
 
-    private static V1.RecordedSurvivor Write(SurvivorState said)
+    private static V1.RecordedSurvivor Write(SurvivorState survivors)
     {
         var wire = new V1.RecordedSurvivor
         {
-            Node = (uint)said.Node.Value,
-            DiskHigh = LogWriter.High(said.Disk.Value),
-            DiskLow = LogWriter.Low(said.Disk.Value),
-            ClusterHigh = LogWriter.High(said.Cluster.Value),
-            ClusterLow = LogWriter.Low(said.Cluster.Value),
-            Epoch = said.Epoch,
-            EpochHeard = said.EpochHeard,
-            Term = (ulong)said.Term.Value,
-            LastTerm = (ulong)said.LastTerm.Value,
-            LastIndex = (ulong)said.LastIndex.Value,
-            CommitIndex = (ulong)said.CommitIndex.Value,
-            IsRetired = said.IsRetired,
+            Node = (uint)survivors.Node.Value,
+            DiskHigh = LogWriter.High(survivors.Disk.Value),
+            DiskLow = LogWriter.Low(survivors.Disk.Value),
+            ClusterHigh = LogWriter.High(survivors.Cluster.Value),
+            ClusterLow = LogWriter.Low(survivors.Cluster.Value),
+            Epoch = survivors.Epoch,
+            EpochHeard = survivors.EpochHeard,
+            Term = (ulong)survivors.Term.Value,
+            LastTerm = (ulong)survivors.LastTerm.Value,
+            LastIndex = (ulong)survivors.LastIndex.Value,
+            CommitIndex = (ulong)survivors.CommitIndex.Value,
+            IsRetired = survivors.IsRetired,
         };
-        wire.Voters.Add(said.Voters.Select(LogWriter.Write));
-        wire.Hears.Add(said.Hears.Select(node => (uint)node.Value));
-        if (said.Master is { } master)
+        wire.Voters.Add(survivors.Voters.Select(LogWriter.Write));
+        wire.Hears.Add(survivors.Hears.Select(node => (uint)node.Value));
+        if (survivors.Master is { } master)
         {
             wire.Master = (uint)master.Value;
         }

@@ -17,7 +17,7 @@ internal static class StepWriter
             Version = start.Version,
             CoreBuild = LogWriter.Bytes(start.CoreBuild.ToByteArray()),
             Node = (uint)self.Node.Value,
-            Life = LogWriter.Write(self.Life),
+            Life = LogWriter.Write(self.Boot),
             Seed = self.Seed,
             SupportedFeatureLevel = (uint)self.SupportedFeatureLevel,
             VotePreference = (V1.VotePreference)self.VotePreference,
@@ -109,12 +109,12 @@ internal static class StepWriter
                 into.Asked = new V1.Asking
                 {
                     Nonce = asked.Nonce,
-                    Wish = LogWriter.Bytes(EntryCodec.EncodePayload(asked.Wish)),
+                    Wish = LogWriter.Bytes(EntryCodec.EncodePayload(asked.Proposal)),
                     Term = (ulong)asked.OnlyIn.Value,
                 };
                 break;
-            case Input.FoundingOrdered ordered:
-                into.FoundingOrdered = FoundingRecord.Write(ordered);
+            case Input.BootstrapOrdered ordered:
+                into.FoundingOrdered = BootstrapRecord.Write(ordered);
                 break;
             case Input.RecoveryOrdered ordered:
                 into.RecoveryOrdered = RecoveryRecord.Write(ordered);

@@ -21,23 +21,23 @@ public static class AuditJson
             }
 
             json.WordList("warnings", reply.Warnings);
-            json.List("acts", reply.Acts, static (to, act) =>
+            json.List("acts", reply.Acts, static (to, entry) =>
             {
-                to.WriteNumber("log_index", act.LogIndex);
-                to.WriteNumber("term", act.Term);
-                to.Word("act", ActView.Word(act));
-                to.Word("node", act.NodeName);
-                to.Number("incident", act.HasIncident ? act.Incident : null);
-                to.Word("by", act.By);
-                to.Word("why", act.Why);
-                to.WordList("lost", act.LostNodeNames);
-                to.Number("map_version", act.MapVersion > 0 ? act.MapVersion : null);
-                to.Number("until_unix_ms", act.UntilUnixMs > 0 ? act.UntilUnixMs : null);
-                to.Number("mute", act.Mute > 0 ? act.Mute : null);
-                to.Number("said_unix_ms", act.HasSaidUnixMs ? act.SaidUnixMs : null);
-                to.WriteString("text", ActText.Sentence(act));
+                to.WriteNumber("log_index", entry.LogIndex);
+                to.WriteNumber("term", entry.Term);
+                to.Word("act", AuditView.Word(entry));
+                to.Word("node", entry.NodeName);
+                to.Number("incident", entry.HasIncident ? entry.Incident : null);
+                to.Word("by", entry.By);
+                to.Word("why", entry.Why);
+                to.WordList("lost", entry.LostNodeNames);
+                to.Number("map_version", entry.MapVersion > 0 ? entry.MapVersion : null);
+                to.Number("until_unix_ms", entry.UntilUnixMs > 0 ? entry.UntilUnixMs : null);
+                to.Number("mute", entry.Mute > 0 ? entry.Mute : null);
+                to.Number("said_unix_ms", entry.HasSaidUnixMs ? entry.SaidUnixMs : null);
+                to.WriteString("text", AuditText.Sentence(entry));
                 if (
-                    act.Kind
+                    entry.Kind
                     is ActKind.Revoke
                         or ActKind.NodeAction
                         or ActKind.Release
@@ -45,7 +45,7 @@ public static class AuditJson
                         or ActKind.Triage
                 )
                 {
-                    to.Word("detail", act.Detail);
+                    to.Word("detail", entry.Detail);
                 }
             });
         });

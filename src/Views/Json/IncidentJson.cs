@@ -26,7 +26,7 @@ public static class IncidentJson
     {
         json.WriteNumber("id", incident.Id);
         json.WriteString("victim", names.Of(incident.Victim, incident.VictimNodeName));
-        StatusJson.WriteLife(json, incident.Life);
+        StatusJson.WriteBoot(json, incident.Life);
         json.WriteNumber("claim", incident.Claim);
         json.Word("kind", EnumNames.Word(incident.Kind));
         json.Word("state", EnumNames.Word(incident.State));
@@ -41,7 +41,7 @@ public static class IncidentJson
         json.List("reports", incident.Reports, (to, report) => WriteReport(to, report, names));
         json.WordList("handlers", incident.Handlers);
         json.List("handler_results", incident.HandlerResults, WriteResult);
-        json.List("notices", incident.Notices, WriteNotice);
+        json.List("notices", incident.Notices, WriteNotification);
         json.List("releases", incident.Releases, (to, release) => WriteRelease(to, release, names));
         json.WriteNumber("report_count", incident.ReportCount);
         json.WriteNumber("release_count", incident.ReleaseCount);
@@ -63,7 +63,7 @@ public static class IncidentJson
         {
             json.WriteStartObject("silence");
             json.WordList("asked", silence.AskedNodeNames);
-            json.List("sights", silence.Sights, (to, sight) => WriteSight(to, sight, names));
+            json.List("sights", silence.Sights, (to, contact) => WriteContact(to, contact, names));
             json.WriteNumber("log_index", silence.LogIndex);
             json.WriteEndObject();
         }
@@ -71,12 +71,12 @@ public static class IncidentJson
         AccountJson.Write(json, new(incident, names.Of));
     }
 
-    private static void WriteSight(Utf8JsonWriter json, SightView sight, NodeNames names)
+    private static void WriteContact(Utf8JsonWriter json, SightView contact, NodeNames names)
     {
-        json.WriteString("by", names.Of(sight.By, sight.ByNodeName));
-        json.WriteNumber("die", sight.Die);
-        json.Number("ago_ms", sight.HasAgoMs ? sight.AgoMs : null);
-        json.WriteBoolean("refused", sight.Refused);
+        json.WriteString("by", names.Of(contact.By, contact.ByNodeName));
+        json.WriteNumber("die", contact.Die);
+        json.Number("ago_ms", contact.HasAgoMs ? contact.AgoMs : null);
+        json.WriteBoolean("refused", contact.Refused);
     }
 
     private static void WriteReport(Utf8JsonWriter json, ReportView report, NodeNames names)
@@ -162,14 +162,14 @@ public static class IncidentJson
         json.Word("message", result.Message);
     }
 
-    private static void WriteNotice(Utf8JsonWriter json, NoticeView notice)
+    private static void WriteNotification(Utf8JsonWriter json, NoticeView notification)
     {
-        json.WriteString("channel", notice.Channel);
-        json.Word("moment", EnumNames.Word(notice.Moment));
-        json.Word("stage", EnumNames.Word(notice.Stage));
-        json.WriteNumber("attempt", notice.Attempt);
-        json.Word("by", notice.ByNodeName);
-        json.Word("detail", notice.Detail);
+        json.WriteString("channel", notification.Channel);
+        json.Word("moment", EnumNames.Word(notification.Moment));
+        json.Word("stage", EnumNames.Word(notification.Stage));
+        json.WriteNumber("attempt", notification.Attempt);
+        json.Word("by", notification.ByNodeName);
+        json.Word("detail", notification.Detail);
     }
 
     private static void WriteRelease(Utf8JsonWriter json, ReleaseView release, NodeNames names)

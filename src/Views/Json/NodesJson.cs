@@ -145,7 +145,7 @@ public static class NodesJson
         json.Number("open_incident", node.HasOpenIncident ? node.OpenIncident : null);
         json.WriteBoolean("quarantined", node.Quarantined);
         json.List("conditions", node.Conditions, ConditionJson.Write);
-        StatusJson.WriteLife(json, node.Life);
+        StatusJson.WriteBoot(json, node.Life);
         json.List("mutes", node.Mutes, MuteJson.Write);
     }
 }

@@ -13,7 +13,7 @@ public static class StatusJson
     {
         json.Word("node", status.HasNode ? names.Of(status.Node, status.NodeName) : status.NodeName);
         json.Word("cluster", status.Cluster);
-        WriteLife(json, status.Life);
+        WriteBoot(json, status.Life);
         json.Word("role", EnumNames.Word(status.Role));
         WriteMaster(json, status.Master, names);
         json.WriteNumber("commit_index", status.CommitIndex);
@@ -89,17 +89,17 @@ public static class StatusJson
         json.WriteEndObject();
     }
 
-    public static void WriteLife(Utf8JsonWriter json, LifeView? life)
+    public static void WriteBoot(Utf8JsonWriter json, LifeView? boot)
     {
-        if (life is null)
+        if (boot is null)
         {
             json.WriteNull("life");
             return;
         }
 
         json.WriteStartObject("life");
-        json.Word("boot", life.Boot);
-        json.WriteNumber("tag", life.Tag);
+        json.Word("boot", boot.Boot);
+        json.WriteNumber("tag", boot.Tag);
         json.WriteEndObject();
     }
 
@@ -107,7 +107,7 @@ public static class StatusJson
     {
         json.WriteString("name", member.NodeName);
         json.Word("health", EnumNames.Word(member.Health));
-        WriteLife(json, member.Life);
+        WriteBoot(json, member.Life);
         json.List("rails", member.Rails, static (to, rail) =>
         {
             to.WriteNumber("die", rail.Die);

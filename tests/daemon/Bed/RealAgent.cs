@@ -94,6 +94,6 @@ internal sealed class RealAgent : IDisposable
 
     private async Task UntilAsync(string what, Func<Task<bool>> condition) =>
         (await new Wait(RealCluster.Patience).TryAsync(condition)).ShouldBeTrue(
-            $"{what}:\n{string.Join('\n', lines)}\n{cluster.LastWords()}"
+            $"{what}:\n{string.Join('\n', lines)}\n{cluster.FailureReports()}"
         );
 }

@@ -15,16 +15,16 @@ internal sealed class RealCluster : IDisposable
     public RealCluster(int nodeCount, int dieCount = 1, int control = 0, Tuning? tuning = null)
     {
         Folder = Directory.CreateTempSubdirectory("rasd-").FullName;
-        Topology = ClusterMap.Create(nodeCount, dieCount, control, tuning);
+        Topology = ClusterTopology.Create(nodeCount, dieCount, control, tuning);
         TopologyPath = Path.Combine(Folder, "topology.json");
         File.WriteAllText(TopologyPath, TopologyFile.Write(Topology));
         Nodes = [.. Topology.Nodes.Select(node => new RealNode(Folder, TopologyPath, node))];
-        if (Environment.GetEnvironmentVariable("CLUSTERRAS_WIRES") is { Length: > 0 } wires)
+        if (Environment.GetEnvironmentVariable("CLUSTERRAS_WIRES") is { Length: > 0 } transports)
         {
             // Every test of this suite, with words that travel otherwise.
             foreach (var node in Nodes)
             {
-                node.Wires = NativeWires.Named(wires, Folder, node);
+                node.Transports = NativeTransports.Named(transports, Folder, node);
             }
         }
     }
@@ -100,7 +100,13 @@ internal sealed class RealCluster : IDisposable
     /// <param name="windowMs">May carry the tag of a life in its last three digits.</param>
     public static Func<ulong, ulong, DeviceRecord> Panic(int number, ulong windowMs = 35_000) =>
         (msgid, start) =>
-            new DeviceRecord.Panic(msgid, start, windowMs, ClusterMap.CnaOf(number), ClusterMap.EidOf(number, 0));
+            new DeviceRecord.Panic(
+                msgid,
+                start,
+                windowMs,
+                ClusterTopology.CnaOf(number),
+                ClusterTopology.EidOf(number, 0)
+            );
 
     /// <summary>A kernel reboot of a node, as its kernel tells others.</summary>
     public static Func<ulong, ulong, DeviceRecord> Reboot(int number, ulong windowMs = 35_000) =>
@@ -109,8 +115,8 @@ internal sealed class RealCluster : IDisposable
                 msgid,
                 start,
                 windowMs,
-                ClusterMap.CnaOf(number),
-                ClusterMap.EidOf(number, 0)
+                ClusterTopology.CnaOf(number),
+                ClusterTopology.EidOf(number, 0)
             );
 
     public Task AckedAsync(params IReadOnlyList<Telling> tellings) =>
@@ -218,12 +224,12 @@ internal sealed class RealCluster : IDisposable
     /// <summary>What rasctl shows of a node's links.</summary>
     public async Task<string> LinksAsync(RealNode asked)
     {
-        var told = await Rasctl.RunAsync(TopologyPath, "status", "--links", "--node", asked.Name);
-        return told.Out[(told.Out.IndexOf("PEER", StringComparison.Ordinal) + 1)..];
+        var reported = await Rasctl.RunAsync(TopologyPath, "status", "--links", "--node", asked.Name);
+        return reported.Out[(reported.Out.IndexOf("PEER", StringComparison.Ordinal) + 1)..];
     }
 
     /// <summary>The last log lines of every node, in the order in which they were said.</summary>
-    public string LastWords() =>
+    public string FailureReports() =>
         string.Join(
             '\n',
             Nodes.SelectMany(node =>
@@ -239,7 +245,7 @@ internal sealed class RealCluster : IDisposable
     {
         if (TestContext.Current.TestState?.Result == TestResult.Failed)
         {
-            TestContext.Current.TestOutputHelper?.WriteLine(LastWords());
+            TestContext.Current.TestOutputHelper?.WriteLine(FailureReports());
         }
 
         foreach (var node in Nodes)

@@ -62,7 +62,7 @@ internal sealed class RealNode : IDisposable
     public IReadOnlyList<string> Around { get; set; } = [];
 
     /// <summary>Simulated wires of the next start, where the options name none; null: gRPC alone.</summary>
-    public NativeWires? Wires { get; set; }
+    public NativeTransports? Transports { get; set; }
 
     public Cluster.ClusterClient Operator => new(channel);
 
@@ -89,7 +89,7 @@ internal sealed class RealNode : IDisposable
     /// <summary>Bounds one call.</summary>
     public static CallOptions Soon => new(deadline: DateTime.UtcNow + CallWithin);
 
-    private NativeWires? UsedWires => Options.Contains("--wires") ? null : Wires;
+    private NativeTransports? UsedTransports => Options.Contains("--wires") ? null : Transports;
 
     private string BootIdPath => Path.Combine(folder, "boot_id");
 
@@ -126,7 +126,7 @@ internal sealed class RealNode : IDisposable
             "--boot-id-file",
             BootIdPath,
             .. Options,
-            .. UsedWires?.Options ?? [],
+            .. UsedTransports?.Options ?? [],
         ];
 
     public void Start()
@@ -134,7 +134,7 @@ internal sealed class RealNode : IDisposable
         rasd?.Dispose();
         IsFrozen = false;
         Say("--- start");
-        var launch = new Launch { Wrapper = [.. UsedWires?.Around ?? [], .. Around], OnLine = Say };
+        var launch = new Launch { Wrapper = [.. UsedTransports?.Around ?? [], .. Around], OnLine = Say };
 
         // These live for seconds: to start quickly counts for more than to run quickly.
         rasd = Rasd.Start(Arguments(), launch.With("TMPDIR", folder).With("DOTNET_TieredCompilation", "1"));

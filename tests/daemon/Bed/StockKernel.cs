@@ -24,9 +24,9 @@ internal sealed class StockKernel : IUrmaPortOwner, IDisposable
         this.eid = eid;
         Command($"fabric {Fabric.FullName}");
         Command($"device {device} {eid}");
-        UrmaLibrary.TryOpen(NativeWires.UrmaLibrary, out var library, out var reason).ShouldBeTrue(reason);
+        UrmaLibrary.TryOpen(NativeTransports.UrmaLibrary, out var library, out var reason).ShouldBeTrue(reason);
         port = UrmaPort
-            .TryOpen(library, this, new Die(0), eid, ClusterMap.Jetty, 96, out reason)
+            .TryOpen(library, this, new Die(0), eid, ClusterTopology.Jetty, 96, out reason)
             .ShouldNotBeNull(reason);
     }
 
@@ -70,7 +70,7 @@ internal sealed class StockKernel : IUrmaPortOwner, IDisposable
     /// <returns>False: all send slots are taken by what nobody has read yet.</returns>
     public bool TrySay(Eid to, NodeMessage message)
     {
-        using var target = port.TryImport(to, ClusterMap.Jetty, out var errno);
+        using var target = port.TryImport(to, ClusterTopology.Jetty, out var errno);
         target.ShouldNotBeNull($"errno {errno}");
         var slot = port.TakeSlot();
         if (slot < 0)
@@ -118,7 +118,7 @@ internal sealed class StockKernel : IUrmaPortOwner, IDisposable
     private static unsafe void Command(string text)
     {
         var command = (delegate* unmanaged[Cdecl]<byte*, int>)
-            NativeLibrary.GetExport(NativeLibrary.Load(NativeWires.UrmaLibrary), "urma_sim_command");
+            NativeLibrary.GetExport(NativeLibrary.Load(NativeTransports.UrmaLibrary), "urma_sim_command");
         fixed (byte* bytes = Encoding.ASCII.GetBytes(text + "\0"))
         {
             command(bytes).ShouldBe(0, text);

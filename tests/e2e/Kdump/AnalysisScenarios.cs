@@ -188,17 +188,17 @@ internal static class AnalysisScenarios
     private static Task ExpectRefusalAsync(Cluster cluster, Incident incident, string node, string pattern) =>
         Check.EventuallyAsync(async () =>
         {
-            string said;
+            string text;
             try
             {
-                said = await AnalyzeAsync(cluster, incident, node);
+                text = await AnalyzeAsync(cluster, incident, node);
             }
             catch (CheckFailedException refusal)
             {
-                said = refusal.Message;
+                text = refusal.Message;
             }
 
-            ExpectMatch($"(?s)exit code 1: .*{pattern}", said);
+            ExpectMatch($"(?s)exit code 1: .*{pattern}", text);
         });
 
     private static Match ExpectMatch(string pattern, string text)

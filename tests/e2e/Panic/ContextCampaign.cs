@@ -93,8 +93,8 @@ internal static class ContextCampaign
         });
         var isReported = open!.Kind == "panic";
         var incident = await cluster.ExpectIncidentAsync(open.Kind, "", isReported ? ["kernel_module"] : []);
-        var said = guest.Console.Find(Trigger.Sysrq.ResultPattern)?.Value ?? "";
-        var isTraced = !said.Contains("not sent", StringComparison.Ordinal);
+        var text = guest.Console.Find(Trigger.Sysrq.ResultPattern)?.Value ?? "";
+        var isTraced = !text.Contains("not sent", StringComparison.Ordinal);
         try
         {
             await (isTraced ? cluster.ExpectAttachmentAsync(incident, "stack-trace") : Task.CompletedTask);
@@ -110,6 +110,6 @@ internal static class ContextCampaign
             Check.Equal(groups[0] == "process" ? "modprobe" : null, details.Running?.Command, "the running task");
         }
 
-        return new(incident) { Delivery = new(groups, isReported, details.AckedCount > 0, isTraced, said) };
+        return new(incident) { Delivery = new(groups, isReported, details.AckedCount > 0, isTraced, text) };
     }
 }

@@ -35,7 +35,7 @@ internal static class SystemdScenarios
     {
         await PanicSuite.ReadyAsync(cluster);
         await WaitInhibitorAsync(cluster);
-        await cluster.Guest.SendAsync($"{Trigger.ShowNotices}; systemctl reboot");
+        await cluster.Guest.SendAsync($"{Trigger.ShowNotifications}; systemctl reboot");
         var result = await cluster.Guest.WaitAsync(cluster.Guest.Console, Trigger.Reboot.ResultPattern);
         Check.Contains("logind has already waited", result.Value, "guest console");
         var incident = await cluster.ExpectIncidentAsync("reboot", "systemd: reboot", "logind", "kernel_module");

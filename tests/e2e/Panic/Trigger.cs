@@ -7,7 +7,7 @@ namespace ClusterRas.E2e.Panic;
 internal sealed record Trigger(string Command, string Kind, string Message)
 {
     /// <summary>The result of a reboot is a notice, which a quiet console does not show.</summary>
-    public const string ShowNotices = "echo 6 >/proc/sys/kernel/printk";
+    public const string ShowNotifications = "echo 6 >/proc/sys/kernel/printk";
 
     private const string NullDereference = "BUG: kernel NULL pointer dereference, address: 0000000000000000";
 
@@ -29,7 +29,7 @@ internal sealed record Trigger(string Command, string Kind, string Message)
         Cause = $"{NullDereference} in write_to_null",
         Running = "modprobe",
     };
-    public static readonly Trigger Reboot = new($"{ShowNotices}; reboot -f", "reboot", "kernel: restart");
+    public static readonly Trigger Reboot = new($"{ShowNotifications}; reboot -f", "reboot", "kernel: restart");
 
     public string[] Origins { get; init; } = ["kernel_module"];
 

@@ -78,7 +78,7 @@ internal static class WaitScenarios
         await Check.EventuallyAsync(() =>
             guest.RunAsync("! grep -s '^State:.[^Z]' /proc/$(cat /run/rasd.pid)/task/*/status")
         );
-        await guest.SendAsync($"{Trigger.ShowNotices}; poweroff -f");
+        await guest.SendAsync($"{Trigger.ShowNotifications}; poweroff -f");
         await guest.WaitAsync(guest.Console, Trigger.Reboot.ResultPattern);
 
         // n1 is the witness, and keeps the report until there is a quorum again.

@@ -12,15 +12,15 @@ internal sealed class FixedCluster : INodeDirectory, IEvidenceSink
     public FixedCluster(IReadOnlyList<Incident> incidents)
     {
         Nodes = [.. incidents.Select(one => FindNode(one.Victim))];
-        var book = IncidentBook.Empty with
+        var state = ClusterState.Empty with
         {
             Incidents = incidents.ToImmutableSortedDictionary(one => one.Id, one => one),
-            Lives = incidents.ToImmutableSortedDictionary(
+            NodeBoots = incidents.ToImmutableSortedDictionary(
                 one => one.Victim,
-                one => new NodeLives(one.Life, null, default, default, null)
+                one => new NodeBoots(one.Boot, null, default, default, null)
             ),
         };
-        View = new(default, new(0), default, new NodeId(0), this, book);
+        View = new(default, new(0), default, new NodeId(0), this, state);
     }
 
     public ClusterView View { get; }
@@ -61,7 +61,7 @@ internal sealed class FixedCluster : INodeDirectory, IEvidenceSink
         string action,
         NodeId node,
         string detail,
-        Warrant warrant,
+        AuditDetails audit,
         CancellationToken stop
     ) => throw new NotSupportedException();
 }

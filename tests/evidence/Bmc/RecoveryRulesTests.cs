@@ -22,7 +22,7 @@ public sealed class RecoveryRulesTests
         Refuses(Hung with { Hold = new(HoldState.Pending) }, "checking");
         Refuses(Hung with { Closed = CloseReason.Operator }, "closed");
         Refuses(With(new Attachment("power", "ipmi", 0, "") { Name = "off" }), "powered off");
-        Refuses(Reported(EventKind.Panic, ReportDoor.Drill), "drill");
+        Refuses(Reported(EventKind.Panic, ReportOrigin.Drill), "drill");
     }
 
     [Theory]
@@ -30,7 +30,7 @@ public sealed class RecoveryRulesTests
     [InlineData(EventKind.PowerOff)]
     public void AShutdown_IsNotUndone_UnlessItWasCancelled(EventKind kind)
     {
-        var shutdown = Reported(kind, ReportDoor.KernelModule);
+        var shutdown = Reported(kind, ReportOrigin.KernelModule);
 
         Refuses(shutdown with { Kind = EventKind.Panic }, "on purpose");
         HistoryObjection(Hung, [shutdown]).ShouldNotBeNull();
@@ -126,7 +126,7 @@ public sealed class RecoveryRulesTests
             Attachments = [.. Hung.Attachments, .. more.Select(one => new AttachmentRecord(new(9), one))],
         };
 
-    private static Incident Reported(EventKind kind, ReportDoor origin) =>
+    private static Incident Reported(EventKind kind, ReportOrigin origin) =>
         Hung with
         {
             Kind = kind,

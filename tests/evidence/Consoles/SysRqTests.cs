@@ -59,7 +59,7 @@ public sealed class SysRqTests
         static Incident With(string type) => Silent() with { Attachments = [new(new(9), new(type, "any", 0, ""))] };
 
         static string? Objection(Incident incident, NodeHealth health = NodeHealth.Unheard) =>
-            HangRules.Objection(incident, health, NoticeRules.Empty, 0);
+            HangRules.Objection(incident, health, NotificationRules.Empty, 0);
     }
 
     [Theory]
@@ -80,7 +80,7 @@ public sealed class SysRqTests
     [InlineData("\e[2J", "answers typing")]
     [InlineData("\b \b", "answers typing")]
     [InlineData("\rCopying data       : [ 41.3 %] |  eta: 9s", "dump in progress")]
-    public async Task Probe_FindsLife(string output, string finding) =>
+    public async Task Probe_FindsBoot(string output, string finding) =>
         (await new ScriptedConsole([output]).ProbeAsync()).ShouldNotBeNull().ShouldContain(finding);
 
     [Theory]
@@ -97,7 +97,7 @@ public sealed class SysRqTests
         var console = new EchoingConsole(losesFirst);
         var port = new ConsolePort(AttachmentSources.Ipmi, "", _ => Task.FromResult<IConsoleSession>(console));
 
-        (await HangProbe.FindLifeAsync(port, TestContext.Current.CancellationToken)).ShouldNotBeNull();
+        (await HangProbe.FindSignOfLifeAsync(port, TestContext.Current.CancellationToken)).ShouldNotBeNull();
 
         console.Packets.ShouldBe(2);
     }
@@ -108,8 +108,8 @@ public sealed class SysRqTests
             Id = new(new(index)),
             OpenedIn = default,
             Victim = new(index),
-            Life = default,
-            Claim = 0,
+            Boot = default,
+            SurvivedIncidents = 0,
             Kind = EventKind.Silent,
             Handlers = [],
             Attachments =
@@ -145,7 +145,7 @@ public sealed class SysRqTests
         public string Keys { get; private set; } = "";
 
         public Task<string?> ProbeAsync() =>
-            HangProbe.FindLifeAsync(
+            HangProbe.FindSignOfLifeAsync(
                 new("conman", "", _ => Task.FromResult<IConsoleSession>(this)),
                 TestContext.Current.CancellationToken
             );

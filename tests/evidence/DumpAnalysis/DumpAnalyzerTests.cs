@@ -91,7 +91,7 @@ public sealed class DumpAnalyzerTests : IDisposable
         using var analyzer = await StartAsync();
         await analyzer.DrainAsync(Stop);
 
-        AnalysisTarget.Of((await site.ViewAsync(Stop)).Book.Incidents[incident], out var reason).ShouldBeNull();
+        AnalysisTarget.Of((await site.ViewAsync(Stop)).State.Incidents[incident], out var reason).ShouldBeNull();
         reason.ShouldContain(expected);
         analyzed.ShouldBeEmpty();
     }

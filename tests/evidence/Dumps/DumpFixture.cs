@@ -34,7 +34,7 @@ internal sealed class DumpFixture : TimeProvider, IEvidenceSink, IDisposable
     );
 
     private DateTimeOffset now = DateTimeOffset.UtcNow.AddDays(-1);
-    private IncidentBook book = IncidentBook.Empty;
+    private ClusterState state = ClusterState.Empty;
 
     public string Root { get; } = Directory.CreateTempSubdirectory("dumps-").FullName;
     public List<(IncidentId Incident, Attachment Attachment, string? Text)> Written { get; } = [];
@@ -70,14 +70,14 @@ internal sealed class DumpFixture : TimeProvider, IEvidenceSink, IDisposable
     /// <summary>Times are seconds from now.</summary>
     public IncidentId Crash(int node, int opened = -10, int? rebooted = null)
     {
-        var number = book.Incidents.Count + 1;
+        var number = state.Incidents.Count + 1;
         var incident = new Incident
         {
             Id = new IncidentId(new LogIndex(number)),
             OpenedIn = default,
             Victim = new NodeId(node),
-            Life = new Life(new BootId((UInt128)number), number),
-            Claim = 0,
+            Boot = new BootIdentity(new BootId((UInt128)number), number),
+            SurvivedIncidents = 0,
             Kind = EventKind.Panic,
             Handlers = [],
             OpenedUnixMs = now.AddSeconds(opened).ToUnixTimeMilliseconds(),
@@ -86,11 +86,11 @@ internal sealed class DumpFixture : TimeProvider, IEvidenceSink, IDisposable
         };
         if (incident.IsOpen)
         {
-            var entry = new EntryPayload.Opened(incident.Victim, incident.Life, 0, incident.Kind, null, 0, null, []);
-            book = book.Apply(new Entry(incident.Id.Index, default, entry), default);
+            var entry = new EntryPayload.Opened(incident.Victim, incident.Boot, 0, incident.Kind, null, 0, null, []);
+            state = state.Apply(new Entry(incident.Id.Index, default, entry), default);
         }
 
-        book = book with { Incidents = book.Incidents.SetItem(incident.Id, incident) };
+        state = state with { Incidents = state.Incidents.SetItem(incident.Id, incident) };
         return incident.Id;
     }
 
@@ -120,7 +120,7 @@ internal sealed class DumpFixture : TimeProvider, IEvidenceSink, IDisposable
                     default,
                     default,
                     [],
-                    book,
+                    state,
                     [],
                     [],
                     [],
@@ -128,8 +128,8 @@ internal sealed class DumpFixture : TimeProvider, IEvidenceSink, IDisposable
                     0,
                     null,
                     null,
-                    new MapStatus(Topology, 0, [], []),
-                    FileStanding.InForce
+                    new TopologyStatus(Topology, 0, [], []),
+                    TopologyFileStatus.InForce
                 )
             )
         );
@@ -137,11 +137,11 @@ internal sealed class DumpFixture : TimeProvider, IEvidenceSink, IDisposable
     public Task<string?> AttachAsync(IncidentId incident, Attachment attachment, string? text, CancellationToken stop)
     {
         Written.Add((incident, attachment, text));
-        var old = book.Incidents[incident];
+        var old = state.Incidents[incident];
         var others = old.Attachments.Where(record => record.Attachment.Key != attachment.Key);
-        book = book with
+        state = state with
         {
-            Incidents = book.Incidents.SetItem(
+            Incidents = state.Incidents.SetItem(
                 incident,
                 old with
                 {
@@ -155,14 +155,14 @@ internal sealed class DumpFixture : TimeProvider, IEvidenceSink, IDisposable
     public IAsyncEnumerable<ClusterView> WatchViewAsync(CancellationToken stop) => throw new NotSupportedException();
 
     public async Task<bool> ClaimAsync(IncidentId incident, Attachment attachment, CancellationToken stop) =>
-        AttachmentRules.Current(book.Incidents[incident], attachment) is null
+        AttachmentRules.Current(state.Incidents[incident], attachment) is null
         && await AttachAsync(incident, attachment, null, stop) is null;
 
     public Task<string?> AuditAsync(
         string action,
         NodeId node,
         string detail,
-        Warrant warrant,
+        AuditDetails audit,
         CancellationToken stop
     ) => throw new NotSupportedException();
 

@@ -95,7 +95,7 @@ public sealed class LocalDumpTests : IDisposable
     private void Write(string path, string text, int at = 0) => site.Write(path, Encoding.UTF8.GetBytes(text), at);
 
     private async Task<Diagnosis> DiagnosisAsync(IncidentId id) =>
-        Diagnosis.Of((await site.ViewAsync(TestContext.Current.CancellationToken)).Book.Incidents[id]);
+        Diagnosis.Of((await site.ViewAsync(TestContext.Current.CancellationToken)).State.Incidents[id]);
 
     private async Task CollectAsync()
     {

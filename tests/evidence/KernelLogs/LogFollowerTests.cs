@@ -173,13 +173,13 @@ public sealed class LogFollowerTests
             AttachmentSources.Conman,
             sink
         );
-        started.Observe(default, sink.Book);
+        started.Observe(default, sink.State);
         return started;
     }
 
     private Task StepAsync(params string[] lines)
     {
-        follower.Observe(default, sink.Book);
+        follower.Observe(default, sink.State);
         Array.ForEach(lines, line => follower.Append(RecordingSink.Victim, line, "ttyS0"));
         sink.UnixMs += 2000;
         return follower.PublishAsync(TestContext.Current.CancellationToken);

@@ -81,6 +81,6 @@ public sealed class PstoreTests : IDisposable
             [$"{root}/live", $"{root}/archive"],
             (path, _) => skipped.Add(Path.GetFileName(path))
         );
-        return collector.CollectAsync(sink.Book, sink.Last, sink.UnixMs, TestContext.Current.CancellationToken);
+        return collector.CollectAsync(sink.State, sink.Last, sink.UnixMs, TestContext.Current.CancellationToken);
     }
 }

@@ -12,9 +12,9 @@ internal sealed class RecordingSink : TimeProvider, IEvidenceSink
     public RecordingSink() => Boot();
 
     public long UnixMs { get; set; } = 1_800_000_000_000;
-    public IncidentBook Book { get; private set; } = IncidentBook.Empty;
+    public ClusterState State { get; private set; } = ClusterState.Empty;
     public List<(IncidentId Incident, Attachment Attachment, string Text)> Writes { get; } = [];
-    public Incident Last => Book.Incidents.Values.Last();
+    public Incident Last => State.Incidents.Values.Last();
     public string Cause => Diagnosis.Of(Last).Cause;
     public override long TimestampFrequency => 1000;
 
@@ -24,13 +24,16 @@ internal sealed class RecordingSink : TimeProvider, IEvidenceSink
 
     public void Boot()
     {
-        var previous = Book.Lives.GetValueOrDefault(Victim)?.Current;
-        var count = previous?.Tag + 1 ?? 1;
-        Book = Book with
+        var previous = State.NodeBoots.GetValueOrDefault(Victim)?.Current;
+        var count = previous?.Counter + 1 ?? 1;
+        State = State with
         {
-            Lives = Book.Lives.SetItem(Victim, new(new(new((UInt128)count), count), previous, default, default, null)),
+            NodeBoots = State.NodeBoots.SetItem(
+                Victim,
+                new(new(new((UInt128)count), count), previous, default, default, null)
+            ),
         };
-        if (Book.Incidents.Count > 0 && Last.IsOpen)
+        if (State.Incidents.Count > 0 && Last.IsOpen)
         {
             Close(CloseReason.Rebooted);
         }
@@ -40,11 +43,11 @@ internal sealed class RecordingSink : TimeProvider, IEvidenceSink
         Set(
             new()
             {
-                Id = new(new LogIndex(Book.Incidents.Count + 1)),
+                Id = new(new LogIndex(State.Incidents.Count + 1)),
                 OpenedIn = default,
                 Victim = Victim,
-                Life = Book.Lives[Victim].Current,
-                Claim = 0,
+                Boot = State.NodeBoots[Victim].Current,
+                SurvivedIncidents = 0,
                 Kind = kind,
                 Handlers = [],
                 OpenedUnixMs = UnixMs,
@@ -56,7 +59,7 @@ internal sealed class RecordingSink : TimeProvider, IEvidenceSink
     public Task<string?> AttachAsync(IncidentId incident, Attachment attachment, string? text, CancellationToken stop)
     {
         Writes.Add((incident, attachment, text ?? ""));
-        var known = Book.Incidents[incident];
+        var known = State.Incidents[incident];
         var added = new AttachmentRecord(default, attachment with { Size = Encoding.UTF8.GetByteCount(text ?? "") });
         Set(
             known with
@@ -78,10 +81,10 @@ internal sealed class RecordingSink : TimeProvider, IEvidenceSink
         string action,
         NodeId node,
         string detail,
-        Warrant warrant,
+        AuditDetails audit,
         CancellationToken stop
     ) => throw new NotSupportedException();
 
     private void Set(Incident incident) =>
-        Book = Book with { Incidents = Book.Incidents.SetItem(incident.Id, incident) };
+        State = State with { Incidents = State.Incidents.SetItem(incident.Id, incident) };
 }

@@ -38,7 +38,7 @@ public sealed record JoinCall(SiteCluster Cluster, string Name, IPAddress Addres
             }
             catch (RpcException error) when (clock.Elapsed > RetriedFor)
             {
-                throw new BedFailedException($"synthetic agent {Name} cannot join: {error.Status}");
+                throw new FixtureFailedException($"synthetic agent {Name} cannot join: {error.Status}");
             }
             catch (RpcException)
             {

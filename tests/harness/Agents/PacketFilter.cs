@@ -8,12 +8,12 @@ namespace ClusterRas.Harness.Agents;
 public static class PacketFilter
 {
     /// <summary>Brings up loopback with nothing cut.</summary>
-    /// <exception cref="BedFailedException">The network may be the host's.</exception>
+    /// <exception cref="FixtureFailedException">The network may be the host's.</exception>
     public static async Task ResetAsync()
     {
         if (Environment.ProcessId != 1)
         {
-            throw new BedFailedException("this needs private namespaces; start it with ./x");
+            throw new FixtureFailedException("this needs private namespaces; start it with ./x");
         }
 
         await Command.OutputOfAsync("ip", "link", "set", "lo", "up");

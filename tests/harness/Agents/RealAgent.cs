@@ -66,7 +66,7 @@ public sealed class RealAgent(SiteCluster cluster, string name, Action<string>? 
         await either.WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!joined.Task.IsCompleted)
         {
-            throw new BedFailedException($"{name} has not joined: {Process.LastLine}");
+            throw new FixtureFailedException($"{name} has not joined: {Process.LastLine}");
         }
     }
 

@@ -150,7 +150,7 @@ public sealed class SiteCluster(string home, bool usesEtcd) : IDisposable
             {
                 foreach (var server in Servers.Where(server => this[server].HasExited))
                 {
-                    throw new BedFailedException($"{NameOf(server)} has exited: {this[server].LastLine}");
+                    throw new FixtureFailedException($"{NameOf(server)} has exited: {this[server].LastLine}");
                 }
 
                 var all = await Task.WhenAll(Servers.Select(StatusAsync));

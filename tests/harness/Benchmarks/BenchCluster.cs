@@ -15,11 +15,11 @@ public sealed class BenchCluster : IDisposable
 
     public BenchCluster(int count, string home, Func<TopologyNode, string, List<string>, GrpcChannel>? secure = null)
     {
-        var map = CreateTopology(count, Port);
+        var topology = CreateTopology(count, Port);
         topologyPath = Path.Combine(home, "topology.json");
-        File.WriteAllText(topologyPath, TopologyFile.Write(map));
-        ControlCount = map.ControlGroup.Length;
-        Machines = [.. map.Nodes.Select(node => new BenchNode(node, home, secure))];
+        File.WriteAllText(topologyPath, TopologyFile.Write(topology));
+        ControlCount = topology.ControlGroup.Length;
+        Machines = [.. topology.Nodes.Select(node => new BenchNode(node, home, secure))];
     }
 
     /// <summary>Of all that listens here; the addresses 127.79.9.1 and .2 are for others that need one.</summary>
@@ -35,7 +35,7 @@ public sealed class BenchCluster : IDisposable
     public long CpuMs => Machines.Sum(machine => machine.CpuMs);
 
     public static Topology CreateTopology(int count, int port, Tuning? tuning = null) =>
-        BedMap.Create(ClusterName, count, (number, die) => $"127.79.{die}.{number}:{port}", tuning);
+        FixtureTopology.Create(ClusterName, count, (number, die) => $"127.79.{die}.{number}:{port}", tuning);
 
     /// <summary>Starts all.</summary>
     public void Start(string rasd)
@@ -54,7 +54,7 @@ public sealed class BenchCluster : IDisposable
         return await new Wait(SettleWithin, 200, stop).TryAsync(async () =>
             MasterOf(states = await Task.WhenAll(Machines.Select(machine => machine.StatusAsync(stop))))
         )
-            ?? throw new BedFailedException(
+            ?? throw new FixtureFailedException(
                 $"no settled cluster within {SettleWithin.TotalSeconds:0} s: of {Machines.Count} nodes "
                     + $"{states.Count(state => state is not null)} answer and "
                     + $"{states.Count(state => state?.Master?.HasNode == true)} know a master"

@@ -20,20 +20,20 @@ public sealed class BenchNode : IDisposable
         Node = node;
         folder = Path.Combine(home, node.Name);
         Directory.CreateDirectory(folder);
-        Device = new DeviceDoor(Path.Combine(folder, "sentry"));
+        Device = new DeviceInjector(Path.Combine(folder, "sentry"));
         channel = secure?.Invoke(node, folder, Options) ?? Wire.DirectChannel.ForAddress($"http://{node.Dies[0].Grpc}");
         cluster = new Cluster.ClusterClient(channel);
-        Calls = new CallDoor(channel);
+        Calls = new GrpcInjector(channel);
     }
 
     /// <summary>Its place in the map.</summary>
     public TopologyNode Node { get; }
 
     /// <summary>Its kernel's device.</summary>
-    public DeviceDoor Device { get; }
+    public DeviceInjector Device { get; }
 
     /// <summary>Its public service.</summary>
-    public CallDoor Calls { get; }
+    public GrpcInjector Calls { get; }
 
     /// <summary>Further options of its rasd.</summary>
     public List<string> Options { get; } = ["--verbose"];
@@ -86,7 +86,9 @@ public sealed class BenchNode : IDisposable
     {
         if (process is { HasExited: true })
         {
-            throw new BedFailedException($"rasd of {Node.Name} has ended with {process.ExitCode}: {process.LastLine}");
+            throw new FixtureFailedException(
+                $"rasd of {Node.Name} has ended with {process.ExitCode}: {process.LastLine}"
+            );
         }
 
         try

@@ -9,7 +9,7 @@ public sealed partial class ProcessUsage(int pid)
     public double CpuMs =>
         GetCpuClock(pid, out var clock) == 0 && GetTime(clock, out var time) == 0
             ? (time.Seconds * 1e3) + (time.Nanoseconds / 1e6)
-            : throw new BedFailedException($"cannot read the CPU clock of process {pid}");
+            : throw new FixtureFailedException($"cannot read the CPU clock of process {pid}");
 
     public double RssMiB => Field("smaps_rollup", "Rss:") / 1024.0;
 

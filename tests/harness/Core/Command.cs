@@ -46,12 +46,12 @@ public sealed record Command(string Line, int ExitCode, string Output, string Er
     }
 
     /// <summary>Returns the standard output of a command that must succeed.</summary>
-    /// <exception cref="BedFailedException">It failed.</exception>
+    /// <exception cref="FixtureFailedException">It failed.</exception>
     public static async Task<string> OutputOfAsync(params IReadOnlyList<string> command) =>
         (await RunAsync(command)).EnsureSuccess().Output;
 
-    /// <exception cref="BedFailedException">The exit code is not 0.</exception>
-    public Command EnsureSuccess() => ExitCode == 0 ? this : throw new BedFailedException(Summary);
+    /// <exception cref="FixtureFailedException">The exit code is not 0.</exception>
+    public Command EnsureSuccess() => ExitCode == 0 ? this : throw new FixtureFailedException(Summary);
 
     private static async Task WriteAsync(StreamWriter writer, string input)
     {

@@ -86,12 +86,12 @@ public sealed class EtcdCluster(string home, int size = 3) : IDisposable
         );
     }
 
-    /// <exception cref="BedFailedException">A member has exited.</exception>
+    /// <exception cref="FixtureFailedException">A member has exited.</exception>
     public void EnsureRunning()
     {
         foreach (var member in Members.Where(member => this[member].HasExited))
         {
-            throw new BedFailedException(
+            throw new FixtureFailedException(
                 $"etcd (Debian: etcd-server) member {member} has exited:\n{string.Join('\n', this[member].Tail.TakeLast(10))}"
             );
         }

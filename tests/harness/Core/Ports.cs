@@ -55,7 +55,7 @@ public static class Ports
             }
         }
 
-        throw new BedFailedException($"no free port from {First} to {First + (BlockCount * BlockSize) - 1}");
+        throw new FixtureFailedException($"no free port from {First} to {First + (BlockCount * BlockSize) - 1}");
     }
 
     private static bool IsFree(int port, SocketType type)

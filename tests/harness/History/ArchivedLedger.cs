@@ -29,13 +29,13 @@ public sealed class ArchivedLedger : IDisposable
     /// <summary>What the core would keep of these entries.</summary>
     public static Snapshot SnapshotOf(IReadOnlyList<Entry> log, int closedMax)
     {
-        var (book, retained) = IncidentStory.Replay(log).Retain(closedMax);
+        var (state, retained) = ReplayableIncident.Replay(log).Retain(closedMax);
         var kept = log.Where(entry =>
             retained.Contains(entry.Index)
             || (
                 entry.Payload
                     is not (EntryPayload.Attached or EntryPayload.ConditionChanged or EntryPayload.HoldDecided)
-                && IncidentStory.NamedBy(entry).Any(book.Incidents.ContainsKey)
+                && ReplayableIncident.NamedBy(entry).Any(state.Incidents.ContainsKey)
             )
         );
         return new(log[^1].Index, log[^1].Term, [.. kept]);

@@ -9,13 +9,13 @@ public sealed class SyntheticLog
 {
     public static readonly ClusterId Cluster = new(1);
 
-    private readonly Dictionary<NodeId, Life> lives = [];
+    private readonly Dictionary<NodeId, BootIdentity> boots = [];
     private readonly List<Entry> entries = [];
     private long taken;
 
     public SyntheticLog()
     {
-        entries.Add(new(new(1), new(1), new EntryPayload.Founded(Cluster, [])));
+        entries.Add(new(new(1), new(1), new EntryPayload.Bootstrapped(Cluster, [])));
         entries.Add(new(new(2), new(1), new EntryPayload.FeatureLevelRaised(FeatureLevels.Supported)));
     }
 
@@ -26,7 +26,7 @@ public sealed class SyntheticLog
 
     private long Count => taken + entries.Count;
 
-    public Life LifeOf(NodeId node) => lives[node];
+    public BootIdentity BootOf(NodeId node) => boots[node];
 
     public IncidentId Add(EntryPayload payload)
     {
@@ -45,15 +45,27 @@ public sealed class SyntheticLog
 
     public void Boot(NodeId node, string kernel, string model = "", string firmware = "")
     {
-        var life = lives[node] = new(new((UInt128)Count), lives.GetValueOrDefault(node).Tag + 1);
-        Add(new EntryPayload.Joined(node, life, new(1)));
-        Add(new EntryPayload.BootDescribed(node, life.Boot, new(kernel, 0, model, firmware), 0));
+        var boot = boots[node] = new(new((UInt128)Count), boots.GetValueOrDefault(node).Counter + 1);
+        Add(new EntryPayload.Joined(node, boot, new(1)));
+        Add(new EntryPayload.BootDescribed(node, boot.Id, new(kernel, 0, model, firmware), 0));
     }
 
-    public IncidentId Open(NodeId node, EventKind kind, string text = "", bool isDrill = false, Life? life = null)
+    public IncidentId Open(
+        NodeId node,
+        EventKind kind,
+        string text = "",
+        bool isDrill = false,
+        BootIdentity? boot = null
+    )
     {
-        var id = ReportId.ForNonce(new(0), new(1), isDrill ? ReportDoor.Drill : ReportDoor.Said, kind, (UInt128)Count);
-        var report = new Words(
+        var id = ReportId.ForNonce(
+            new(0),
+            new(1),
+            isDrill ? ReportOrigin.Drill : ReportOrigin.Said,
+            kind,
+            (UInt128)Count
+        );
+        var report = new EventReport(
             id,
             null,
             null,
@@ -67,7 +79,7 @@ public sealed class SyntheticLog
         return Add(
             new EntryPayload.Opened(
                 node,
-                life ?? lives[node],
+                boot ?? boots[node],
                 0,
                 kind,
                 kind == EventKind.Silent ? null : report,
@@ -98,7 +110,10 @@ public sealed class SyntheticLog
     {
         var opening = Ledger.Open(new() { Folder = folder, QueuedMax = int.MaxValue });
         using var ledger = opening.Ledger;
-        entries[0] = entries[0] with { Payload = new EntryPayload.Founded(Cluster, [new(new(0), opening.State.Disk)]) };
+        entries[0] = entries[0] with
+        {
+            Payload = new EntryPayload.Bootstrapped(Cluster, [new(new(0), opening.State.Disk)]),
+        };
         var failure = "";
         ledger.Start(new(_ => { }, _ => { }, reason => failure = reason));
         ledger.Enqueue(

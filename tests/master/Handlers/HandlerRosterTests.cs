@@ -215,13 +215,13 @@ public sealed class HandlerRosterTests : IDisposable
     }
 
     [Theory]
-    [InlineData(ReportDoor.Drill, 1)]
-    [InlineData(ReportDoor.Device, 0)]
+    [InlineData(ReportOrigin.Drill, 1)]
+    [InlineData(ReportOrigin.Device, 0)]
     [InlineData(null, 0)]
-    public async Task Start_OfAProgram_TellsItWhetherThisIsADrill(ReportDoor? door, ulong told)
+    public async Task Start_OfAProgram_TellsItWhetherThisIsADrill(ReportOrigin? origin, ulong reported)
     {
-        var words = door is { } said
-            ? new Words(
+        var report = origin is { } said
+            ? new EventReport(
                 new ReportId(default, default, said, EventKind.Panic, 7, 3),
                 null,
                 null,
@@ -234,11 +234,11 @@ public sealed class HandlerRosterTests : IDisposable
             )
             : null;
         roster.Add(Program(["/bin/sh", "-c", "echo $CLUSTERRAS_DRILL"]));
-        roster.Start(Call(TimeSpan.FromSeconds(10)) with { Words = words }, stopping.Token);
+        roster.Start(Call(TimeSpan.FromSeconds(10)) with { Report = report }, stopping.Token);
         await roster.DrainAsync();
 
         var answer = answers.ShouldHaveSingleItem();
-        (answer.Outcome, answer.Result).ShouldBe((HandlerOutcome.Done, told));
+        (answer.Outcome, answer.Result).ShouldBe((HandlerOutcome.Done, reported));
     }
 
     [Fact]

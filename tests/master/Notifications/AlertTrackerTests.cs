@@ -11,24 +11,24 @@ public sealed class AlertTrackerTests
     [InlineData("kind=Panic", null, null, "panic firing")]
     [InlineData("kind=Silent", null, null, "panic firing, silent resolved")]
     [InlineData("", null, null, "unlabelled firing")]
-    [InlineData("kind=Panic", "kind=Panic", NoticeStage.Sent, "")]
-    [InlineData("", "", NoticeStage.Sent, "")]
-    [InlineData("", "kind=Panic", NoticeStage.Failed, "unlabelled resolved")]
+    [InlineData("kind=Panic", "kind=Panic", NotificationStage.Sent, "")]
+    [InlineData("", "", NotificationStage.Sent, "")]
+    [InlineData("", "kind=Panic", NotificationStage.Failed, "unlabelled resolved")]
     public async Task NewMaster_RepairsAlertmanager(
         string opened,
         string? closed,
-        NoticeStage? outcome,
+        NotificationStage? outcome,
         string expected
     )
     {
         var known = new Known();
         known.Join(2);
-        var id = new IncidentId(new LogIndex(known.Open(2, EventKind.Panic, Known.Word(3, 2, EventKind.Panic))));
-        Deliver(NoticeMoment.Opened, opened, NoticeStage.Sent);
+        var id = new IncidentId(new LogIndex(known.Open(2, EventKind.Panic, Known.Report(3, 2, EventKind.Panic))));
+        Deliver(NotificationMoment.Opened, opened, NotificationStage.Sent);
         if (outcome is { } stage)
         {
             known.Log(new EntryPayload.Closed(id, CloseReason.Operator, "ann"));
-            Deliver(NoticeMoment.Closed, closed!, stage);
+            Deliver(NotificationMoment.Closed, closed!, stage);
         }
 
         using var recorder = new Recorder();
@@ -50,15 +50,17 @@ public sealed class AlertTrackerTests
         (await ResendAsync(known.Status())).ShouldBe(expected);
 
         // An alert that still fires is resolved, once, when its incident leaves the history.
-        var evicted = known.Status() with { Book = IncidentBook.Empty };
+        var evicted = known.Status() with { State = ClusterState.Empty };
         (await ResendAsync(evicted)).ShouldBe(
             outcome is null ? expected.Replace("firing", "resolved", StringComparison.Ordinal) : ""
         );
         (await ResendAsync(evicted)).ShouldBeEmpty();
 
-        void Deliver(NoticeMoment moment, string detail, NoticeStage result)
+        void Deliver(NotificationMoment moment, string detail, NotificationStage result)
         {
-            known.Log(new EntryPayload.Notified(id, "am", moment, NoticeStage.Started, 1, Known.Node(3), 1, detail));
+            known.Log(
+                new EntryPayload.Notified(id, "am", moment, NotificationStage.Started, 1, Known.Node(3), 1, detail)
+            );
             known.Log(new EntryPayload.Notified(id, "am", moment, result, 1, Known.Node(3), 1, ""));
         }
 
@@ -84,29 +86,38 @@ public sealed class AlertTrackerTests
         var known = new Known();
         known.Join(2);
         Label("r1");
-        var id = new IncidentId(new LogIndex(known.Open(2, EventKind.Panic, Known.Word(3, 2, EventKind.Panic))));
+        var id = new IncidentId(new LogIndex(known.Open(2, EventKind.Panic, Known.Report(3, 2, EventKind.Panic))));
 
-        var (labels, detail) = StartOnANewMaster(NoticeMoment.Opened);
+        var (labels, detail) = StartOnANewMaster(NotificationMoment.Opened);
         labels.ShouldBe(Expected);
         known.Log(
-            new EntryPayload.Notified(id, "am", NoticeMoment.Opened, NoticeStage.Started, 1, Known.Node(1), 1, detail)
+            new EntryPayload.Notified(
+                id,
+                "am",
+                NotificationMoment.Opened,
+                NotificationStage.Started,
+                1,
+                Known.Node(1),
+                1,
+                detail
+            )
         );
         Label("r2");
 
-        StartOnANewMaster(NoticeMoment.Opened).Labels.ShouldBe(Expected);
-        StartOnANewMaster(NoticeMoment.Closed).Labels.ShouldBe(Expected);
+        StartOnANewMaster(NotificationMoment.Opened).Labels.ShouldBe(Expected);
+        StartOnANewMaster(NotificationMoment.Closed).Labels.ShouldBe(Expected);
 
         void Label(string rack) =>
             known.Log(new EntryPayload.NodesLabelled([Known.Node(2)], [new("rack", rack)], new("ann", "", 1)));
 
-        (string Labels, string Detail) StartOnANewMaster(NoticeMoment moment)
+        (string Labels, string Detail) StartOnANewMaster(NotificationMoment moment)
         {
             using var http = new HttpClient();
             var target = new WebhookOptions(new Uri("http://am.test"), WebhookFormat.Alertmanager, default, null);
             var webhook = new Webhook(target, http, TimeProvider.System);
             var channel = new NotificationChannel("am", [EventKind.Panic], true, webhook);
-            var status = known.Status() with { Nodes = new(known.Map, [], known.Status().Book.Agents) };
-            var (incident, now) = (status.Book.Incidents[id], DateTimeOffset.UtcNow);
+            var status = known.Status() with { Nodes = new(known.Topology, [], known.Status().State.Agents) };
+            var (incident, now) = (status.State.Incidents[id], DateTimeOffset.UtcNow);
             var (alert, start) = new AlertTracker(
                 channel,
                 webhook,
@@ -161,7 +172,7 @@ public sealed class AlertTrackerTests
             var alert = new Notification
             {
                 Channel = "am",
-                Moment = NoticeMoment.Opened,
+                Moment = NotificationMoment.Opened,
                 Cluster = "lab",
                 ClusterId = new(1),
                 Incident = new(new(++next)),

@@ -17,7 +17,7 @@ public sealed class AuditPositionTests
         Act();
     }
 
-    private IncidentBook Book => known.Status().Book;
+    private ClusterState State => known.Status().State;
 
     [Theory]
     [InlineData(false)]
@@ -29,8 +29,8 @@ public sealed class AuditPositionTests
         peersHaveEveryChannel = false;
         Master(Channel("new"));
 
-        Book.NoticeRules.ActiveChannels.ShouldBe(["new"]);
-        AuditPositions.Abandoned(Book, "old").ShouldBeNull();
+        State.NotificationRules.ActiveChannels.ShouldBe(["new"]);
+        AuditPositions.Abandoned(State, "old").ShouldBeNull();
         var now = Act();
         Master(Channel("new"), Channel("chat"))["chat"].AuditSent.ShouldBe(now);
     }
@@ -41,12 +41,12 @@ public sealed class AuditPositionTests
     public void RemovedChannel_IsShownAsAbandoned_UntilItOrANewOneContinues(string next)
     {
         Master();
-        Book.NoticeRules.ActiveChannels.ShouldBeEmpty();
-        AuditPositions.Abandoned(Book, "old").ShouldBe(start);
+        State.NotificationRules.ActiveChannels.ShouldBeEmpty();
+        AuditPositions.Abandoned(State, "old").ShouldBe(start);
 
         Master(Channel(next))[next].AuditSent.ShouldBe(start);
 
-        AuditPositions.Abandoned(Book, "old").ShouldBeNull();
+        AuditPositions.Abandoned(State, "old").ShouldBeNull();
     }
 
     [Fact]
@@ -67,7 +67,7 @@ public sealed class AuditPositionTests
         Master(Channel("old"));
         Act();
 
-        AuditPositions.Abandoned(Book, "chat").ShouldBeNull();
+        AuditPositions.Abandoned(State, "chat").ShouldBeNull();
     }
 
     [Fact]
@@ -96,7 +96,7 @@ public sealed class AuditPositionTests
     /// <summary>A new master with these channels records them.</summary>
     private IReadOnlyDictionary<string, ChannelCoverage> Master(params NotificationChannel[] channels)
     {
-        var doors = new NotificationDoors
+        var dependencies = new NotificationDependencies
         {
             ReadAsync = () => Task.FromResult(known.Status()),
             RecordAsync = (entry, _) =>
@@ -106,8 +106,8 @@ public sealed class AuditPositionTests
             },
             MayPeerHaveChannel = (_, _) => peersHaveEveryChannel,
         };
-        var recorder = new CoverageRecorder(channels, new(doors, TimeProvider.System), doors, () => { });
-        recorder.Reset(Book, known.Status().CommitIndex);
+        var recorder = new CoverageRecorder(channels, new(dependencies, TimeProvider.System), dependencies, () => { });
+        recorder.Reset(State, known.Status().CommitIndex);
         recorder.Update(known.Status(), CancellationToken.None);
         return recorder.Coverage;
     }

@@ -42,7 +42,7 @@ public sealed class CoverageTests
 
         chat.Report(panics, EventKind.Panic);
         chat.AttachDump(crashed, AttachmentStates.Complete);
-        chat.Open(6, EventKind.KernelReboot, origin: ReportDoor.Drill);
+        chat.Open(6, EventKind.KernelReboot, origin: ReportOrigin.Drill);
         chat.Run(100);
 
         chat.Summaries.ShouldBe([

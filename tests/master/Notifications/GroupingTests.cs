@@ -49,8 +49,10 @@ public sealed class GroupingTests
         var each = new NotificationFixture(new ChannelPolicy());
         var queue = new ChannelQueue(each.Channel, each);
         var ids = Enumerable.Range(2, 7).Select(node => each.Open(node, EventKind.Panic)).ToList();
-        var book = each.Known.Status().Book;
-        ids.ForEach(id => queue.Offer(new(book.Incidents[id], NoticeMoment.Opened, new NotificationStep.Send(1))));
+        var state = each.Known.Status().State;
+        ids.ForEach(id =>
+            queue.Offer(new(state.Incidents[id], NotificationMoment.Opened, new NotificationStep.Send(1)))
+        );
         var started = queue.Take().Batches;
         queue.Refill().ShouldBeEmpty();
 
@@ -119,7 +121,7 @@ public sealed class GroupingTests
     public void DrillsAndPowerOffs_JoinNoOtherGroup()
     {
         chat.Open(2, EventKind.KernelReboot);
-        chat.Open(3, EventKind.KernelReboot, origin: ReportDoor.Drill);
+        chat.Open(3, EventKind.KernelReboot, origin: ReportOrigin.Drill);
         chat.Open(4, EventKind.KernelReboot, "systemd: poweroff");
         chat.Run(3);
 
@@ -191,7 +193,7 @@ public sealed class GroupingTests
         Enumerable.Range(0, 1000).ToList().ForEach(at => chat.AttachTrace(chat.Open(2 + (at % 50), EventKind.Panic)));
         var (gate, receiver, recorded) = (new Lock(), new Receiver(), 0);
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var doors = new NotificationDoors
+        var dependencies = new NotificationDependencies
         {
             ReadAsync = () =>
             {
@@ -209,7 +211,7 @@ public sealed class GroupingTests
                         entry
                             is EntryPayload.Notified
                             {
-                                Stage: NoticeStage.Sent,
+                                Stage: NotificationStage.Sent,
                                 Detail: "ok, 1 try, in a group of 1000"
                             }
                         && ++recorded == 1000
@@ -224,14 +226,14 @@ public sealed class GroupingTests
             ReadFramesAsync = (_, _) => throw new IOException("the disk is gone"),
         };
         var policy = Grouping with { GroupWait = TimeSpan.FromMilliseconds(1) };
-        var desk = new NotificationDesk(
+        var dispatcher = new NotificationDispatcher(
             [chat.Channel with { Delivery = receiver, Policy = policy }],
-            doors,
+            dependencies,
             TimeProvider.System
         );
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        desk.Note(new Fact.RoleChanged(RaftRole.Leader, new Term(3)));
-        var running = desk.RunAsync(stop.Token);
+        dispatcher.Note(new DiagnosticEvent.RoleChanged(RaftRole.Leader, new Term(3)));
+        var running = dispatcher.RunAsync(stop.Token);
 
         await done.Task.WaitAsync(TimeSpan.FromSeconds(120), stop.Token);
         await stop.CancelAsync();

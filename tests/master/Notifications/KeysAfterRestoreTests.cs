@@ -12,15 +12,20 @@ public sealed class KeysAfterRestoreTests
 
         restored
             .Select(one => one.Moment)
-            .ShouldBe([NoticeMoment.Opened, NoticeMoment.Annotated, NoticeMoment.Diagnosed, NoticeMoment.Closed]);
+            .ShouldBe([
+                NotificationMoment.Opened,
+                NotificationMoment.Annotated,
+                NotificationMoment.Diagnosed,
+                NotificationMoment.Closed,
+            ]);
         lost.Count.ShouldBe(restored.Count);
         restored
             .IntersectBy(lost.Select(one => one.Key), one => one.Key)
             .ShouldHaveSingleItem()
-            .Moment.ShouldBe(NoticeMoment.Opened);
+            .Moment.ShouldBe(NotificationMoment.Opened);
     }
 
-    private static List<(NoticeMoment Moment, string Key)> History(bool isRestored)
+    private static List<(NotificationMoment Moment, string Key)> History(bool isRestored)
     {
         var chat = new NotificationFixture(new() { SendsUpdates = true });
         var id = chat.Open(2, EventKind.Panic);

@@ -174,13 +174,13 @@ public sealed class KnownIssueTests
         chat.Known.Mark("5ig", IssuePaging.Lowered, OrderKind.ForgetIssue);
         (Alert(early).Severity, Alert(late).Severity).ShouldBe(("critical", "warning"));
 
-        Incident Find(IncidentId id) => chat.Known.Status().Book.Incidents[id];
+        Incident Find(IncidentId id) => chat.Known.Status().State.Incidents[id];
 
         Notification Alert(IncidentId id) =>
             new NotificationText(chat.Known.Status(), DateTimeOffset.UnixEpoch).Of(
                 Find(id),
                 channel,
-                NoticeMoment.Opened
+                NotificationMoment.Opened
             );
 
         void Start(IncidentId id)
@@ -190,8 +190,8 @@ public sealed class KnownIssueTests
                 new EntryPayload.Notified(
                     id,
                     "am",
-                    NoticeMoment.Opened,
-                    NoticeStage.Started,
+                    NotificationMoment.Opened,
+                    NotificationStage.Started,
                     1,
                     Known.Node(1),
                     1,

@@ -42,8 +42,8 @@ internal sealed class NotificationFixture : TimeProvider, INotificationDelivery
     public Task<DeliveryOutcome> AttemptAsync(Notification notification, CancellationToken stop) =>
         throw new NotSupportedException();
 
-    public IncidentId Open(int node, EventKind kind, string text = "", ReportDoor origin = ReportDoor.Device) =>
-        new(new LogIndex(Known.Open(node, kind, kind == EventKind.Silent ? null : Words(node, kind, text, origin))));
+    public IncidentId Open(int node, EventKind kind, string text = "", ReportOrigin origin = ReportOrigin.Device) =>
+        new(new LogIndex(Known.Open(node, kind, kind == EventKind.Silent ? null : Report(node, kind, text, origin))));
 
     public IncidentId Set(int node, Condition condition) =>
         new(
@@ -51,7 +51,7 @@ internal sealed class NotificationFixture : TimeProvider, INotificationDelivery
                 Known.Log(
                     new EntryPayload.Opened(
                         Known.Node(node),
-                        Known.LifeOf(node),
+                        Known.BootOf(node),
                         0,
                         EventKind.Condition,
                         null,
@@ -70,7 +70,7 @@ internal sealed class NotificationFixture : TimeProvider, INotificationDelivery
         Known.Log(
             new EntryPayload.Reported(
                 id,
-                Words(Known.Status().Book.Incidents[id].Victim.Value + 1, kind, text, ReportDoor.Device),
+                Report(Known.Status().State.Incidents[id].Victim.Value + 1, kind, text, ReportOrigin.Device),
                 0,
                 null
             )
@@ -114,10 +114,10 @@ internal sealed class NotificationFixture : TimeProvider, INotificationDelivery
         }
     }
 
-    private Words Words(int node, EventKind kind, string text, ReportDoor origin)
+    private EventReport Report(int node, EventKind kind, string text, ReportOrigin origin)
     {
-        var words = Known.Word(1, node, kind, ++msgid, text.Length > 0 ? new EventDetail.Text(text) : null);
-        return words with { Id = words.Id with { Door = origin } };
+        var report = Known.Report(1, node, kind, ++msgid, text.Length > 0 ? new EventDetail.Text(text) : null);
+        return report with { Id = report.Id with { Origin = origin } };
     }
 
     private bool Round()
@@ -126,7 +126,7 @@ internal sealed class NotificationFixture : TimeProvider, INotificationDelivery
         var status = Known.Status() with { At = Known.Now + now };
         if (coverage is null)
         {
-            coverage = new(Channel, status.Book, termStart);
+            coverage = new(Channel, status.State, termStart);
             if (RecordsTopics)
             {
                 Known.Log(new EntryPayload.ChannelDeclared(Channel.Name) { Topics = coverage.Topics });
@@ -138,7 +138,7 @@ internal sealed class NotificationFixture : TimeProvider, INotificationDelivery
             AwaitsCasualties = AwaitsCasualties,
             Coverage = new Dictionary<string, ChannelCoverage> { [Channel.Name] = coverage },
         };
-        foreach (var incident in status.Book.Incidents.Values.Where(one => queue.RunningOf(one.Id) is null))
+        foreach (var incident in status.State.Incidents.Values.Where(one => queue.RunningOf(one.Id) is null))
         {
             var due = NotificationPlan
                 .Moments.Select(moment => new DueNotification(
@@ -173,13 +173,13 @@ internal sealed class NotificationFixture : TimeProvider, INotificationDelivery
             batch.Items.ForEach(due =>
                 Record(
                     due,
-                    NoticeStage.Started,
+                    NotificationStage.Started,
                     SentContent.StartDetail(due.Incident, Channel, ((NotificationStep.Send)due.Step).IsLowered)
                 )
             );
             if (!Hangs)
             {
-                batch.Items.ForEach(due => Record(due, NoticeStage.Sent, ""));
+                batch.Items.ForEach(due => Record(due, NotificationStage.Sent, ""));
                 queue.End(batch);
             }
         }
@@ -188,7 +188,7 @@ internal sealed class NotificationFixture : TimeProvider, INotificationDelivery
 
         static int Attempt(DueNotification due) => ((NotificationStep.Send)due.Step).Attempt;
 
-        void Record(DueNotification due, NoticeStage stage, string detail) =>
+        void Record(DueNotification due, NotificationStage stage, string detail) =>
             Known.Log(
                 new EntryPayload.Notified(
                     due.Incident.Id,

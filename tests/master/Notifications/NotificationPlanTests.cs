@@ -26,7 +26,7 @@ public sealed class NotificationPlanTests
         var id = Open(EventKind.Panic);
 
         Next(id).ShouldBe(new NotificationStep.Send(1));
-        Next(id, NoticeMoment.Closed).ShouldBe(new NotificationStep.Wait(null));
+        Next(id, NotificationMoment.Closed).ShouldBe(new NotificationStep.Wait(null));
     }
 
     [Fact]
@@ -36,7 +36,7 @@ public sealed class NotificationPlanTests
         var panics = Pager with { Kinds = [EventKind.Panic] };
         Next(id, channel: panics).ShouldBe(new NotificationStep.Wait(null));
 
-        known.Log(new EntryPayload.Reported(Id(id), Known.Word(3, Victim, EventKind.Panic), 0, null));
+        known.Log(new EntryPayload.Reported(Id(id), Known.Report(3, Victim, EventKind.Panic), 0, null));
         Next(id, channel: panics).ShouldBe(new NotificationStep.Send(1));
     }
 
@@ -53,14 +53,14 @@ public sealed class NotificationPlanTests
 
         var id = Open(EventKind.KernelReboot);
         Next(id, channel: critical).ShouldBe(new NotificationStep.Wait(null));
-        known.Log(new EntryPayload.Reported(Id(id), Known.Word(3, Victim, EventKind.Panic), 0, null));
+        known.Log(new EntryPayload.Reported(Id(id), Known.Report(3, Victim, EventKind.Panic), 0, null));
         Next(id, channel: critical).ShouldBe(new NotificationStep.Send(1));
 
         long Set(ConditionSeverity severity) =>
             known.Log(
                 new EntryPayload.Opened(
                     Known.Node(Victim),
-                    Known.LifeOf(Victim),
+                    Known.BootOf(Victim),
                     0,
                     EventKind.Condition,
                     null,
@@ -88,32 +88,32 @@ public sealed class NotificationPlanTests
     {
         var id = Open(EventKind.Silent);
         var silences = Pager with { Kinds = [EventKind.Silent] };
-        Notice(id, NoticeStage.Sent, 1, by: 1);
-        known.Log(new EntryPayload.Reported(Id(id), Known.Word(3, Victim, EventKind.KernelReboot), 0, null));
+        Notification(id, NotificationStage.Sent, 1, by: 1);
+        known.Log(new EntryPayload.Reported(Id(id), Known.Report(3, Victim, EventKind.KernelReboot), 0, null));
         Close(id);
 
         Next(id, channel: silences).ShouldBeOfType<NotificationStep.Over>();
-        Next(id, NoticeMoment.Closed, channel: silences).ShouldBe(new NotificationStep.Send(1));
+        Next(id, NotificationMoment.Closed, channel: silences).ShouldBe(new NotificationStep.Send(1));
     }
 
     [Fact]
     public void PowerOffThatWasRefused_HasAnEnd_AndAMemoryFaultHasNone()
     {
         var off = Open(EventKind.PowerOff);
-        Notice(off, NoticeStage.Sent, 1, by: 1);
+        Notification(off, NotificationStage.Sent, 1, by: 1);
         known.Log(new EntryPayload.Closed(Id(off), CloseReason.Noted, ""));
         var fault = Open(EventKind.MemoryFault);
-        Notice(fault, NoticeStage.Sent, 1, by: 1);
+        Notification(fault, NotificationStage.Sent, 1, by: 1);
 
-        Next(off, NoticeMoment.Closed).ShouldBe(new NotificationStep.Send(1));
-        Next(fault, NoticeMoment.Closed).ShouldBeOfType<NotificationStep.Over>();
+        Next(off, NotificationMoment.Closed).ShouldBe(new NotificationStep.Send(1));
+        Next(fault, NotificationMoment.Closed).ShouldBeOfType<NotificationStep.Over>();
     }
 
     [Fact]
     public void StartedByAnEarlierMasterThatLives_IsWaitedFor_AndThenSentAgain()
     {
         var id = Open(EventKind.Panic);
-        Notice(id, NoticeStage.Started, 1, by: 3);
+        Notification(id, NotificationStage.Started, 1, by: 3);
 
         Next(id, masterFor: TimeSpan.FromSeconds(1)).ShouldBe(new NotificationStep.Wait(TimeSpan.FromSeconds(5)));
         Next(id, masterFor: TimeSpan.FromSeconds(6)).ShouldBe(new NotificationStep.Send(2));
@@ -126,56 +126,58 @@ public sealed class NotificationPlanTests
     public void StartedByAMasterThatIsGone_IsSentAgainAtOnce(NodeHealth health)
     {
         var id = Open(EventKind.Panic);
-        Notice(id, NoticeStage.Started, 1, by: 3);
+        Notification(id, NotificationStage.Started, 1, by: 3);
         known.Health[3] = health;
 
         Next(id, masterFor: TimeSpan.Zero).ShouldBe(new NotificationStep.Send(2));
     }
 
     [Fact]
-    public void StartedByAMasterThatHasSaidItsLastWords_IsSentAgainAtOnce()
+    public void StartedByAMasterThatHasSaidItsFailureReports_IsSentAgainAtOnce()
     {
         var id = Open(EventKind.Panic);
-        Notice(id, NoticeStage.Started, 1, by: Victim);
+        Notification(id, NotificationStage.Started, 1, by: Victim);
 
         Next(id, masterFor: TimeSpan.Zero).ShouldBe(new NotificationStep.Send(2));
     }
 
     [Theory]
-    [InlineData(NoticeStage.Sent, true)]
-    [InlineData(NoticeStage.Failed, false)]
-    [InlineData(NoticeStage.Unknown, false)]
-    [InlineData(NoticeStage.Muted, false)]
-    [InlineData(NoticeStage.Inhibited, false)]
-    public void End_IsToldToWhomTheBeginningWasTold(NoticeStage beginning, bool isTold)
+    [InlineData(NotificationStage.Sent, true)]
+    [InlineData(NotificationStage.Failed, false)]
+    [InlineData(NotificationStage.Unknown, false)]
+    [InlineData(NotificationStage.Muted, false)]
+    [InlineData(NotificationStage.Inhibited, false)]
+    public void End_IsToldToWhomTheBeginningWasNotified(NotificationStage beginning, bool isNotified)
     {
         var id = Open(EventKind.Panic);
-        Notice(id, beginning, 1, by: 1);
+        Notification(id, beginning, 1, by: 1);
         Close(id);
 
         Next(id).ShouldBeOfType<NotificationStep.Over>();
-        if (isTold)
+        if (isNotified)
         {
-            Next(id, NoticeMoment.Closed).ShouldBe(new NotificationStep.Send(1));
+            Next(id, NotificationMoment.Closed).ShouldBe(new NotificationStep.Send(1));
         }
         else
         {
-            Next(id, NoticeMoment.Closed).ShouldBeOfType<NotificationStep.Over>();
+            Next(id, NotificationMoment.Closed).ShouldBeOfType<NotificationStep.Over>();
         }
 
-        Next(id, NoticeMoment.Closed, channel: Pager with { TellsEnd = false }).ShouldBeOfType<NotificationStep.Over>();
+        Next(id, NotificationMoment.Closed, channel: Pager with { TellsEnd = false })
+            .ShouldBeOfType<NotificationStep.Over>();
     }
 
     [Fact]
     public void Mute_OfAnOpenIncident_IsWaitedOut_AndOfAnEndedOneRecorded()
     {
         var id = Open(EventKind.Panic);
-        known.Log(new EntryPayload.Muted(Known.Node(Victim), [], 5000, true, new Warrant("anna", "", 0)));
+        known.Log(new EntryPayload.Muted(Known.Node(Victim), [], 5000, true, new AuditDetails("anna", "", 0)));
 
         Next(id, nowUnixMs: 3000).ShouldBe(new NotificationStep.Wait(TimeSpan.FromSeconds(2)));
         Next(id, nowUnixMs: 5000).ShouldBe(new NotificationStep.Send(1));
         Close(id);
-        Next(id, nowUnixMs: 3000).ShouldBe(new NotificationStep.Record(NoticeStage.Muted, $"mute {id + 1}, by anna"));
+        Next(id, nowUnixMs: 3000)
+            .ShouldBe(new NotificationStep.Record(NotificationStage.Muted, $"mute {id + 1}, by anna"));
     }
 
     [Fact]
@@ -187,24 +189,24 @@ public sealed class NotificationPlanTests
         Next(id, age: TimeSpan.FromSeconds(3)).ShouldBe(new NotificationStep.Send(1));
         var graver = Open(EventKind.Silent);
         Next(id, age: TimeSpan.FromSeconds(1))
-            .ShouldBe(new NotificationStep.Record(NoticeStage.Inhibited, $"incident {graver} of the same node"));
+            .ShouldBe(new NotificationStep.Record(NotificationStage.Inhibited, $"incident {graver} of the same node"));
     }
 
     private static IncidentId Id(long id) => new(new LogIndex(id));
 
     private long Open(EventKind kind) =>
-        known.Open(Victim, kind, kind == EventKind.Silent ? null : Known.Word(3, Victim, kind, (ulong)kind));
+        known.Open(Victim, kind, kind == EventKind.Silent ? null : Known.Report(3, Victim, kind, (ulong)kind));
 
     private void Close(long id) => known.Log(new EntryPayload.Closed(Id(id), CloseReason.Operator, "anna"));
 
-    private void Notice(long id, NoticeStage stage, int attempt, int by) =>
+    private void Notification(long id, NotificationStage stage, int attempt, int by) =>
         known.Log(
-            new EntryPayload.Notified(Id(id), "pager", NoticeMoment.Opened, stage, attempt, Known.Node(by), 7, "")
+            new EntryPayload.Notified(Id(id), "pager", NotificationMoment.Opened, stage, attempt, Known.Node(by), 7, "")
         );
 
     private NotificationStep Next(
         long id,
-        NoticeMoment moment = NoticeMoment.Opened,
+        NotificationMoment moment = NotificationMoment.Opened,
         NotificationChannel? channel = null,
         TimeSpan? masterFor = null,
         TimeSpan? age = null,
@@ -217,10 +219,10 @@ public sealed class NotificationPlanTests
         {
             Coverage = new Dictionary<string, ChannelCoverage>
             {
-                [channel.Name] = new(channel, IncidentBook.Empty, default),
+                [channel.Name] = new(channel, ClusterState.Empty, default),
             },
         };
-        return plan.Of(status.Book.Incidents[Id(id)], channel, moment, age ?? Long);
+        return plan.Of(status.State.Incidents[Id(id)], channel, moment, age ?? Long);
     }
 
     private sealed class NoDelivery : INotificationDelivery

@@ -20,9 +20,9 @@ public sealed class UpdateTests
     {
         chat.AttachTrace(chat.Open(3, EventKind.Panic));
         chat.AttachTrace(chat.Open(3, EventKind.Panic));
-        chat.AttachTrace(chat.Open(4, EventKind.Panic, origin: ReportDoor.Drill));
+        chat.AttachTrace(chat.Open(4, EventKind.Panic, origin: ReportOrigin.Drill));
         chat.Known.Log(
-            new EntryPayload.BootDescribed(Known.Node(2), Known.LifeOf(2).Boot, new("6.1.0\nx", 0, "", ""), 0)
+            new EntryPayload.BootDescribed(Known.Node(2), Known.BootOf(2).Id, new("6.1.0\nx", 0, "", ""), 0)
         );
         var id = chat.Open(2, EventKind.Panic, "Fatal exception");
         chat.AttachTrace(id);
@@ -81,7 +81,7 @@ public sealed class UpdateTests
         chat.Run(1);
 
         chat.Sent.Select(one => one.Message.Moment)
-            .ShouldBe([NoticeMoment.Opened, NoticeMoment.Opened, NoticeMoment.Escalated]);
+            .ShouldBe([NotificationMoment.Opened, NotificationMoment.Opened, NotificationMoment.Escalated]);
     }
 
     [Fact]
@@ -116,15 +116,15 @@ public sealed class UpdateTests
         chat.AttachTrace(late);
         chat.Run(5);
 
-        var update = chat.Sent.Single(one => one.Message.Moment == NoticeMoment.Diagnosed).Message;
+        var update = chat.Sent.Single(one => one.Message.Moment == NotificationMoment.Diagnosed).Message;
         (update.Incident, update.MomentWord).ShouldBe((late, "closed"));
     }
 
     [Fact]
     public void PanicFromTheModule_WaitsForItsTrace_ButOnlyASecond()
     {
-        var id = chat.Open(2, EventKind.Panic, origin: ReportDoor.KernelModule);
-        chat.Open(3, EventKind.Panic, origin: ReportDoor.KernelModule);
+        var id = chat.Open(2, EventKind.Panic, origin: ReportOrigin.KernelModule);
+        chat.Open(3, EventKind.Panic, origin: ReportOrigin.KernelModule);
         chat.Run(0.25);
         chat.AttachTrace(id);
         chat.Run(5);
@@ -137,9 +137,9 @@ public sealed class UpdateTests
     public void WithAScheduler_ItWaitsForTheLostJobsToo()
     {
         chat.AwaitsCasualties = true;
-        var id = chat.Open(2, EventKind.Panic, origin: ReportDoor.KernelModule);
+        var id = chat.Open(2, EventKind.Panic, origin: ReportOrigin.KernelModule);
         chat.AttachTrace(id);
-        chat.AttachTrace(chat.Open(3, EventKind.Panic, origin: ReportDoor.KernelModule));
+        chat.AttachTrace(chat.Open(3, EventKind.Panic, origin: ReportOrigin.KernelModule));
         chat.Run(0.5);
         var mark = new Attachment(AttachmentTypes.Action, AttachmentSources.Policy, 0, "");
         chat.Attach(id, mark with { Name = ActionNames.SchedulerMark, Casualties = new(1, 1, [new("job", "7")]) });
@@ -193,7 +193,7 @@ public sealed class UpdateTests
     public void OverdueReboot_ReachesTheCriticalChannel_AfterMaintenance_AndNeverForALiveNode()
     {
         chat.Channel = chat.Channel with { Kinds = [EventKind.Panic, EventKind.Silent] };
-        chat.Known.Log(new EntryPayload.Muted(Known.Node(2), [], 100_000, true, new Warrant("ann", "", 0)));
+        chat.Known.Log(new EntryPayload.Muted(Known.Node(2), [], 100_000, true, new AuditDetails("ann", "", 0)));
         var id = chat.Open(2, EventKind.KernelReboot);
         chat.Open(3, EventKind.KernelReboot);
         chat.Known.Health[2] = NodeHealth.AgentDown;

@@ -13,14 +13,14 @@ public sealed class WebhookBodyTests
     private static readonly Notification Panic = new()
     {
         Channel = "pager",
-        Moment = NoticeMoment.Opened,
+        Moment = NotificationMoment.Opened,
         Cluster = "lab",
         ClusterId = new ClusterId(0x1f),
         Incident = new IncidentId(new LogIndex(42)),
         Node = "n03",
         Kind = EventKind.Panic,
         Witnesses = ["n03", "n04"],
-        Words = "Oops: <0> & more",
+        VictimMessage = "Oops: <0> & more",
         At = Now.AddMilliseconds(-250),
         Master = "n01",
     };
@@ -39,13 +39,13 @@ public sealed class WebhookBodyTests
             );
 
     [Fact]
-    public void Alert_FiresUntilItsEndIsTold_UnderTheSameLabels()
+    public void Alert_FiresUntilItsEndIsNotified_UnderTheSameLabels()
     {
         var opened = Parsed(Panic, WebhookFormat.Alertmanager)[0];
         var closed = Parsed(
             Panic with
             {
-                Moment = NoticeMoment.Closed,
+                Moment = NotificationMoment.Closed,
                 Ended = CloseReason.Rebooted,
             },
             WebhookFormat.Alertmanager
@@ -83,7 +83,7 @@ public sealed class WebhookBodyTests
     [Fact]
     public void Chat_KeepsTheMessageInert()
     {
-        var body = Parsed(Panic with { Words = "<!channel>\0*a*\n\u202e_b_" }, WebhookFormat.Slack);
+        var body = Parsed(Panic with { VictimMessage = "<!channel>\0*a*\n\u202e_b_" }, WebhookFormat.Slack);
 
         body.GetProperty("text").GetString()!.Split('\n')[1].ShouldBe("&gt; &lt;!channel&gt; *a*  _b_");
         body.GetProperty("mrkdwn").GetBoolean().ShouldBeFalse();

@@ -19,7 +19,7 @@ public class AgentTableTests
     );
 
     private readonly AgentTable table;
-    private IncidentBook book = IncidentBook.Empty;
+    private ClusterState clusterState = ClusterState.Empty;
     private Instant now = new(1_000_000_000);
     private AgentState probeFinds = AgentState.Unreachable;
     private int probes;
@@ -29,7 +29,7 @@ public class AgentTableTests
     {
         table = new(new NodeId(0), [NewKey, OldKey], Probe, 8, now);
         Commit(new EntryPayload.AgentRegistered(Agent, "cn1", [Address("10.0.0.1"), Address("10.1.0.1")], ""));
-        Commit(new EntryPayload.Joined(Agent, new Life(Boot, 1), new DiskId(40)));
+        Commit(new EntryPayload.Joined(Agent, new BootIdentity(Boot, 1), new DiskId(40)));
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public class AgentTableTests
         probes.ShouldBe(0);
         if (isCommitted)
         {
-            Commit(new EntryPayload.Opened(Agent, new Life(Boot, 1), 0, EventKind.Panic, null, 0, null, []));
+            Commit(new EntryPayload.Opened(Agent, new BootIdentity(Boot, 1), 0, EventKind.Panic, null, 0, null, []));
         }
 
         After(isCommitted ? 0.5 : 1).ShouldBe(AgentState.Unreachable);
@@ -109,7 +109,7 @@ public class AgentTableTests
         Receive(first).ShouldBeFalse();
         Receive(Beat(), AgentKeys.Heartbeat(NewKey, "site", new NodeId(41), Boot)).ShouldBeFalse();
         Receive(Beat() with { Server = new NodeId(1) }).ShouldBeFalse();
-        Commit(new EntryPayload.Joined(Agent, new Life(new BootId(78), 2), new DiskId(40)));
+        Commit(new EntryPayload.Joined(Agent, new BootIdentity(new BootId(78), 2), new DiskId(40)));
         After(0.25);
         Receive(Beat()).ShouldBeFalse();
     }
@@ -125,7 +125,7 @@ public class AgentTableTests
 
         After(1);
         Receive(Beat() with { Faults = AgentFaults.TokenExpiring });
-        Commit(new EntryPayload.Joined(Agent, new Life(new BootId(78), 2), new DiskId(40)));
+        Commit(new EntryPayload.Joined(Agent, new BootIdentity(new BootId(78), 2), new DiskId(40)));
         After(0.25);
         table.Faults.ShouldBeEmpty();
     }
@@ -133,7 +133,7 @@ public class AgentTableTests
     [Theory]
     [InlineData(AgentState.Accepted, true)]
     [InlineData(AgentState.Refused, false)]
-    public void Agent_ThatRunsButIsNotHeard_IsToldWhereThisServerIs(AgentState probe, bool isTold)
+    public void Agent_ThatRunsButIsNotHeard_IsToldWhereThisServerIs(AgentState probe, bool isReported)
     {
         probeFinds = probe;
         var sent = new ServerAnnouncement(new NodeId(0), System.Net.IPEndPoint.Parse("10.7.0.100:7400"));
@@ -152,12 +152,12 @@ public class AgentTableTests
             }
         }
 
-        received.ShouldBe(isTold ? [sent] : []);
+        received.ShouldBe(isReported ? [sent] : []);
         ServerAnnouncement.Read(bytes, new byte[32]).ShouldBeNull();
     }
 
     [Fact]
-    public void Table_ThatFollowsChanges_AgreesWithOneThatReadsTheWholeBook()
+    public void Table_ThatFollowsChanges_AgreesWithOneThatReadsTheWholeState()
     {
         var (random, probed) = (new Random(1), new List<string>());
         var following = NewTable();
@@ -167,7 +167,7 @@ public class AgentTableTests
             for (var left = round % 40 == 39 ? 2500 : random.Next(4); left > 0; left--)
             {
                 var node = new NodeId(40 + round / 10 + random.Next(6));
-                var kind = book.Agents.Former.ContainsKey(node) ? 0 : random.Next(1, left > 3 ? 20 : 21);
+                var kind = clusterState.Agents.Former.ContainsKey(node) ? 0 : random.Next(1, left > 3 ? 20 : 21);
                 Commit(
                     kind switch
                     {
@@ -178,9 +178,9 @@ public class AgentTableTests
                             [Address($"10.0.0.{random.Next(1, 6)}")],
                             ""
                         ),
-                        < 19 when book.Agents.Active.ContainsKey(node) => new EntryPayload.Joined(
+                        < 19 when clusterState.Agents.Active.ContainsKey(node) => new EntryPayload.Joined(
                             node,
-                            new Life(new BootId((UInt128)index), 1),
+                            new BootIdentity(new BootId((UInt128)index), 1),
                             default
                         ),
                         20 => new EntryPayload.AgentsRemoved([node], new("anna", "", 1)),
@@ -192,7 +192,7 @@ public class AgentTableTests
             ProbedBy(following).ShouldBe(ProbedBy(NewTable()), $"round {round}");
         }
 
-        book.Agents.Former.ShouldNotBeEmpty();
+        clusterState.Agents.Former.ShouldNotBeEmpty();
 
         AgentTable NewTable() => new(new NodeId(0), [NewKey], Note, 100, now);
 
@@ -204,12 +204,12 @@ public class AgentTableTests
 
         List<string> ProbedBy(AgentTable one)
         {
-            one.Observe(book, Servers, now);
-            one.Observe(book, Servers, now);
+            one.Observe(clusterState, Servers, now);
+            one.Observe(clusterState, Servers, now);
             probed.Clear();
-            var seen = one.Observe(book, Servers, now += TimeSpan.FromMinutes(2));
-            var known = seen.Sights.Select(sight =>
-                $"{sight.Node} {seen.HealthOf(sight.Node, book.Lives[sight.Node])}"
+            var seen = one.Observe(clusterState, Servers, now += TimeSpan.FromMinutes(2));
+            var known = seen.Contacts.Select(contact =>
+                $"{contact.Node} {seen.HealthOf(contact.Node, clusterState.NodeBoots[contact.Node])}"
             );
             return [.. known, .. probed.Order(StringComparer.Ordinal)];
         }
@@ -231,11 +231,11 @@ public class AgentTableTests
     {
         var bytes = new byte[AgentHeartbeat.Length];
         beat.Write(bytes, key ?? AgentKeys.Heartbeat(NewKey, "site", beat.Node, beat.Boot));
-        return table.Receive(bytes, book, Servers, now) is not null;
+        return table.Receive(bytes, clusterState, Servers, now) is not null;
     }
 
     private void Commit(EntryPayload payload) =>
-        book = book.Apply(new(new LogIndex(++index), new Term(1), payload), now);
+        clusterState = clusterState.Apply(new(new LogIndex(++index), new Term(1), payload), now);
 
     private AgentState? After(double seconds)
     {
@@ -243,7 +243,7 @@ public class AgentTableTests
         for (var left = seconds; left > 0; left -= 0.25)
         {
             now += TimeSpan.FromSeconds(0.25);
-            state = table.Observe(book, Servers, now).Find(Agent)?.State;
+            state = table.Observe(clusterState, Servers, now).Find(Agent)?.State;
         }
 
         return state;

@@ -38,7 +38,7 @@ public sealed class JoinApprovalTests
     [Fact]
     public void Health_NamesBothMachinesOfADuplicate() =>
         AgentIdentityRegistration
-            .Problems(site.Status().Book)
+            .Problems(site.Status().State)
             .Select(problem => $"{problem.Code}: {problem.Message}")
             .ShouldBe([
                 "agents_duplicate: two machines claim the name cn2 (cn2: 10.1.0.2 and 10.2.0.2)",
@@ -68,7 +68,7 @@ public sealed class JoinApprovalTests
     }
 
     private List<EntryPayload.AgentJoinRequested> Approvable(string hosts, string address) =>
-        JoinApprovals.Approvable(site.Status().Book, new() { Hosts = hosts, Address = address });
+        JoinApprovals.Approvable(site.Status().State, new() { Hosts = hosts, Address = address });
 
     private void Refuse(string name, string host, JoinRefusal refusal)
     {

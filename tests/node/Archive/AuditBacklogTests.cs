@@ -6,7 +6,7 @@ namespace ClusterRas.Node.Tests;
 /// <summary>An audit channel that is further behind than the working set reaches gets every entry, waits, or is told of the gap.</summary>
 public sealed class AuditBacklogTests : IDisposable
 {
-    private const int Count = AuditRecord.ActsMax + 60;
+    private const int Count = AuditRecord.EntriesMax + 60;
 
     private readonly SyntheticLog log = new() { UnixMs = 1_700_000_000_000 };
     private readonly ArchivedLedger server = new();
@@ -111,11 +111,13 @@ public sealed class AuditBacklogTests : IDisposable
             IsRestore = true,
         };
         var entry = LostHistory.FirstEntryAfter(log.Entries[^1].Index, new(2), restore, log.UnixMs);
-        var audit = IncidentStory.Replay([.. log.Entries, entry]).Audit;
+        var audit = ReplayableIncident.Replay([.. log.Entries, entry]).Audit;
 
-        var (act, warning) = AuditBacklog.Of(audit, new(acts[^1]), null, _ => false).Entries.ShouldHaveSingleItem();
+        var (auditEntry, warning) = AuditBacklog
+            .Of(audit, new(acts[^1]), null, _ => false)
+            .Entries.ShouldHaveSingleItem();
 
-        act.ShouldBe(entry);
+        auditEntry.ShouldBe(entry);
         warning.ShouldContain($"between entry {acts[^1]} and this one");
     }
 
@@ -131,7 +133,7 @@ public sealed class AuditBacklogTests : IDisposable
     /// <returns>Why the channel waits; null: it has everything.</returns>
     private string? Drain(bool isReadable = true)
     {
-        var audit = IncidentStory.Replay(log.Entries).Audit;
+        var audit = ReplayableIncident.Replay(log.Entries).Audit;
         while (true)
         {
             using var reader = isReadable ? server.Read() : null;
@@ -141,7 +143,7 @@ public sealed class AuditBacklogTests : IDisposable
                 return backlog.WaitsFor;
             }
 
-            sent.AddRange(backlog.Entries.Select(one => (one.Act.Index.Value, one.Warning)));
+            sent.AddRange(backlog.Entries.Select(one => (one.AuditEntry.Index.Value, one.Warning)));
         }
     }
 }

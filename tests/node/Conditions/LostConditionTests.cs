@@ -19,10 +19,10 @@ public sealed class LostConditionTests : IDisposable
 
     public static TheoryData<bool> Restarts => [false, true];
 
-    private static BootId Boot => LedgerCopy.FirstBoot.Boot;
+    private static BootId Boot => LedgerCopy.FirstBoot.Id;
 
     private IEnumerable<string> Active =>
-        ledger.Book.Conditions.Active.Select(one => $"{one.Condition.Type} x{one.Condition.Count}");
+        ledger.State.Conditions.Active.Select(one => $"{one.Condition.Type} x{one.Condition.Count}");
 
     public void Dispose() => scratch.Dispose();
 
@@ -58,7 +58,7 @@ public sealed class LostConditionTests : IDisposable
         Fail();
         var backup = ledger.Clear(Gpu);
 
-        Replace(LedgerCopy.Bootstrap(2).NoticeLoss(), restarts);
+        Replace(LedgerCopy.Bootstrap(2).NotificationLoss(), restarts);
         Active.ShouldBe([$"{Gpu} x1"]);
         Replace(backup.Restore(LedgerCopy.NowUnixMs + 1000), restarts);
         Active.ShouldBeEmpty();
@@ -100,7 +100,7 @@ public sealed class LostConditionTests : IDisposable
 
         Replace(backup.Restore(), restarts: false);
 
-        backup.Book.Conditions.ActiveCount.ShouldBe(1);
+        backup.State.Conditions.ActiveCount.ShouldBe(1);
         Active.ShouldBeEmpty();
     }
 
@@ -133,7 +133,7 @@ public sealed class LostConditionTests : IDisposable
         }
 
         ledger = next;
-        table.OnHistory(HistoryId.Of(ledger.Book));
+        table.OnHistory(HistoryId.Of(ledger.State));
         Run();
     }
 

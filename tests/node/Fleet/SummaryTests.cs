@@ -30,7 +30,7 @@ public sealed class SummaryTests
         var summarizer = new Summarizer("1");
         summarizer.Of(known.Status()).OpenIncidents.ShouldBe(0);
         known.Join(5);
-        known.Open(5, EventKind.Panic, Known.Word(1, 5, EventKind.Panic));
+        known.Open(5, EventKind.Panic, Known.Report(1, 5, EventKind.Panic));
 
         var row = FleetStatus
             .Of([new("a", summarizer.Of(known.Status()), "", true, null)])
@@ -132,16 +132,16 @@ public sealed class SummaryTests
     [Fact]
     public void AHang_AndTheDumpThatEndedItsBoot_AreOneCrash()
     {
-        var dump = Incident(8, EventKind.Panic, "ab") with { Life = new(new(1), 1) };
+        var dump = Incident(8, EventKind.Panic, "ab") with { Boot = new(new(1), 1) };
         var hung = new Condition("hung-task", "", ConditionSeverity.Warning, "r", ConditionClearing.QuietTime);
         var hang = Incident(4, EventKind.Condition, "ab") with
         {
-            Life = dump.Life,
+            Boot = dump.Boot,
             Condition = new(new(4), dump.Victim, hung, new(new LogIndex(4)), null),
         };
 
         Summarize([hang, dump]).Crashes.Single().Count.ShouldBe(1);
-        Summarize([hang with { Life = new(new(2), 2) }, dump]).Crashes.Single().Count.ShouldBe(2);
+        Summarize([hang with { Boot = new(new(2), 2) }, dump]).Crashes.Single().Count.ShouldBe(2);
     }
 
     [Fact]
@@ -178,8 +178,8 @@ public sealed class SummaryTests
             Id = new(new LogIndex(id)),
             OpenedIn = new(1),
             Victim = new(id % 4),
-            Life = default,
-            Claim = 0,
+            Boot = default,
+            SurvivedIncidents = 0,
             Kind = kind,
             Handlers = [],
             Closed = CloseReason.Rebooted,

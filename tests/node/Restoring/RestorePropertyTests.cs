@@ -42,7 +42,7 @@ public sealed class RestorePropertyTests
         private RevocationSet saved = RevocationSet.Empty;
         private LogIndex sent;
 
-        private IncidentBook State => server.Status.Book;
+        private ClusterState State => server.Status.State;
 
         private IScheduler Scheduler =>
             model.Adapt((arguments, input, _) => Task.FromResult(model.Run(arguments, input)));
@@ -211,18 +211,18 @@ public sealed class RestorePropertyTests
 
             while (AuditBacklog.Of(State.Audit, sent, null, _ => false).Entries is [_, ..] entries)
             {
-                entries.ForEach(one => Receive(default, new(one.Act.Index, "", "", "", ""), one.Act));
-                sent = entries[^1].Act.Index;
+                entries.ForEach(one => Receive(default, new(one.AuditEntry.Index, "", "", "", ""), one.AuditEntry));
+                sent = entries[^1].AuditEntry.Index;
             }
         }
 
-        private void Receive(IncidentId incident, AuditNotice? audit, object content)
+        private void Receive(IncidentId incident, AuditEvent? audit, object content)
         {
             var key = new Notification
             {
                 Audit = audit,
                 Channel = "pager",
-                Moment = NoticeMoment.Opened,
+                Moment = NotificationMoment.Opened,
                 Cluster = "lab",
                 ClusterId = server.Status.Cluster,
                 Incident = incident,

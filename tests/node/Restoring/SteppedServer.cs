@@ -123,7 +123,7 @@ internal sealed class SteppedServer : IDisposable
             Listen = [],
             Listening = new([], isInsecure: true),
             Boot = new(1),
-            TagPath = "",
+            BootCounterPath = "",
             Protocol = new(),
         };
         var state = BackupRestore.Run(backup, options).State;

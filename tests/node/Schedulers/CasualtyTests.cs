@@ -20,7 +20,7 @@ public sealed class CasualtyTests
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task NodesThatFailTogether_ShareTheList_AndTheirCommonJobIsToldAndCountedOnce()
+    public async Task NodesThatFailTogether_ShareTheList_AndTheirCommonJobIsReportedAndCountedOnce()
     {
         jobs =
         [

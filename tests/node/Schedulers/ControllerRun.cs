@@ -4,7 +4,7 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Tests.Schedulers;
 
 /// <summary>One seeded history of faults, orders, failovers and failed commands. Every write is judged as it happens.</summary>
-internal sealed class ControllerRun : IClusterState, IWorkloads, IDisposable
+internal sealed class ControllerRun : IClusterAccess, IWorkloads, IDisposable
 {
     private const int NodeCount = 6;
     private const int Cap = 2;

@@ -57,13 +57,13 @@ public sealed class JobRecorderTests : IWorkloads, IEvidenceSink
                 .Matches(incident)
                 .ShouldBeFalse();
             Casualties.Of(incident).ShouldBeNull();
-            new RepeatSuspects(known.Status().Book).Of(incident).ShouldBeNull();
+            new RepeatSuspects(known.Status().State).Of(incident).ShouldBeNull();
             var view = WorkloadView.Of(incident, null)!;
             WorkloadView.Lines(view, isOomKill: false).ShouldBe([("on node", "job 7 of alice")]);
             WorkloadView.WasOnlyOnNode(view, "7").ShouldBeTrue();
         }
 
-        SchedulerView.Unmarked(known.Status().Book).ShouldHaveSingleItem();
+        SchedulerView.Unmarked(known.Status().State).ShouldHaveSingleItem();
     }
 
     Task<ILookup<string, Tenant>> IWorkloads.ListAsync(IReadOnlySet<string> nodes, CancellationToken stop)
@@ -100,7 +100,7 @@ public sealed class JobRecorderTests : IWorkloads, IEvidenceSink
         string action,
         NodeId node,
         string detail,
-        Warrant warrant,
+        AuditDetails audit,
         CancellationToken stop
     ) => throw new NotSupportedException();
 
@@ -109,13 +109,13 @@ public sealed class JobRecorderTests : IWorkloads, IEvidenceSink
     private Task<bool> RecordAsync() =>
         new JobRecorder(this, this).RecordAsync(known.Status(), Due(), names, TestContext.Current.CancellationToken);
 
-    private Incident Read(long id) => known.Status().Book.Incidents[new(new(id))];
+    private Incident Read(long id) => known.Status().State.Incidents[new(new(id))];
 
     private long Set(int node, string type, ConditionSeverity severity)
     {
         var opened = new EntryPayload.Opened(
             Known.Node(node),
-            Known.LifeOf(node),
+            Known.BootOf(node),
             0,
             EventKind.Condition,
             null,
@@ -131,7 +131,7 @@ public sealed class JobRecorderTests : IWorkloads, IEvidenceSink
     private long Open(int node, EventKind kind)
     {
         known.Join(node);
-        return Dated(known.Open(node, kind, kind == EventKind.Silent ? null : Known.Word(1, node, kind)));
+        return Dated(known.Open(node, kind, kind == EventKind.Silent ? null : Known.Report(1, node, kind)));
     }
 
     private long Dated(long index)

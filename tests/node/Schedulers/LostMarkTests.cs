@@ -111,7 +111,7 @@ public sealed class LostMarkTests
         await SettleAsync(ledger.Set(Quarantine));
         var (incident, released) = (ledger.Last, ledger.Clear(Condition.Quarantine));
 
-        await ShouldStayAsync(new(released.Status with { Book = released.Book.Without([incident]) }));
+        await ShouldStayAsync(new(released.Status with { State = released.State.Without([incident]) }));
         archived[(ulong)incident.Index.Value] = LedgerCopy.Agent;
         await SettleAsync(ledger);
         TakesWork.ShouldBeTrue();
@@ -120,7 +120,7 @@ public sealed class LostMarkTests
     [Fact]
     public async Task UntilALossIsConfirmed_EvenANewMarkStays()
     {
-        await SettleAsync(ledger.NoticeLoss().Set(Quarantine));
+        await SettleAsync(ledger.NotificationLoss().Set(Quarantine));
 
         await SettleAsync(ledger.Clear(Condition.Quarantine));
         TakesWork.ShouldBeFalse();
@@ -156,7 +156,7 @@ public sealed class LostMarkTests
         var backup = ledger;
         var mark = new Mark(true, (ulong)ledger.Panic().Last.Index.Value, "panic")
         {
-            History = HistoryId.Of(ledger.Book),
+            History = HistoryId.Of(ledger.State),
         };
         var target = new SchedulerNode("cn1")
         {
@@ -188,10 +188,10 @@ public sealed class LostMarkTests
     [Fact]
     public void AMarkOfRelease050_IsReleased_OnlyIfThatReleaseWasMasterOfThisHistory()
     {
-        var known = ledger.Book with { FeatureLevel = FeatureLevels.HistoryLoss - 1 };
-        var old = new LedgerCopy(ledger.Status with { Book = known }).Set(Oops).Clear(Oops.Type);
+        var known = ledger.State with { FeatureLevel = FeatureLevels.HistoryLoss - 1 };
+        var old = new LedgerCopy(ledger.Status with { State = known }).Set(Oops).Clear(Oops.Type);
         var upgraded = old.Append(new EntryPayload.FeatureLevelRaised(FeatureLevels.HistoryLoss));
-        var number = (ulong)old.Book.Incidents.Keys.Single().Index.Value;
+        var number = (ulong)old.State.Incidents.Keys.Single().Index.Value;
         LedgerCopy[] ledgers = [old, upgraded, upgraded.Restore(), ledger.Set(Oops).Clear(Oops.Type)];
 
         ledgers.Select(IsReleased).ShouldBe([true, true, false, false]);
@@ -226,7 +226,7 @@ public sealed class LostMarkTests
         var reports = new ConfigurationBoard(TimeProvider.System);
         reports.Take(
             LedgerCopy.Agent,
-            new() { BootLow = (ulong)ledger.Book.Lives[LedgerCopy.Agent].Current.Boot.Value }
+            new() { BootLow = (ulong)ledger.State.NodeBoots[LedgerCopy.Agent].Current.Id.Value }
         );
         return Planner.Make(SchedulerView.Of(ledger.Status, reports, null, now, archived), [target], Settings);
     }

@@ -25,7 +25,7 @@ public sealed class ReleaseTests
         target = new("cn1") { Mark = new(false, (ulong)incident, "x"), IsOutOfService = true };
     }
 
-    private BootId Boot => site.Site.Status().Book.Lives[Agent].Current.Boot;
+    private BootId Boot => site.Site.Status().State.NodeBoots[Agent].Current.Id;
 
     [Fact]
     public void ANode_WaitsForItsReport_ThenForEachCheck_AndAgainInItsNextBoot()
@@ -42,7 +42,7 @@ public sealed class ReleaseTests
         Report(Check("gpus", holds: false), Check("disk", holds: false));
         Verdict().ShouldBe("release");
 
-        site.Site.Known.Join(Agent.Value + 1, tag: 2);
+        site.Site.Known.Join(Agent.Value + 1, bootCounter: 2);
         Verdict().ShouldBe(Unreported);
     }
 

@@ -326,7 +326,7 @@ public sealed class SchedulerTests : IDisposable
         var condition = new Condition("oops", "", ConditionSeverity.Info, "BUG", ConditionClearing.Reboot);
         var (own, ofAnother) = (site.Set(1, condition), site.Set(2, condition));
         var agent = KnownSite.Agent(1);
-        reports.Take(agent, new() { BootLow = (ulong)Known.LifeOf(agent.Value + 1).Boot.Value });
+        reports.Take(agent, new() { BootLow = (ulong)Known.BootOf(agent.Value + 1).Id.Value });
 
         IsReleased(own).ShouldBeTrue();
         IsReleased(ofAnother).ShouldBeFalse();

@@ -15,10 +15,13 @@ public class HeldRecordsTests
     private static HeldRecords WithVictims(params (ReportId Id, Eid Eid, Cna? Cna)[] records)
     {
         var held = new HeldRecords(limit: 3);
-        var words = Here.Report(Panic(), Now).Words;
+        var report = Here.Report(Panic(), Now).Event;
         foreach (var (id, eid, cna) in records)
         {
-            held.Remember(new Report(words with { Id = id, VictimEid = eid, VictimCna = cna }, Now, Now), new byte[88]);
+            held.Remember(
+                new Report(report with { Id = id, VictimEid = eid, VictimCna = cna }, Now, Now),
+                new byte[88]
+            );
         }
 
         return held;
@@ -72,7 +75,7 @@ public class HeldRecordsTests
             held.Remember(
                 sample with
                 {
-                    Words = sample.Words with { Id = Id(msgid, kind: kind), Waiter = waiter },
+                    Event = sample.Event with { Id = Id(msgid, kind: kind), Waiter = waiter },
                 },
                 new byte[88]
             );

@@ -25,32 +25,32 @@ public sealed class KernelMessagesTests : IAsyncDisposable
         source.Start(inputs.Add);
     }
 
-    private Report[] Words => [.. inputs.OfType<Input.Raised>().Select(raised => raised.Report).Distinct()];
+    private Report[] Reports => [.. inputs.OfType<Input.Raised>().Select(raised => raised.Report).Distinct()];
 
     [Fact]
-    public void Word_ReadAfterItsWindow_IsHeldBackThenRaisedOnceAsOldAndNotAcked()
+    public void Report_ReadAfterItsWindow_IsHeldBackThenRaisedOnceAsOldAndNotAcked()
     {
         Hear(since: 0, readAt: 100);
         Hear(since: 0, readAt: 100);
-        Words.ShouldBeEmpty();
+        Reports.ShouldBeEmpty();
 
         timers.Fire().ShouldBe([TimeSpan.FromSeconds(1.5)]);
 
-        var word = Words.ShouldHaveSingleItem();
-        (word.RaisedAt, word.WindowEnds).ShouldBe((At(0), At(35)));
-        Release(word, at: 101.5).ShouldBe(ReleaseOutcome.Late);
+        var report = Reports.ShouldHaveSingleItem();
+        (report.RaisedAt, report.WindowEnds).ShouldBe((At(0), At(35)));
+        Release(report, at: 101.5).ShouldBe(ReleaseOutcome.Late);
         acks.ShouldBeEmpty();
     }
 
     [Theory]
     [InlineData(35, ReleaseOutcome.Acked)]
     [InlineData(35.001, ReleaseOutcome.Late)]
-    public void Word_ReadLate_IsAckedOnlyWhileItsWindowSurelyRuns(double at, ReleaseOutcome outcome)
+    public void Report_ReadLate_IsAckedOnlyWhileItsWindowSurelyRuns(double at, ReleaseOutcome outcome)
     {
         Hear(since: 0, readAt: 20);
         timers.Fire();
 
-        Release(Words.Single(), at).ShouldBe(outcome);
+        Release(Reports.Single(), at).ShouldBe(outcome);
     }
 
     [Theory]
@@ -59,7 +59,7 @@ public sealed class KernelMessagesTests : IAsyncDisposable
     [InlineData(17, 52.5)]
     [InlineData(31, 66.5)]
     [InlineData(40, 75.5)]
-    public void Kernel_ThatGoesOnAfterTheStandstill_IsOneFreshWordWithHalfItsTimeAtLeast(double resumed, double ends)
+    public void Kernel_ThatGoesOnAfterTheStandstill_IsOneFreshReportWithHalfItsTimeAtLeast(double resumed, double ends)
     {
         Hear(since: 0, readAt: resumed);
 
@@ -67,44 +67,44 @@ public sealed class KernelMessagesTests : IAsyncDisposable
         timers.Fire();
         Hear(since: resumed + 1.5, readAt: resumed + 1.6);
 
-        var fresh = Words.ShouldHaveSingleItem();
+        var fresh = Reports.ShouldHaveSingleItem();
         (fresh.RaisedAt, fresh.WindowEnds).ShouldBe((At(resumed + 0.5), At(ends)));
         Release(fresh, at: resumed + 2.4).ShouldBe(ReleaseOutcome.Acked);
         acks.ShouldHaveSingleItem();
     }
 
     [Fact]
-    public void Copy_AfterTheOldWordIsRaised_IsNoOtherWord()
+    public void Copy_AfterTheOldReportIsRaised_IsNoOtherReport()
     {
         Hear(since: 0, readAt: 20);
         timers.Fire();
 
         Hear(since: 22, readAt: 22.1);
 
-        Words.ShouldHaveSingleItem().RaisedAt.ShouldBe(At(0));
+        Reports.ShouldHaveSingleItem().RaisedAt.ShouldBe(At(0));
     }
 
     [Fact]
-    public void Word_HeldBackWhenItsSenderSaysSomethingElse_IsRaised()
+    public void Report_HeldBackWhenItsSenderSaysSomethingElse_IsRaised()
     {
         Hear(since: 0, readAt: 100);
 
         source.Hear(new(new Die(0), VictimEid, Dying with { RandomId = 7 }, At(0), At(StartedAt)));
-        Words.Length.ShouldBe(1);
+        Reports.Length.ShouldBe(1);
 
         timers.Fire();
-        Words.Length.ShouldBe(2);
+        Reports.Length.ShouldBe(2);
     }
 
     [Fact]
-    public async Task Word_HeldBackWhenTheSourceEnds_IsRaised()
+    public async Task Report_HeldBackWhenTheSourceEnds_IsRaised()
     {
         Hear(since: 0, readAt: 100);
-        Words.ShouldBeEmpty();
+        Reports.ShouldBeEmpty();
 
         await source.DisposeAsync();
 
-        Words.ShouldHaveSingleItem().RaisedAt.ShouldBe(At(0));
+        Reports.ShouldHaveSingleItem().RaisedAt.ShouldBe(At(0));
     }
 
     [Fact]
@@ -112,7 +112,7 @@ public sealed class KernelMessagesTests : IAsyncDisposable
     {
         Hear(since: 0, readAt: 100);
         Hear(since: 100.5, readAt: 100.6);
-        var fresh = Words.Single();
+        var fresh = Reports.Single();
 
         Release(fresh, at: 101.501).ShouldBe(ReleaseOutcome.Late);
         acks.ShouldBeEmpty();
@@ -132,15 +132,15 @@ public sealed class KernelMessagesTests : IAsyncDisposable
         Hear(since: 0, readAt: 100.1);
         timers.Fire();
 
-        Release(Words.ShouldHaveSingleItem(), at: 110).ShouldBe(ReleaseOutcome.Late);
+        Release(Reports.ShouldHaveSingleItem(), at: 110).ShouldBe(ReleaseOutcome.Late);
     }
 
     [Fact]
-    public void Word_ReadInTime_IsAckedUntilItsWindowEndsWithoutAnotherCopy()
+    public void Report_ReadInTime_IsAckedUntilItsWindowEndsWithoutAnotherCopy()
     {
         Hear(since: 0, readAt: 0.1);
 
-        Release(Words.Single(), at: 35).ShouldBe(ReleaseOutcome.Acked);
+        Release(Reports.Single(), at: 35).ShouldBe(ReleaseOutcome.Acked);
     }
 
     [Theory]
@@ -154,7 +154,7 @@ public sealed class KernelMessagesTests : IAsyncDisposable
         Hear(since: 1, readAt: 1.1, portOpenedAt: 0);
         Hear(since: 15, readAt: 15.1, portOpenedAt: 0);
 
-        Release(Words.Single(), after).ShouldBe(outcome);
+        Release(Reports.Single(), after).ShouldBe(outcome);
     }
 
     public ValueTask DisposeAsync() => source.DisposeAsync();
@@ -173,10 +173,10 @@ public sealed class KernelMessagesTests : IAsyncDisposable
         source.Hear(new(new Die(0), VictimEid, Dying, At(since), At(portOpenedAt)));
     }
 
-    private ReleaseOutcome Release(Report word, double at)
+    private ReleaseOutcome Release(Report report, double at)
     {
         now = At(at);
-        source.Release(new Effect.Release(word.Id, null, null, Verdict.Recorded, 0, new Decision(new Term(1), now)));
+        source.Release(new Effect.Release(report.Id, null, null, Verdict.Recorded, 0, new Decision(new Term(1), now)));
         return inputs.OfType<Input.Released>().Last().Outcome;
     }
 

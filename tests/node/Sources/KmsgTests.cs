@@ -130,7 +130,7 @@ public sealed class KmsgTests : IDisposable
         var second = await RunAsync(new Host(Kill(1)));
 
         second.Reports[0].ShouldBe(first.Reports.ShouldHaveSingleItem());
-        second.Reports.Select(report => report.Origin).ShouldBe([ReportDoor.KernelLog, ReportDoor.KernelLog]);
+        second.Reports.Select(report => report.Origin).ShouldBe([ReportOrigin.KernelLog, ReportOrigin.KernelLog]);
         (await RunAsync(new Host(Kill(0), Kill(1)))).Reports.ShouldBeEmpty();
         (await RunAsync(new Host(Kill(0)), boot: 2)).Reports.Count.ShouldBe(1);
     }

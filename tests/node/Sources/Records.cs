@@ -10,7 +10,7 @@ internal static class Records
 {
     public const ulong StartNs = 90_000_000_000;
 
-    public static readonly Witness Here = new(new NodeId(3), new Life(new BootId(0x2f0c1a9b), 18));
+    public static readonly Witness Here = new(new NodeId(3), new BootIdentity(new BootId(0x2f0c1a9b), 18));
     public static readonly Instant Now = new(100_000_000_000);
     public static readonly Eid VictimEid = new(0xfd00000000000000, 0xa01);
     public static readonly Cna VictimCna = new(0x123456);

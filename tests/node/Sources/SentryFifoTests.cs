@@ -39,7 +39,7 @@ public class SentryFifoTests
         writer.Write(bytes);
         var raised = test.Next<Input.Raised>();
         raised.Device.ShouldBe(new DeviceRef(test.Source.Number, 1, KeepsCopies: false));
-        raised.Report.Words.Tag.ShouldBe(17);
+        raised.Report.Event.BootCounter.ShouldBe(17);
         raised.Report.RaisedAt.ShouldBe(new Instant((long)started));
         test.Release(raised, result: 5).ShouldBe(ReleaseOutcome.Acked);
         var ack = acks.Read();
@@ -63,7 +63,7 @@ public class SentryFifoTests
             {
                 var raised = test.Next<Input.Raised>();
                 raised.Report.Id.ShouldBe(Here.Name(taken.Record), name);
-                if (raised.Report.Words.Waiter != Waiter.Nobody)
+                if (raised.Report.Event.Waiter != Waiter.Nobody)
                 {
                     test.Release(raised, 7).ShouldBe(ReleaseOutcome.Acked, name);
                     acks.Read().ShouldBe(DeviceRecordCodec.WriteAck(bytes, 7), name);
@@ -86,7 +86,11 @@ public class SentryFifoTests
     [InlineData(999ul, 999, 0)]
     [InlineData(1000ul, 1000, 0)]
     [InlineData(1001ul, 1000, 1)]
-    public async Task Record_WithAShortWindow_IsAnsweredInItAndNotAfterIt(ulong timeoutMs, long windowMs, int tag)
+    public async Task Record_WithAShortWindow_IsAnsweredInItAndNotAfterIt(
+        ulong timeoutMs,
+        long windowMs,
+        int bootCounter
+    )
     {
         await using var test = new SourceUnderTest();
         test.SetClock(Now);
@@ -94,8 +98,8 @@ public class SentryFifoTests
         using var acks = new PipeReader(test.AcksPath);
         writer.Write(Panic(timeoutMs: timeoutMs, startNs: 0).Bytes());
         var raised = test.Next<Input.Raised>();
-        raised.Report.Words.WindowMs.ShouldBe(windowMs);
-        raised.Report.Words.Tag.ShouldBe(tag);
+        raised.Report.Event.WindowMs.ShouldBe(windowMs);
+        raised.Report.Event.BootCounter.ShouldBe(bootCounter);
         var ends = raised.Report.WindowEnds!.Value;
         test.SetClock(ends);
         test.Release(raised).ShouldBe(ReleaseOutcome.Acked);
@@ -208,7 +212,7 @@ public class SentryFifoTests
     }
 
     [Fact]
-    public async Task Fifo_Replaced_IsOpenedAnewAndOldAnswersAreDropped()
+    public async Task Fifo_Replaced_IsOpenedAgainAndOldAnswersAreDropped()
     {
         await using var test = new SourceUnderTest();
         Input.Raised raised;

@@ -10,11 +10,11 @@ public class WitnessTests
     private static Report ReportOf(DeviceRecord record) => Here.Report(record, Now);
 
     [Fact]
-    public void Report_OfPanic_NamesTheVictimByAddressAndTheLifeByTag()
+    public void Report_OfPanic_NamesTheVictimByAddressAndTheBootByBootCounter()
     {
         var report = ReportOf(Panic(timeoutMs: 35017));
-        report.Words.ShouldBe(
-            new Words(
+        report.Event.ShouldBe(
+            new EventReport(
                 ReportId.ForDevice(Here.Node, Here.Boot, EventKind.Panic, 19, StartNs),
                 VictimEid,
                 new Cna(0x123456),
@@ -38,11 +38,11 @@ public class WitnessTests
     [InlineData(1500ul, 1000L, 500)]
     [InlineData(3_600_000ul, 3_600_000L, 0)]
     [InlineData(ulong.MaxValue - 1, 3_605_000L, 0)]
-    public void Report_OfPanicsWindow_IsWholeSecondsAndTag(ulong timeoutMs, long windowMs, int tag)
+    public void Report_OfPanicsWindow_IsWholeSecondsAndBootCounter(ulong timeoutMs, long windowMs, int bootCounter)
     {
         var report = ReportOf(Panic(timeoutMs: timeoutMs));
-        report.Words.WindowMs.ShouldBe(windowMs);
-        report.Words.Tag.ShouldBe(tag);
+        report.Event.WindowMs.ShouldBe(windowMs);
+        report.Event.BootCounter.ShouldBe(bootCounter);
         report.WindowEnds.ShouldBe(report.RaisedAt + TimeSpan.FromMilliseconds(windowMs));
     }
 
@@ -50,18 +50,18 @@ public class WitnessTests
     public void Report_OfRecordWithoutWindow_HasNobodyWaiting()
     {
         var report = ReportOf(Panic(timeoutMs: null));
-        report.Words.Waiter.ShouldBe(Waiter.Nobody);
-        report.Words.WindowMs.ShouldBeNull();
+        report.Event.Waiter.ShouldBe(Waiter.Nobody);
+        report.Event.WindowMs.ShouldBeNull();
         report.WindowEnds.ShouldBeNull();
     }
 
     [Fact]
     public void Report_OfZeroEidAndBadCna_NamesNoAddress()
     {
-        var words = ReportOf(Panic() with { Eid = Eid.None, Cna = new Cna(0xffffff) }).Words;
-        words.VictimEid.ShouldBeNull();
-        words.VictimCna.ShouldBeNull();
-        ReportOf(Panic() with { Eid = Eid.None }).Words.VictimCna.ShouldBe(new Cna(0x123456));
+        var report = ReportOf(Panic() with { Eid = Eid.None, Cna = new Cna(0xffffff) }).Event;
+        report.VictimEid.ShouldBeNull();
+        report.VictimCna.ShouldBeNull();
+        ReportOf(Panic() with { Eid = Eid.None }).Event.VictimCna.ShouldBe(new Cna(0x123456));
     }
 
     [Theory]
@@ -76,7 +76,7 @@ public class WitnessTests
     }
 
     [Fact]
-    public void Report_OfExpiredRecord_IsAWordAllTheSame()
+    public void Report_OfExpiredRecord_IsAReportAllTheSame()
     {
         var report = ReportOf(Panic(timeoutMs: 1000, startNs: 5));
         report.RaisedAt.ShouldBe(new Instant(5));
@@ -84,13 +84,16 @@ public class WitnessTests
     }
 
     [Fact]
-    public void Report_OfPowerOff_IsAboutThisNodesPresentLife()
+    public void Report_OfPowerOff_IsAboutThisNodesCurrentBoot()
     {
-        var words = ReportOf(PowerOff() with { TimeoutMs = 35500 }).Words;
-        words.VictimNode.ShouldBe(Here.Node);
-        new Life(words.VictimBoot, words.Tag).ShouldBe(Here.Life, "the log may not have it yet");
-        words.Waiter.ShouldBe(Waiter.StockLocal);
-        words.WindowMs.ShouldBe(35500);
+        var report = ReportOf(PowerOff() with { TimeoutMs = 35500 }).Event;
+        report.VictimNode.ShouldBe(Here.Node);
+        new BootIdentity(report.VictimBoot, report.BootCounter).ShouldBe(
+            Here.BootIdentity,
+            "the log may not have it yet"
+        );
+        report.Waiter.ShouldBe(Waiter.StockLocal);
+        report.WindowMs.ShouldBe(35500);
     }
 
     [Theory]
@@ -109,26 +112,26 @@ public class WitnessTests
             30000,
             ReclaimReason.Direct
         );
-        var words = ReportOf(record).Words;
-        words.Waiter.ShouldBe(waiter);
-        words.Detail.ShouldBe(new EventDetail.OutOfMemory([7, 0], isSync, 30000, 1));
+        var report = ReportOf(record).Event;
+        report.Waiter.ShouldBe(waiter);
+        report.Detail.ShouldBe(new EventDetail.OutOfMemory([7, 0], isSync, 30000, 1));
     }
 
     [Theory]
     [InlineData(-1, 0)]
     [InlineData(9, 8)]
-    public void Report_OfOutOfMemoryWithAFalseCount_StaysWithinTheEight(int count, int told)
+    public void Report_OfOutOfMemoryWithAFalseCount_StaysWithinTheEight(int count, int reported)
     {
         var record = new DeviceRecord.OutOfMemory(5, StartNs, 35000, count, [1, 2, 3, 4, 5, 6, 7, 8], true, 1, default);
-        ReportOf(record).Words.Detail.ShouldBeOfType<EventDetail.OutOfMemory>().NumaNodes.Count.ShouldBe(told);
+        ReportOf(record).Event.Detail.ShouldBeOfType<EventDetail.OutOfMemory>().NumaNodes.Count.ShouldBe(reported);
     }
 
     [Fact]
     public void Report_OfFaultAndLink_KeepsTheirDetails()
     {
         ReportOf(new DeviceRecord.MemoryFault(5, StartNs, null, 0x1234, 1, true, 17))
-            .Words.Detail.ShouldBe(new EventDetail.MemoryFault(0x1234, 1, true, 17));
+            .Event.Detail.ShouldBe(new EventDetail.MemoryFault(0x1234, 1, true, 17));
         ReportOf(new DeviceRecord.LinkChange(6, StartNs, null, 9, new Cna(0xffffff), true))
-            .Words.Detail.ShouldBe(new EventDetail.LinkChange(9, new Cna(0xffffff), true));
+            .Event.Detail.ShouldBe(new EventDetail.LinkChange(9, new Cna(0xffffff), true));
     }
 }

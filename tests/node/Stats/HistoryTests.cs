@@ -14,7 +14,7 @@ public sealed class HistoryTests : IDisposable
     private const long Zero = 1_700_000_000_000;
 
     private static readonly NodeId Node = KnownSite.Agent(1);
-    private static readonly Warrant Operator = new("operator", "", Zero);
+    private static readonly AuditDetails Operator = new("operator", "", Zero);
 
     private readonly SyntheticLog log = new();
     private readonly ArchivedLedger server = new();
@@ -111,7 +111,7 @@ public sealed class HistoryTests : IDisposable
     [Fact]
     public void FoundAtTheNextBoot_CountsAgainstTheEarlierKernel_AndLateEvidenceMakesItAPanic()
     {
-        var ended = log.LifeOf(Node);
+        var ended = log.BootOf(Node);
         At(20).Boot(Node, "new");
         var incident = At(21).Add(UncleanEnd.Request(Node, ended, 11 * Hour));
         Totals().ShouldBe((1, 90, 10));
@@ -126,7 +126,7 @@ public sealed class HistoryTests : IDisposable
     public void PanicOfABootThatNeverJoined_BlamesNoKernel_AndAddsNoSecondDowntime()
     {
         At(10).Open(Node, EventKind.Panic);
-        At(12).Open(Node, EventKind.Panic, life: new(new(999), 2));
+        At(12).Open(Node, EventKind.Panic, boot: new(new(999), 2));
         At(20).Boot(Node, "new");
         Totals().ShouldBe((2, 90, 10));
         Report().Kernels.Select(row => (row.Name, row.Failures)).ShouldBe([("old", 1), ("", 1), ("new", 0)]);
@@ -163,8 +163,8 @@ public sealed class HistoryTests : IDisposable
     public void Recovery_MarksTheTimeSinceTheLastEntryThatWasKept()
     {
         At(10).Open(Node, EventKind.Panic);
-        var warrant = Operator with { UnixMs = Zero + (30 * Hour) };
-        var recovered = new EntryPayload.Recovered(1, new(1), new(new(0), new(1)), [], warrant);
+        var audit = Operator with { UnixMs = Zero + (30 * Hour) };
+        var recovered = new EntryPayload.Recovered(1, new(1), new(new(0), new(1)), [], audit);
 
         server.Commit([.. log.Entries, new(log.Entries[^1].Index.Next, new(2), recovered)]);
         server.CatchUp();

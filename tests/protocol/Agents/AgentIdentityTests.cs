@@ -7,11 +7,11 @@ public class AgentIdentityTests
     private static readonly bool[] Both = [false, true];
 
     private static readonly AgentTerms Dynamic = new(HasDynamicAddresses: true, 0);
-    private static readonly Warrant Anna = new("anna", "", 0);
+    private static readonly AuditDetails Anna = new("anna", "", 0);
 
     private readonly AgentSite site = new();
 
-    private RefusedJoins Refused => site.Cluster.Machines[site.Follower].Book.RefusedJoins;
+    private RefusedJoins Refused => site.Cluster.Machines[site.Follower].State.RefusedJoins;
 
     [Fact]
     public void NameOrAddress_InUse_IsNeverTaken()
@@ -35,7 +35,7 @@ public class AgentIdentityTests
 
             bool IsAdmitted(EntryPayload.AgentJoinRequested request) =>
                 IdentityRules.Refusal(
-                    site.Book,
+                    site.State,
                     request with
                     {
                         Terms = new(isDynamic, 0),
@@ -70,14 +70,14 @@ public class AgentIdentityTests
         // A server that has not read the approval yet does not undo it, and it is for this boot only.
         site.Ask(new EntryPayload.JoinRefused(moved, new(JoinRefusalCause.Moved, "late"), 0))
             .ShouldContain("approved");
-        AgentRules.WhyNot(site.Book, site.Cluster.Files[0], moved with { Boot = new(1) }).ShouldNotBeNull();
-        site.Book.Lives[node].Previous.ShouldBeNull("a boot without keys could be declared unresponsive");
+        AgentRules.WhyNot(site.State, site.Cluster.Files[0], moved with { Boot = new(1) }).ShouldNotBeNull();
+        site.State.NodeBoots[node].Previous.ShouldBeNull("a boot without keys could be declared unresponsive");
         site.Ask(moved).ShouldBe("");
 
-        site.Book.Agents.Active[node].Addresses.ShouldBe(moved.Addresses);
-        site.Book.OutagesOf(node).ShouldHaveSingleItem().Closed.ShouldBe(CloseReason.Rebooted);
-        site.Book.Conditions.IsQuarantined(node).ShouldBeTrue();
-        site.Book.Agents.LabelsOf(node).Count.ShouldBe(1);
+        site.State.Agents.Active[node].Addresses.ShouldBe(moved.Addresses);
+        site.State.OutagesOf(node).ShouldHaveSingleItem().Closed.ShouldBe(CloseReason.Rebooted);
+        site.State.Conditions.IsQuarantined(node).ShouldBeTrue();
+        site.State.Agents.LabelsOf(node).Count.ShouldBe(1);
         Refused.Count.ShouldBe(0);
     }
 
@@ -101,7 +101,7 @@ public class AgentIdentityTests
         else
         {
             site.Ask(new EntryPayload.NodesDeclared(default, [new("vm4", [], [])], Anna)).ShouldBe("");
-            Quarantine(site.Book.Agents.IdOf("vm4")!.Value);
+            Quarantine(site.State.Agents.IdOf("vm4")!.Value);
         }
 
         site.Ask(renamed).ShouldContain("rasctl nodes approve vm4 removes vm3");
@@ -109,9 +109,9 @@ public class AgentIdentityTests
         site.Ask(renamed).ShouldBe("");
         See(old, AgentState.Unreachable);
 
-        site.Book.Agents.Former.Keys.ShouldBe([old]);
-        site.Book.OutagesOf(old).ShouldBeEmpty();
-        site.Book.Conditions.IsQuarantined(site.Book.Agents.Find("vm4")!.Node).ShouldBe(!isReleased);
+        site.State.Agents.Former.Keys.ShouldBe([old]);
+        site.State.OutagesOf(old).ShouldBeEmpty();
+        site.State.Conditions.IsQuarantined(site.State.Agents.Find("vm4")!.Node).ShouldBe(!isReleased);
         Refused.Count.ShouldBe(0);
     }
 
@@ -124,8 +124,8 @@ public class AgentIdentityTests
 
         site.Ask(site.Request("vm2", "10.9.0.1") with { Holder = copy }).ShouldBe("");
 
-        site.Book.Agents.Former.ShouldBeEmpty();
-        site.Book.Conditions.IsQuarantined(original).ShouldBeTrue();
+        site.State.Agents.Former.ShouldBeEmpty();
+        site.State.Conditions.IsQuarantined(original).ShouldBeTrue();
     }
 
     [Fact]
@@ -138,7 +138,7 @@ public class AgentIdentityTests
         See(node, AgentState.Refused);
 
         site.Ask(clone).ShouldContain("still answers");
-        site.Book.Lives[node].Previous.ShouldBeNull();
+        site.State.NodeBoots[node].Previous.ShouldBeNull();
     }
 
     [Fact]
@@ -180,7 +180,7 @@ public class AgentIdentityTests
         site.Run(0.5);
 
         Refused.Find(rebooted)!.Refusal.Cause.ShouldBe(cause);
-        site.Book.Lives[node].Previous.ShouldBeNull();
+        site.State.NodeBoots[node].Previous.ShouldBeNull();
         site.Approve(rebooted).ShouldBe("");
         site.Ask(rebooted).ShouldBe("");
     }
@@ -234,8 +234,8 @@ public class AgentIdentityTests
             }
         }
 
-        hosts.Select(host => site.Book.Agents.At(host).Single()).ShouldBe(nodes);
-        site.Book.Incidents.ShouldBeEmpty();
+        hosts.Select(host => site.State.Agents.At(host).Single()).ShouldBe(nodes);
+        site.State.Incidents.ShouldBeEmpty();
         Refused.Count.ShouldBe(0);
     }
 
@@ -254,9 +254,9 @@ public class AgentIdentityTests
         }
 
         Refused.All.ShouldHaveSingleItem().Request.Source.ShouldBe(claims[1].Source);
-        var retained = site.Book.Retain(10).Retained;
+        var retained = site.State.Retain(10).Retained;
         var kept = site.Cluster.Disks[site.Cluster.Master].Entries.Where(entry => retained.Contains(entry.Index));
-        KeeperBed.Fold([.. kept]).RefusedJoins.All.ShouldBe(Refused.All);
+        MembershipFixture.Correlate([.. kept]).RefusedJoins.All.ShouldBe(Refused.All);
     }
 
     [Fact]
@@ -268,20 +268,20 @@ public class AgentIdentityTests
         site.Ask(new EntryPayload.Muted(nodes[3], [], long.MaxValue / 2, IsMaintenance: true, Anna)).ShouldBe("");
         nodes[..4].ForEach(node => site.See(node, AgentState.Unreachable));
         site.See(nodes[4], AgentState.Refused);
-        var acts = site.Book.Audit.Acts.Count;
+        var acts = site.State.Audit.Entries.Count;
 
         site.Run(20);
-        site.Book.Agents.Former.ShouldBeEmpty();
+        site.State.Agents.Former.ShouldBeEmpty();
         site.Run(20);
 
-        site.Book.Agents.Former.Keys.ShouldBe([nodes[0]]);
-        site.Book.Audit.Acts.Count.ShouldBe(acts);
+        site.State.Agents.Former.Keys.ShouldBe([nodes[0]]);
+        site.State.Audit.Entries.Count.ShouldBe(acts);
 
         NodeId Join(string name, int at)
         {
             var terms = Dynamic with { ExpiresAfterMs = name == "fixed" ? 0 : 30_000 };
             site.Ask(site.Request(name, $"10.9.0.{at + 1}") with { Terms = terms }).ShouldBe("");
-            return site.Book.Agents.Find(name)!.Node;
+            return site.State.Agents.Find(name)!.Node;
         }
     }
 
@@ -290,7 +290,7 @@ public class AgentIdentityTests
     {
         var (golden, clone) = (site.Join("cn1", "10.9.0.1"), site.Join("cn2", "10.9.0.2", boot: 2));
 
-        site.Ask(UncleanEnd.Request(clone, site.Book.Lives[golden].Current, 1000)).ShouldContain("first boot");
+        site.Ask(UncleanEnd.Request(clone, site.State.NodeBoots[golden].Current, 1000)).ShouldContain("first boot");
         site.Ask(site.Request("localhost", "10.9.0.3")).ShouldContain("host name");
     }
 

@@ -4,7 +4,7 @@ namespace ClusterRas.Protocol.Tests;
 
 public class AgentRegistryTests
 {
-    private static readonly Warrant Operator = new("anna", "", 0);
+    private static readonly AuditDetails Operator = new("anna", "", 0);
 
     private readonly AgentSite site = new();
 
@@ -13,12 +13,12 @@ public class AgentRegistryTests
     {
         var node = site.Join("cn1", "10.9.0.1");
         site.Join("cn1", "10.9.0.1").ShouldBe(node);
-        site.Book.Lives[node].Current.Tag.ShouldBe(1);
+        site.State.NodeBoots[node].Current.Counter.ShouldBe(1);
 
         site.Join("cn1", "10.9.0.1", boot: 2).ShouldBe(node);
 
         node.Value.ShouldBe(Limits.NodeCountMax);
-        site.Book.Lives[node].Current.Tag.ShouldBe(2);
+        site.State.NodeBoots[node].Current.Counter.ShouldBe(2);
         site.Cluster.Machines[site.Follower].Nodes.FindHost("10.9.0.1")!.Name.ShouldBe("cn1");
     }
 
@@ -28,7 +28,7 @@ public class AgentRegistryTests
         var node = site.Join("cn1", "10.9.0.1");
         var other = site.Join("cn2", "10.9.0.2");
         site.Run(0.5);
-        var before = site.Book;
+        var before = site.State;
         var claiming = site.Request("cn1", "10.9.0.1") with { Source = "10.9.0.9" };
 
         site.Ask(site.Request("cn1", "10.9.0.9", boot: 2)).ShouldContain("bound to other addresses");
@@ -45,8 +45,8 @@ public class AgentRegistryTests
         site.Ask(site.Request("cn3", "10.9.0.1", boot: 3)).ShouldContain("belongs to another node");
         site.Ask(site.Request(site.Cluster.Topology.Nodes[0].Name, "10.9.0.9")).ShouldContain("is a server");
 
-        site.Book.Agents.ShouldBeSameAs(before.Agents);
-        site.Book.Lives[node].ShouldBe(before.Lives[node]);
+        site.State.Agents.ShouldBeSameAs(before.Agents);
+        site.State.NodeBoots[node].ShouldBe(before.NodeBoots[node]);
     }
 
     [Fact]
@@ -67,8 +67,8 @@ public class AgentRegistryTests
         site.Run(1);
         site.Ask(site.Request("cn1", "10.9.0.7", boot: 2) with { Holder = node }).ShouldBe("");
 
-        site.Book.Agents.At("10.9.0.7").ShouldBe([node]);
-        site.Book.Agents.At("10.9.0.1").ShouldBeEmpty();
+        site.State.Agents.At("10.9.0.7").ShouldBe([node]);
+        site.State.Agents.At("10.9.0.1").ShouldBeEmpty();
     }
 
     [Fact]
@@ -81,7 +81,7 @@ public class AgentRegistryTests
         site.Ask(delayed).ShouldBe(MasterReply.Outdated.Refusal);
         site.Ask(site.Request("cn1", "10.9.0.1", boot: 1)).ShouldContain("has ended");
 
-        site.Book.Lives[node].Current.Boot.ShouldBe(new BootId(5003));
+        site.State.NodeBoots[node].Current.Id.ShouldBe(new BootId(5003));
     }
 
     [Fact]
@@ -90,16 +90,16 @@ public class AgentRegistryTests
         var node = site.Join("cn1", "10.9.0.1");
         site.See(node, AgentState.Unreachable);
         site.Run(3);
-        site.Book.OpenFatal(node).ShouldNotBeNull();
+        site.State.OpenFatal(node).ShouldNotBeNull();
 
         site.Remove(node);
         site.Run(2);
 
-        site.Book.Open.ShouldBeEmpty();
-        var (incident, act) = (site.Book.OutagesOf(node).Single(), site.Book.Audit.Acts.ShouldHaveSingleItem());
-        act.Payload.ShouldBeOfType<EntryPayload.Ordered>().Order.Nodes.ShouldBe([node]);
+        site.State.Open.ShouldBeEmpty();
+        var (incident, entry) = (site.State.OutagesOf(node).Single(), site.State.Audit.Entries.ShouldHaveSingleItem());
+        entry.Payload.ShouldBeOfType<EntryPayload.Ordered>().Order.Nodes.ShouldBe([node]);
         (incident.Closed, incident.ClosedBy, incident.ClosedAt).ShouldBe(
-            (CloseReason.Operator, Operator.By, site.Book.Agents.Former[node].RemovedAt)
+            (CloseReason.Operator, Operator.By, site.State.Agents.Former[node].RemovedAt)
         );
         site.Cluster.Machines[0].Nodes.NameOf(node).ShouldBe("cn1");
         site.Join("cn1", "10.9.0.5").Value.ShouldBe(node.Value + 1);
@@ -108,11 +108,11 @@ public class AgentRegistryTests
     [Fact]
     public void RemovedAgents_BeyondTheLimit_AreForgotten_UnlessAnIncidentNeedsTheName()
     {
-        var (book, log) = (IncidentBook.Empty, new List<Entry>());
-        var (failed, healthy) = (book.Agents.NextId, new NodeId(book.Agents.NextId.Value + 1));
+        var (state, log) = (ClusterState.Empty, new List<Entry>());
+        var (failed, healthy) = (state.Agents.NextId, new NodeId(state.Agents.NextId.Value + 1));
         for (var count = 0; count < AgentRegistry.FormerMax + 3; count++)
         {
-            var node = book.Agents.NextId;
+            var node = state.Agents.NextId;
             Log(new EntryPayload.AgentRegistered(node, $"vm{count}", [AgentSite.Address("10.9.0.1")], ""));
             if (node == failed)
             {
@@ -122,15 +122,18 @@ public class AgentRegistryTests
             Log(new EntryPayload.AgentsRemoved([node], Operator));
         }
 
-        var (kept, retained) = book.Retain(10);
+        var (kept, retained) = state.Retain(10);
 
         kept.Agents.Former.ContainsKey(healthy).ShouldBeFalse();
-        KeeperBed.Fold(log.FindAll(entry => retained.Contains(entry.Index))).Agents.Former[failed].Name.ShouldBe("vm0");
+        MembershipFixture
+            .Correlate(log.FindAll(entry => retained.Contains(entry.Index)))
+            .Agents.Former[failed]
+            .Name.ShouldBe("vm0");
 
         void Log(EntryPayload payload)
         {
             log.Add(new Entry(new LogIndex(log.Count + 1), new Term(1), payload));
-            book = book.Apply(log[^1], default);
+            state = state.Apply(log[^1], default);
         }
     }
 
@@ -140,8 +143,10 @@ public class AgentRegistryTests
         site.Join("cn1", "10.9.0.1");
         var now = site.Cluster.Files[0];
         string Apply(Topology next) =>
-            site.Ask(new EntryPayload.MapChanged(0, [now.Digest.ToString()], TopologyFile.Write(next), [], Operator));
-        var added = site.Cluster.MapOf([0, 1, 2, 3]).Nodes[3] with { Name = "cn1" };
+            site.Ask(
+                new EntryPayload.TopologyChanged(0, [now.Digest.ToString()], TopologyFile.Write(next), [], Operator)
+            );
+        var added = site.Cluster.TopologyOf([0, 1, 2, 3]).Nodes[3] with { Name = "cn1" };
 
         Apply(Topology.Create("mini", [.. now.Nodes, added], now.ControlGroup, tuning: now.Tuning))
             .ShouldContain("cn1 is an agent");
@@ -155,11 +160,11 @@ public class AgentRegistryTests
     public void Snapshot_OfAnyHistory_ReplaysToTheSameRegistry(int seed)
     {
         var random = new Random(seed);
-        var (book, log) = (IncidentBook.Empty, new List<Entry>());
+        var (state, log) = (ClusterState.Empty, new List<Entry>());
         for (var index = 1; index <= 400; index++)
         {
-            EquatableArray<NodeId> some = [.. book.Agents.Active.Keys.Where(_ => random.Next(4) == 0)];
-            var moved = some.Count > 0 && random.Next(2) == 0 ? some[0] : book.Agents.NextId;
+            EquatableArray<NodeId> some = [.. state.Agents.Active.Keys.Where(_ => random.Next(4) == 0)];
+            var moved = some.Count > 0 && random.Next(2) == 0 ? some[0] : state.Agents.NextId;
             EntryPayload payload = random.Next(8) switch
             {
                 0 => new EntryPayload.AgentsRemoved(some, Operator),
@@ -176,12 +181,12 @@ public class AgentRegistryTests
                 ),
             };
             log.Add(new Entry(new LogIndex(index), new Term(1), payload));
-            book = book.Apply(log[^1], default);
+            state = state.Apply(log[^1], default);
             if (index % 50 == 0)
             {
-                (book, var retained) = book.Retain(10);
+                (state, var retained) = state.Retain(10);
                 log.RemoveAll(entry => !retained.Contains(entry.Index));
-                Describe(KeeperBed.Fold(log).Agents).ShouldBe(Describe(book.Agents));
+                Describe(MembershipFixture.Correlate(log).Agents).ShouldBe(Describe(state.Agents));
             }
         }
 

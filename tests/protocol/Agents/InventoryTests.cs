@@ -4,27 +4,27 @@ namespace ClusterRas.Protocol.Tests;
 
 public class InventoryTests
 {
-    private static readonly Warrant Anna = new("anna", "", 0);
+    private static readonly AuditDetails Anna = new("anna", "", 0);
 
     [Fact]
     public void DeclaredAgent_JoinsWithItsIdLabelsMaintenanceAndQuarantine()
     {
         var site = new AgentSite();
         site.Ask(Declare("cn1 labels=rack=r1\ncn2")).ShouldBe("");
-        var node = site.Book.Agents.IdOf("cn1")!.Value;
+        var node = site.State.Agents.IdOf("cn1")!.Value;
         site.Ask(new EntryPayload.Muted(node, [], long.MaxValue, true, Anna)).ShouldBe("");
         site.Quarantine(node, "new");
-        site.Remove(site.Book.Agents.IdOf("cn2")!.Value);
+        site.Remove(site.State.Agents.IdOf("cn2")!.Value);
         site.Run(10);
-        site.Book.OpenFatal(node).ShouldBeNull();
+        site.State.OpenFatal(node).ShouldBeNull();
 
         site.Join("other", "10.9.0.9").Value.ShouldBe(node.Value + 2);
         site.Join("cn1", "10.9.0.1").ShouldBe(node);
 
-        site.Book.Agents.Expected.ShouldBeEmpty();
+        site.State.Agents.Expected.ShouldBeEmpty();
         site.Cluster.Machines[site.Cluster.Master].Nodes.FindNode(node)!.Rack.ShouldBe("r1");
-        site.Book.NoticeRules.Mutes.Values.ShouldHaveSingleItem().Includes(node).ShouldBeTrue();
-        site.Book.Conditions.IsQuarantined(node).ShouldBeTrue();
+        site.State.NotificationRules.Mutes.Values.ShouldHaveSingleItem().Includes(node).ShouldBeTrue();
+        site.State.Conditions.IsQuarantined(node).ShouldBeTrue();
     }
 
     [Fact]
@@ -39,9 +39,9 @@ public class InventoryTests
         Expected().ShouldBe(["cn3"]);
         site.Ask(request).ShouldBe("");
         Expected().ShouldBe(["cn3", "cn2"]);
-        site.Book.Agents.Find("cn1")!.Node.ShouldBe(joined);
+        site.State.Agents.Find("cn1")!.Node.ShouldBe(joined);
 
-        IEnumerable<string> Expected() => site.Book.Agents.Expected.Values.Select(agent => agent.Name);
+        IEnumerable<string> Expected() => site.State.Agents.Expected.Values.Select(agent => agent.Name);
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public class InventoryTests
 
         site.Ask(stray).ShouldStartWith("the inventory has cn1 at 10.9.0.1:");
 
-        site.Book.Agents.Active.ShouldBeEmpty();
+        site.State.Agents.Active.ShouldBeEmpty();
         site.Approve(stray).ShouldBe("");
         site.Ask(stray).ShouldBe("");
         site.Ask(site.Request("cn2", "10.9.0.2")).ShouldBe("");
@@ -66,13 +66,13 @@ public class InventoryTests
     {
         var site = new AgentSite();
         site.Ask(Declare("cn1=10.9.0.1\ncn2=10.9.0.2 labels=rack=r1")).ShouldBe("");
-        var node = site.Book.Agents.IdOf("cn2")!.Value;
+        var node = site.State.Agents.IdOf("cn2")!.Value;
 
         site.Ask(Declare("cn2=10.9.0.7") with { First = node }).ShouldBe("");
 
-        var retained = site.Book.Retain(10).Retained;
+        var retained = site.State.Retain(10).Retained;
         var kept = site.Cluster.Disks[site.Cluster.Master].Entries.Where(entry => retained.Contains(entry.Index));
-        var agents = KeeperBed.Fold([.. kept]).Agents;
+        var agents = MembershipFixture.Correlate([.. kept]).Agents;
         agents.Expected[node].Addresses.ShouldBe([AgentSite.Address("10.9.0.7")]);
         agents.LabelsOf(node).Count.ShouldBe(1);
         site.Ask(site.Request("cn2", "10.9.0.2")).ShouldStartWith("the inventory has cn2 at 10.9.0.7:");
@@ -97,34 +97,34 @@ public class InventoryTests
     [Fact]
     public void Snapshot_AfterMoreRemovalsThanAreKept_BringsNoneBack()
     {
-        var (book, log) = (IncidentBook.Empty, new List<Entry>());
+        var (state, log) = (ClusterState.Empty, new List<Entry>());
         for (var batch = 0; batch < 4; batch++)
         {
             var names = string.Join('\n', Enumerable.Range(0, 4000).Select(number => $"r{batch}n{number}"));
-            var declared = Declare(names) with { First = book.Agents.NextId };
+            var declared = Declare(names) with { First = state.Agents.NextId };
             Append(declared);
 
             // One node of the first declaration stays, and so does that entry.
             Append(new EntryPayload.AgentsRemoved([.. declared.Ids().Skip(batch == 0 ? 1 : 0)], Anna));
         }
 
-        for (var act = 0; act < AuditRecord.ActsMax; act++)
+        for (var act = 0; act < AuditRecord.EntriesMax; act++)
         {
             Append(new EntryPayload.Unmuted(new(act), Anna));
         }
 
         for (var round = 0; round < 2; round++)
         {
-            var retained = book.Retain(10).Retained;
-            book = KeeperBed.Fold(log.FindAll(entry => retained.Contains(entry.Index)));
-            book.Agents.Expected.Values.Select(agent => agent.Name).ShouldBe(["r0n0"]);
-            book.Agents.NextId.Value.ShouldBe(Limits.NodeCountMax + 16_000);
+            var retained = state.Retain(10).Retained;
+            state = MembershipFixture.Correlate(log.FindAll(entry => retained.Contains(entry.Index)));
+            state.Agents.Expected.Values.Select(agent => agent.Name).ShouldBe(["r0n0"]);
+            state.Agents.NextId.Value.ShouldBe(Limits.NodeCountMax + 16_000);
         }
 
         void Append(EntryPayload payload)
         {
             log.Add(new(new(log.Count + 1), new(1), payload));
-            book = book.Apply(log[^1], default);
+            state = state.Apply(log[^1], default);
         }
     }
 

@@ -121,7 +121,7 @@ public sealed class AttachmentTests
     {
         Start();
         cluster.Stop(3, LinkLoss.Refused);
-        var described = new EntryPayload.BootDescribed(new(4), Panic().Life.Boot, new("6.1", 0, "box", "1.2"), 5000);
+        var described = new EntryPayload.BootDescribed(new(4), Panic().Boot.Id, new("6.1", 0, "box", "1.2"), 5000);
         Ask(described with { Boot = new(7) }).ShouldBe("the boot is not registered");
         for (var taint = 0ul; taint <= 40; taint++)
         {
@@ -136,11 +136,11 @@ public sealed class AttachmentTests
             .Last()
             .Snapshot.Entries.Count(entry => entry.Payload is EntryPayload.BootDescribed)
             .ShouldBe(1);
-        var book = cluster.Status(3).Book;
-        book.Boots.Of(Panic(3))!.Details.TaintFlags.ShouldBe("RB");
-        book = book with { Lives = book.Lives.Remove(new(4)) };
-        book.Retain(10).Book.Boots.Of(Panic()).ShouldNotBeNull();
-        book.Without([Panic().Id]).Retain(10).Book.Boots.Of(Panic()).ShouldBeNull();
+        var state = cluster.Status(3).State;
+        state.Boots.Of(Panic(3))!.Details.TaintFlags.ShouldBe("RB");
+        state = state with { NodeBoots = state.NodeBoots.Remove(new(4)) };
+        state.Retain(10).State.Boots.Of(Panic()).ShouldNotBeNull();
+        state.Without([Panic().Id]).Retain(10).State.Boots.Of(Panic()).ShouldBeNull();
     }
 
     [Fact]
@@ -163,11 +163,11 @@ public sealed class AttachmentTests
         cluster.Of<Effect.Restored>(3).ShouldNotBeEmpty();
         Find(3)!.Proof.ShouldBe(wrong with { Reason = "40" });
 
-        ProofRecord? Find(int node) => cluster.Status(node).Book.Proofs.Find(new(4), wrong.Kind, wrong.Target);
+        ProofRecord? Find(int node) => cluster.Status(node).State.Proofs.Find(new(4), wrong.Kind, wrong.Target);
     }
 
     private Incident Panic(int node = 1) =>
-        cluster.Status(node).Book.Incidents.Values.Single(incident => incident.Victim == new NodeId(4));
+        cluster.Status(node).State.Incidents.Values.Single(incident => incident.Victim == new NodeId(4));
 
     private string Attach(Attachment attachment) =>
         Ask(

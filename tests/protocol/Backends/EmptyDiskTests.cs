@@ -22,7 +22,7 @@ public class EmptyDiskTests
     }
 
     [Fact]
-    public void FirstEntry_OfACluster_IsToldAtOnceToAllWhoAreThere()
+    public void FirstEntry_OfACluster_IsReportedAtOnceToAllWhoAreThere()
     {
         var cluster = new MiniCluster(5, 3);
         cluster.RunUntil(() => cluster.Running.Any(node => !cluster.Status(node).Cluster.IsNone)).ShouldBeTrue();
@@ -36,10 +36,10 @@ public class EmptyDiskTests
         var cluster = new MiniCluster(3, 3);
         cluster.Stop(2);
         cluster.Run(4.9);
-        Told().ShouldBeFalse();
+        Reported().ShouldBeFalse();
         cluster.Run(0.9);
-        Told().ShouldBeTrue();
+        Reported().ShouldBeTrue();
 
-        bool Told() => cluster.Of<Effect.Note>(0).Any(note => note.Fact is Fact.FirstStartWaits);
+        bool Reported() => cluster.Of<Effect.Note>(0).Any(note => note.Diagnostic is DiagnosticEvent.FirstStartWaits);
     }
 }

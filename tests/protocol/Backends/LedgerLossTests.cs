@@ -14,15 +14,15 @@ public sealed class LedgerLossTests
         var cluster = Stopped(nodes, damaged: all);
         Run(cluster, all);
         ShouldWait(cluster, lost: all, unreachable: []);
-        cluster.Of<Effect.Note>(0).ShouldContain(note => note.Fact is Fact.FirstStartWaits);
+        cluster.Of<Effect.Note>(0).ShouldContain(note => note.Diagnostic is DiagnosticEvent.FirstStartWaits);
 
         Order(cluster, startsEmpty: false).ShouldContain("not a new cluster");
         Order(cluster, startsEmpty: true).ShouldBe("");
         cluster.RunUntil(() => all.All(node => cluster.Status(node).Master is not null)).ShouldBeTrue();
         cluster.Status(0).LedgerLoss.ShouldBeNull();
-        var state = cluster.Status(0).Book;
+        var state = cluster.Status(0).State;
         (state.LostHistory.IsLost(1_000_000), state.LostHistory.IsUnconfirmed).ShouldBe((true, false));
-        state.Audit.Acts.ShouldHaveSingleItem().ShouldBe(state.Founding);
+        state.Audit.Entries.ShouldHaveSingleItem().ShouldBe(state.BootstrapEntry);
         Order(cluster, startsEmpty: true).ShouldContain("already belongs");
     }
 
@@ -101,8 +101,8 @@ public sealed class LedgerLossTests
     private static string Order(MiniCluster cluster, bool startsEmpty, params int[] without)
     {
         cluster.Effects.Clear();
-        var warrant = new Warrant("anna", "no backup", 0);
-        cluster.Give(0, new Input.FoundingOrdered(7, Ids(without), warrant) { StartsEmpty = startsEmpty });
+        var audit = new AuditDetails("anna", "no backup", 0);
+        cluster.Give(0, new Input.BootstrapOrdered(7, Ids(without), audit) { StartsEmpty = startsEmpty });
         cluster.RunUntil(() => cluster.Of<Effect.Granted>().Any()).ShouldBeTrue();
         return cluster.Of<Effect.Granted>().Single().Refusal;
     }

@@ -7,7 +7,7 @@ public sealed class ConditionTests
     private const long StartMs = 1_800_000_000_000;
     private const long HourMs = 3_600_000;
 
-    private static readonly Warrant Anna = new("anna", "", 1);
+    private static readonly AuditDetails Anna = new("anna", "", 1);
     private static readonly Condition Hung = new(
         "hung-task",
         "writer",
@@ -40,7 +40,7 @@ public sealed class ConditionTests
         node = site.Join("cn1", "10.0.0.1");
     }
 
-    private ConditionIndex Conditions => site.Book.Conditions;
+    private ConditionIndex Conditions => site.State.Conditions;
 
     private LogIndex Commit => site.Cluster.Status(site.Cluster.Master).CommitIndex;
 
@@ -60,7 +60,7 @@ public sealed class ConditionTests
         site.Run(4);
 
         site.Cluster.Of<Effect.Restored>(late).ShouldNotBeEmpty();
-        var restored = site.Cluster.Status(late).Book.Conditions.Active.ShouldHaveSingleItem();
+        var restored = site.Cluster.Status(late).State.Conditions.Active.ShouldHaveSingleItem();
         (restored.Incident, restored.SinceUnixMs, restored.Condition.Count).ShouldBe(
             (first.Incident, first.SinceUnixMs.ShouldNotBeNull(), 1_000_000)
         );
@@ -126,7 +126,7 @@ public sealed class ConditionTests
             Hung with
             {
                 Subject = subject,
-                Boot = site.Book.Lives[node].Current.Boot,
+                Boot = site.State.NodeBoots[node].Current.Id,
             };
 
         Set(InThisBoot("earlier boot"));
@@ -140,7 +140,7 @@ public sealed class ConditionTests
         Set(InThisBoot("later"));
 
         Conditions
-            .Preceding(site.Book.OutagesOf(node).Last())
+            .Preceding(site.State.OutagesOf(node).Last())
             .Select(one => one.Condition.Subject)
             .ShouldBe(["cleared", "active"]);
     }
@@ -174,13 +174,13 @@ public sealed class ConditionTests
         Fail();
         Fail();
         Fail(EventKind.KernelReboot);
-        Fail(origin: ReportDoor.Drill);
+        Fail(origin: ReportOrigin.Drill);
         Silence();
         site.Run(3);
-        site.Book.OutagesOf(node).Last().Closed.ShouldBe(CloseReason.HeardAgain);
+        site.State.OutagesOf(node).Last().Closed.ShouldBe(CloseReason.HeardAgain);
         site.Ask(new EntryPayload.Muted(node, [], StartMs + (27 * HourMs), true, Anna)).ShouldBe("");
         Fail();
-        site.Ask(new EntryPayload.Unmuted(site.Book.NoticeRules.Mutes.Keys.Single(), Anna)).ShouldBe("");
+        site.Ask(new EntryPayload.Unmuted(site.State.NotificationRules.Mutes.Keys.Single(), Anna)).ShouldBe("");
         Fail(EventKind.KernelReboot);
         Conditions.IsQuarantined(node).ShouldBeFalse();
 
@@ -214,7 +214,7 @@ public sealed class ConditionTests
 
         Conditions.Active.Single().Node.ShouldBe(first);
         QuarantineCap
-            .Spared(site.Book, site.Cluster.Status(site.Cluster.Master).Map.Topology, StartMs)
+            .Spared(site.State, site.Cluster.Status(site.Cluster.Master).TopologyStatus.Topology, StartMs)
             .ShouldBe([node]);
 
         void FailInThreeBoots()
@@ -247,10 +247,10 @@ public sealed class ConditionTests
         BootWith(Hung);
         Fail();
 
-        var crashes = CrashGroup.OnePerCrash(site.Book.Incidents.Values);
+        var crashes = CrashGroup.OnePerCrash(site.State.Incidents.Values);
 
         crashes.Select(one => one.Kind).ShouldBe([EventKind.Condition, EventKind.Panic]);
-        crashes[0].Life.ShouldNotBe(crashes[1].Life);
+        crashes[0].Boot.ShouldNotBe(crashes[1].Boot);
     }
 
     [Fact]
@@ -264,7 +264,7 @@ public sealed class ConditionTests
 
         Quarantined().ShouldBe([first, manual]);
         QuarantineCap
-            .Spared(site.Book, site.Cluster.Status(site.Cluster.Master).Map.Topology, StartMs)
+            .Spared(site.State, site.Cluster.Status(site.Cluster.Master).TopologyStatus.Topology, StartMs)
             .ShouldBe([node]);
         Quarantine(new(0));
 
@@ -317,7 +317,7 @@ public sealed class ConditionTests
         }
     }
 
-    private void Fail(EventKind kind = EventKind.Panic, ReportDoor origin = ReportDoor.KernelModule)
+    private void Fail(EventKind kind = EventKind.Panic, ReportOrigin origin = ReportOrigin.KernelModule)
     {
         site.Cluster.Give(site.Follower, new Input.Raised(site.Report(node, new(site.Follower), kind, origin), null));
         site.Run(1);
@@ -328,7 +328,7 @@ public sealed class ConditionTests
     {
         site.See(node, AgentState.Unreachable);
         site.Run(8);
-        site.Book.OpenFatal(node).ShouldNotBeNull();
+        site.State.OpenFatal(node).ShouldNotBeNull();
         site.See(node, null);
     }
 

@@ -8,104 +8,118 @@ public class NewDiskTests
     private const int Node = 2;
     private static readonly NodeId Victim = new(Node);
     private static readonly DiskId NewDisk = new(77);
-    private static readonly Life Next = MasterBed.LifeOf(Node, 2);
+    private static readonly BootIdentity Next = MasterFixture.BootOf(Node, 2);
 
-    private MasterBed bed = new();
+    private MasterFixture fixture = new();
 
     public NewDiskTests()
     {
-        bed.Joins(Node, boot: 1);
-        bed.Hears(Word(msgid: 1));
+        fixture.Joins(Node, boot: 1);
+        fixture.Hears(Report(msgid: 1));
     }
 
     [Fact]
-    public void Life_ThatGoesOnAfterTheWord_IsAnother_AndItsDeathIsNews()
+    public void Boot_ThatGoesOnAfterTheReport_IsAnother_AndItsDeathIsNews()
     {
         IsThere(Next, NewDisk, afterMs: 2_001);
-        bed.Incident.Closed.ShouldBe(CloseReason.Rebooted);
+        fixture.Incident.Closed.ShouldBe(CloseReason.Rebooted);
 
-        bed.Hears(Word(msgid: 2));
-        bed.Book.OpenFatal(Victim).ShouldNotBeNull().Life.ShouldBe(Next);
+        fixture.Hears(Report(msgid: 2));
+        fixture.State.OpenFatal(Victim).ShouldNotBeNull().Boot.ShouldBe(Next);
     }
 
     [Theory]
     [InlineData(2_000, 0)]
     [InlineData(9_000, 7_000)]
-    public void Life_ThatWasThereAboutTheTimeOfTheWord_AdoptsTheClaim(double afterMs, double heldMs)
+    public void Boot_ThatWasThereAboutTheTimeOfTheReport_AdoptsTheIncident(double afterMs, double heldMs)
     {
         IsThere(Next, NewDisk, afterMs, heldMs);
-        (bed.Incident.IsOpen, bed.Incident.Life).ShouldBe((true, Next));
+        (fixture.Incident.IsOpen, fixture.Incident.Boot).ShouldBe((true, Next));
     }
 
     [Fact]
-    public void Life_BesideAClaimThatWasJustRead_RegistersOnceItHasOutlivedThat()
+    public void Boot_BesideAnIncidentThatWasJustRead_RegistersOnceItHasOutlivedThat()
     {
         ChangeMaster();
         IsThere(Next, NewDisk, afterMs: 2_000);
-        (bed.Incident.IsOpen, bed.Book.Lives[Victim].Current).ShouldBe((true, MasterBed.LifeOf(Node)));
+        (fixture.Incident.IsOpen, fixture.State.NodeBoots[Victim].Current).ShouldBe((true, MasterFixture.BootOf(Node)));
 
         IsThere(Next, NewDisk, afterMs: 1);
-        (bed.Incident.Closed, bed.Book.Lives[Victim].Current).ShouldBe((CloseReason.Rebooted, Next));
+        (fixture.Incident.Closed, fixture.State.NodeBoots[Victim].Current).ShouldBe((CloseReason.Rebooted, Next));
     }
 
     [Theory]
     [InlineData(0)]
     [InlineData(9_000)]
-    public void Life_OnTheSameDisk_AdoptsTheClaim(double afterMs)
+    public void Boot_OnTheSameDisk_AdoptsTheIncident(double afterMs)
     {
-        IsThere(Next, bed.Book.Lives[Victim].Disk, afterMs);
-        (bed.Incident.IsOpen, bed.Incident.Life).ShouldBe((true, Next));
+        IsThere(Next, fixture.State.NodeBoots[Victim].Disk, afterMs);
+        (fixture.Incident.IsOpen, fixture.Incident.Boot).ShouldBe((true, Next));
     }
 
     [Fact]
-    public void Life_BesideAWordOfUnknownAge_AdoptsNothing()
+    public void Boot_BesideAReportOfUnknownAge_AdoptsNothing()
     {
-        bed = new MasterBed();
-        bed.Joins(Node, boot: 1);
-        bed.Hears(Word(msgid: 1) with { AgeIsAtLeast = true });
+        fixture = new MasterFixture();
+        fixture.Joins(Node, boot: 1);
+        fixture.Hears(Report(msgid: 1) with { AgeIsAtLeast = true });
         IsThere(Next, NewDisk, afterMs: 2_000);
         IsThere(Next, NewDisk, afterMs: 1);
-        bed.Incident.Closed.ShouldBe(CloseReason.Rebooted);
+        fixture.Incident.Closed.ShouldBe(CloseReason.Rebooted);
     }
 
     [Fact]
-    public void Life_WithAnotherTag_RegistersAtOnce()
+    public void Boot_WithAnotherBootCounter_RegistersAtOnce()
     {
         ChangeMaster();
-        var first = Next with { Tag = 1 };
+        var first = Next with { Counter = 1 };
         IsThere(first, NewDisk, afterMs: 0);
-        bed.Book.Lives[Victim].Current.ShouldBe(first);
+        fixture.State.NodeBoots[Victim].Current.ShouldBe(first);
     }
 
     [Fact]
-    public void Life_ThatGoesOnAfterADrill_IsTheOneThatWasMeant()
+    public void Boot_ThatGoesOnAfterADrill_IsTheOneThatWasMeant()
     {
-        bed = new MasterBed();
-        bed.Joins(Node, boot: 1);
-        var word = Word(msgid: 1);
-        bed.Hears(word with { Words = word.Words with { Id = word.Id with { Door = ReportDoor.Drill } } });
+        fixture = new MasterFixture();
+        fixture.Joins(Node, boot: 1);
+        var report = Report(msgid: 1);
+        fixture.Hears(
+            report with
+            {
+                Event = report.Event with { Id = report.Id with { Origin = ReportOrigin.Drill } },
+            }
+        );
         IsThere(Next, NewDisk, afterMs: 2_001);
-        (bed.Incident.IsOpen, bed.Incident.Life).ShouldBe((true, Next));
+        (fixture.Incident.IsOpen, fixture.Incident.Boot).ShouldBe((true, Next));
     }
 
     private void ChangeMaster() =>
-        bed = new MasterBed(
-            new EntryPayload.Joined(Victim, MasterBed.LifeOf(Node), bed.Book.Lives[Victim].Disk),
-            new EntryPayload.Opened(Victim, bed.Incident.Life, 0, EventKind.Panic, Word(msgid: 1).Words, 0, 10_000, [])
+        fixture = new MasterFixture(
+            new EntryPayload.Joined(Victim, MasterFixture.BootOf(Node), fixture.State.NodeBoots[Victim].Disk),
+            new EntryPayload.Opened(
+                Victim,
+                fixture.Incident.Boot,
+                0,
+                EventKind.Panic,
+                Report(msgid: 1).Event,
+                0,
+                10_000,
+                []
+            )
         );
 
-    private Report Word(ulong msgid)
+    private Report Report(ulong msgid)
     {
-        var word = bed.Word(Node, msgid: msgid);
-        return word with { Words = word.Words with { Tag = Next.Tag } };
+        var report = fixture.Report(Node, msgid: msgid);
+        return report with { Event = report.Event with { BootCounter = Next.Counter } };
     }
 
-    private void IsThere(Life life, DiskId disk, double afterMs, double heldMs = 0) =>
-        bed.Does(afterMs, () =>
-            bed.Master.OnPresence(
+    private void IsThere(BootIdentity boot, DiskId disk, double afterMs, double heldMs = 0) =>
+        fixture.Does(afterMs, () =>
+            fixture.Master.OnPresence(
                 Victim,
-                new Message.Presence(life, disk, 1, []),
-                bed.Now - TimeSpan.FromMilliseconds(heldMs)
+                new Message.Presence(boot, disk, 1, []),
+                fixture.Now - TimeSpan.FromMilliseconds(heldMs)
             )
         );
 }

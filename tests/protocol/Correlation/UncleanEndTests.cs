@@ -10,7 +10,7 @@ public class UncleanEndTests
     private readonly MiniCluster cluster = new(3);
     private ulong requests;
 
-    private IEnumerable<Incident> Incidents => cluster.Status(cluster.Master).Book.Incidents.Values;
+    private IEnumerable<Incident> Incidents => cluster.Status(cluster.Master).State.Incidents.Values;
 
     [Fact]
     public void WholeClusterCrash_GetsOneClosedIncident_AndStartsNoHandler()
@@ -25,7 +25,7 @@ public class UncleanEndTests
             false
         );
         Ask(new EntryPayload.HandlerDeclared(fence)).ShouldBe("");
-        var ended = cluster.LifeOf(Victim);
+        var ended = cluster.BootOf(Victim);
         var late = cluster.Panic(Victim, 1);
         RebootAll();
         cluster.Give(1, new Input.HandlersPresent(["fence"]));
@@ -34,7 +34,7 @@ public class UncleanEndTests
         Record(ended).ShouldBe("");
 
         var incident = Incidents.ShouldHaveSingleItem();
-        (incident.Kind, incident.Life, incident.Closed).ShouldBe((EventKind.Silent, ended, CloseReason.Rebooted));
+        (incident.Kind, incident.Boot, incident.Closed).ShouldBe((EventKind.Silent, ended, CloseReason.Rebooted));
         (incident.IsFoundAtBoot, incident.FellSilent, incident.ClosedAt).ShouldBe((true, false, incident.Id.Index));
 
         cluster.Give(1, new Input.Raised(late, null));
@@ -48,9 +48,9 @@ public class UncleanEndTests
     public void BootsThatNeverJoined_AreRecordedToo_AndDoNotHideTheNextPanic()
     {
         RebootAll();
-        var first = cluster.LifeOf(Victim);
+        var first = cluster.BootOf(Victim);
         cluster.Boot[Victim]++;
-        var unjoined = cluster.LifeOf(Victim);
+        var unjoined = cluster.BootOf(Victim);
         RebootAll();
         Record(first).ShouldBe("");
         Record(unjoined).ShouldBe("");
@@ -59,15 +59,15 @@ public class UncleanEndTests
         cluster.Run(1);
 
         Incidents
-            .Select(one => (one.Life, one.IsOpen))
-            .ShouldBe([(first, false), (unjoined, false), (cluster.LifeOf(Victim), true)]);
+            .Select(one => (one.Boot, one.IsOpen))
+            .ShouldBe([(first, false), (unjoined, false), (cluster.BootOf(Victim), true)]);
     }
 
     [Fact]
     public void BootWithAnIncident_GetsNoSecond()
     {
         RebootAll();
-        var ended = cluster.LifeOf(Victim);
+        var ended = cluster.BootOf(Victim);
         cluster.Give(1, new Input.Raised(cluster.Panic(Victim, 1), null));
         cluster.Run(1);
         RebootAll();
@@ -81,7 +81,7 @@ public class UncleanEndTests
     public void SilenceThatTheBootSurvived_DoesNotStandForItsEnd()
     {
         RebootAll();
-        var ended = cluster.LifeOf(Victim);
+        var ended = cluster.BootOf(Victim);
         cluster.Freeze(Victim);
         cluster.Run(5);
         cluster.Thaw(Victim);
@@ -91,7 +91,7 @@ public class UncleanEndTests
         Record(ended).ShouldBe("");
 
         Incidents
-            .Select(one => (one.Claim, one.Closed))
+            .Select(one => (one.SurvivedIncidents, one.Closed))
             .ShouldBe([(0, CloseReason.HeardAgain), (1, CloseReason.Rebooted)]);
     }
 
@@ -99,11 +99,11 @@ public class UncleanEndTests
     public void RunningBoot_IsRefused()
     {
         RebootAll();
-        Record(cluster.LifeOf(Victim)).ShouldBe("the boot has not ended");
+        Record(cluster.BootOf(Victim)).ShouldBe("the boot has not ended");
         Incidents.ShouldBeEmpty();
     }
 
-    private string Record(Life ended) => Ask(UncleanEnd.Request(new NodeId(Victim), ended, 0));
+    private string Record(BootIdentity ended) => Ask(UncleanEnd.Request(new NodeId(Victim), ended, 0));
 
     private string Ask(EntryPayload request)
     {

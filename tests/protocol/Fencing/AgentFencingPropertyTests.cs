@@ -44,7 +44,7 @@ public sealed class AgentFencingPropertyTests
         {
             site = new();
             victim = site.Join("cn1", "10.9.0.1");
-            crashed = site.Book.Lives[victim].Current.Boot;
+            crashed = site.State.NodeBoots[victim].Current.Id;
             moved = site.Request("cn1", "10.9.0.2", boot: 2);
             if (random.Next(6) == 0)
             {
@@ -66,11 +66,11 @@ public sealed class AgentFencingPropertyTests
 
         private void Panic()
         {
-            var report = site.Report(victim, new(Cluster.Master), EventKind.Panic, ReportDoor.KernelModule, 35_000);
+            var report = site.Report(victim, new(Cluster.Master), EventKind.Panic, ReportOrigin.KernelModule, 35_000);
             Cluster.Give(Cluster.Master, new Input.Raised(report, null));
             site.See(victim, AgentState.Unreachable);
             site.Run(4);
-            incident = site.Book.OpenFatal(victim).ShouldNotBeNull().Id;
+            incident = site.State.OpenFatal(victim).ShouldNotBeNull().Id;
         }
 
         private string Step(int server)

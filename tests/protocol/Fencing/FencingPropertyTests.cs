@@ -34,7 +34,7 @@ public sealed class FencingPropertyTests
         private readonly HashSet<int> blind = [];
         private readonly HashSet<int> sawLaterBoot = [];
         private readonly Dictionary<int, LinkLoss> found = [];
-        private FencingStory story = null!;
+        private FencingScenario scenario = null!;
         private Phase phase;
         private int? isolated;
         private int? stale;
@@ -44,18 +44,18 @@ public sealed class FencingPropertyTests
 
         public int RefusedAfterSign { get; private set; }
 
-        private MiniCluster Cluster => story.Cluster;
+        private MiniCluster Cluster => scenario.Cluster;
 
-        private int AnyNode => story.Others[random.Next(story.Others.Length)];
+        private int AnyNode => scenario.Others[random.Next(scenario.Others.Length)];
 
         public void Play()
         {
-            story = new FencingStory(victimIsMaster: random.Next(3) == 0);
+            scenario = new FencingScenario(victimIsMaster: random.Next(3) == 0);
             Cluster.IsLost = (_, node, message) => node == stale && FencingTests.CarriesEntries(message);
-            Cluster.Stop(story.Victim);
+            Cluster.Stop(scenario.Victim);
             if (random.Next(4) > 0)
             {
-                story.Report(ReportDoor.KernelModule, AnyNode);
+                scenario.Report(ReportOrigin.KernelModule, AnyNode);
             }
 
             for (var step = 0; step < Steps; step++)
@@ -65,7 +65,7 @@ public sealed class FencingPropertyTests
                 Cluster.Run(random.Next(3) == 0 ? 0.002 : random.NextDouble() * 2);
             }
 
-            story = null!;
+            scenario = null!;
         }
 
         private string Step()
@@ -77,7 +77,7 @@ public sealed class FencingPropertyTests
                     Advance();
                     return $"{phase}";
                 case 2:
-                    blind.SymmetricExceptWith(random.Next(2) == 0 ? [node] : story.Others);
+                    blind.SymmetricExceptWith(random.Next(2) == 0 ? [node] : scenario.Others);
                     Partition();
                     return $"blind: {string.Join(' ', blind)}";
                 case 3:
@@ -88,7 +88,7 @@ public sealed class FencingPropertyTests
                     stale = stale is null ? node : null;
                     return $"stale: {stale}";
                 case 5 when random.Next(2) == 0:
-                    story.Restart(node);
+                    scenario.Restart(node);
                     sawLaterBoot.Remove(node);
                     found.Remove(node);
                     return $"restart {node}";
@@ -106,9 +106,9 @@ public sealed class FencingPropertyTests
             Dial();
             if (phase == Phase.Dumping)
             {
-                foreach (var witness in story.Others.Except(blind).Take(2))
+                foreach (var witness in scenario.Others.Except(blind).Take(2))
                 {
-                    story.Report(ReportDoor.CrashKernel, witness);
+                    scenario.Report(ReportOrigin.CrashKernel, witness);
                 }
             }
             else if (phase == Phase.Rebooting)
@@ -118,15 +118,15 @@ public sealed class FencingPropertyTests
             }
             else if (phase == Phase.NewRasd)
             {
-                Cluster.Boot[story.Victim]++;
-                Cluster.Start(story.Victim);
+                Cluster.Boot[scenario.Victim]++;
+                Cluster.Start(scenario.Victim);
             }
         }
 
         /// <summary>As the transport, which reports each change of what a connection attempt finds.</summary>
         private void Dial()
         {
-            foreach (var node in story.Others)
+            foreach (var node in scenario.Others)
             {
                 var answers = !blind.Contains(node) && phase is not (Phase.Panicked or Phase.Rebooting);
                 var loss =
@@ -141,11 +141,11 @@ public sealed class FencingPropertyTests
                 found[node] = loss;
                 if (loss == LinkLoss.Closed)
                 {
-                    Cluster.Reconnect(node, story.Victim);
+                    Cluster.Reconnect(node, scenario.Victim);
                 }
                 else
                 {
-                    story.Address(loss, node);
+                    scenario.Address(loss, node);
                 }
 
                 if (answers && phase >= Phase.NewKernel)
@@ -158,11 +158,11 @@ public sealed class FencingPropertyTests
         private void Partition()
         {
             Cluster.Heal();
-            foreach (var node in story.Others)
+            foreach (var node in scenario.Others)
             {
                 if (blind.Contains(node))
                 {
-                    Cluster.Cut(node, story.Victim);
+                    Cluster.Cut(node, scenario.Victim);
                 }
 
                 if (isolated is { } alone && alone != node)
@@ -183,13 +183,13 @@ public sealed class FencingPropertyTests
             Cluster.Run(5);
             isCommitted |=
                 sawLaterBoot.Count > 0
-                && story.Others.All(node => story.Incident(node) is { } known && DeathRule.HasSignedPanic(known));
+                && scenario.Others.All(node => scenario.Incident(node) is { } known && DeathRule.HasSignedPanic(known));
         }
 
         private string Ask(int node)
         {
             var isKnown = isCommitted || sawLaterBoot.Any(seer => seer != isolated);
-            var answer = story.Ask(node);
+            var answer = scenario.Ask(node);
             (isKnown && answer.Length == 0).ShouldBeFalse($"seed {seed}: {string.Join("; ", history)}; ask {node}");
             Fenced += answer.Length == 0 ? 1 : 0;
             RefusedAfterSign += isKnown ? 1 : 0;

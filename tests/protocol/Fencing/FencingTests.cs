@@ -5,74 +5,74 @@ namespace ClusterRas.Protocol.Tests;
 public sealed class FencingTests
 {
     [Theory]
-    [InlineData(ReportDoor.KernelModule, EventKind.Panic, "")]
-    [InlineData(ReportDoor.CrashKernel, EventKind.Panic, "")]
-    [InlineData(ReportDoor.KernelModule, EventKind.KernelReboot, "no signed panic")]
-    [InlineData(ReportDoor.Device, EventKind.Panic, "no signed panic")]
-    [InlineData(ReportDoor.Said, EventKind.Panic, "no signed panic")]
-    [InlineData(ReportDoor.Drill, EventKind.Panic, "no open failure")]
-    public void OnlyASignedPanic_IsProof(ReportDoor origin, EventKind kind, string objection)
+    [InlineData(ReportOrigin.KernelModule, EventKind.Panic, "")]
+    [InlineData(ReportOrigin.CrashKernel, EventKind.Panic, "")]
+    [InlineData(ReportOrigin.KernelModule, EventKind.KernelReboot, "no signed panic")]
+    [InlineData(ReportOrigin.Device, EventKind.Panic, "no signed panic")]
+    [InlineData(ReportOrigin.Said, EventKind.Panic, "no signed panic")]
+    [InlineData(ReportOrigin.Drill, EventKind.Panic, "no open failure")]
+    public void OnlyASignedPanic_IsProof(ReportOrigin origin, EventKind kind, string objection)
     {
-        var story = new FencingStory();
-        story.Panic(origin, kind);
+        var scenario = new FencingScenario();
+        scenario.Panic(origin, kind);
 
-        story.Others.Select(node => story.Ask(node)).ShouldAllBe(answer => Matches(answer, objection));
+        scenario.Others.Select(node => scenario.Ask(node)).ShouldAllBe(answer => Matches(answer, objection));
     }
 
     [Fact]
     public void TheMastersOwnPanic_IsProvenByItsSuccessor_UntilMaxAge()
     {
-        var story = new FencingStory(victimIsMaster: true);
-        story.Panic();
+        var scenario = new FencingScenario(victimIsMaster: true);
+        scenario.Panic();
 
-        story.Ask().ShouldBe("");
-        story.Ask(maxAgeMs: 3000).ShouldContain("max_age");
+        scenario.Ask().ShouldBe("");
+        scenario.Ask(maxAgeMs: 3000).ShouldContain("max_age");
     }
 
     [Fact]
     public void HeartbeatsAfterTheReport_WithdrawIt()
     {
-        var story = new FencingStory();
-        story.Report(ReportDoor.KernelModule);
-        story.Cluster.Run(1.5);
-        story.Cluster.Stop(story.Victim);
-        story.Cluster.Run(4);
+        var scenario = new FencingScenario();
+        scenario.Report(ReportOrigin.KernelModule);
+        scenario.Cluster.Run(1.5);
+        scenario.Cluster.Stop(scenario.Victim);
+        scenario.Cluster.Run(4);
 
-        story.Ask().ShouldContain("heartbeats after its panic report");
+        scenario.Ask().ShouldContain("heartbeats after its panic report");
     }
 
     [Fact]
     public void AReportThatWaitedInTheMastersQueue_KeepsItsDate()
     {
-        var story = new FencingStory();
-        var cluster = story.Cluster;
+        var scenario = new FencingScenario();
+        var cluster = scenario.Cluster;
         cluster.SaysWhenSent = true;
         cluster.Run(1);
         cluster.Rewrite = (_, message) =>
             message is Message.Reporting report ? report with { ReadAt = cluster.Now } : message;
         cluster.MoreDelay = message => TimeSpan.FromSeconds(message is Message.Reporting ? 1.5 : 0);
 
-        cluster.Stop(story.Victim);
-        story.Report(ReportDoor.KernelModule, witness: story.Others.First(node => node != cluster.Master));
+        cluster.Stop(scenario.Victim);
+        scenario.Report(ReportOrigin.KernelModule, witness: scenario.Others.First(node => node != cluster.Master));
         cluster.Run(6);
 
-        story.Ask().ShouldBe("");
+        scenario.Ask().ShouldBe("");
     }
 
     [Fact]
     public void AKernelThatOneNodeSawAfterThePanic_IsRememberedAfterThatNodeAndTheMasterAreGone()
     {
-        var story = new FencingStory();
-        story.Panic();
-        story.Address(LinkLoss.Refused, 3);
-        story.Cluster.Run(1);
-        story.Ask().ShouldContain("no crash kernel has reported");
+        var scenario = new FencingScenario();
+        scenario.Panic();
+        scenario.Address(LinkLoss.Refused, 3);
+        scenario.Cluster.Run(1);
+        scenario.Ask().ShouldContain("no crash kernel has reported");
 
-        story.Restart(3);
-        story.Restart(story.Cluster.Master);
-        story.Cluster.Run(6);
+        scenario.Restart(3);
+        scenario.Restart(scenario.Cluster.Master);
+        scenario.Cluster.Run(6);
 
-        story.Ask().ShouldContain("a kernel has answered");
+        scenario.Ask().ShouldContain("a kernel has answered");
     }
 
     [Theory]
@@ -80,32 +80,32 @@ public sealed class FencingTests
     [InlineData(LinkLoss.Rejected)]
     public void ACrashKernel_IsProofOnlyWhileItRuns(LinkLoss next)
     {
-        var story = new FencingStory();
-        story.Panic();
-        story.Address(LinkLoss.Refused, story.Others);
-        story.Cluster.Run(2);
-        story.Report(ReportDoor.CrashKernel);
-        story.Cluster.Run(20);
-        story.Ask().ShouldBe("");
+        var scenario = new FencingScenario();
+        scenario.Panic();
+        scenario.Address(LinkLoss.Refused, scenario.Others);
+        scenario.Cluster.Run(2);
+        scenario.Report(ReportOrigin.CrashKernel);
+        scenario.Cluster.Run(20);
+        scenario.Ask().ShouldBe("");
 
-        story.Address(next, 3);
-        story.Address(LinkLoss.Refused, 3);
+        scenario.Address(next, 3);
+        scenario.Address(LinkLoss.Refused, 3);
 
-        story.Ask().ShouldContain("withdrawn");
+        scenario.Ask().ShouldContain("withdrawn");
     }
 
     [Fact]
     public void ALateCrashKernelReport_DoesNotExplainANewKernel()
     {
-        var story = new FencingStory();
-        story.Panic();
-        story.Cluster.Run(20);
-        story.Address(LinkLoss.Refused, story.Others);
-        story.Cluster.Run(1);
-        story.Report(ReportDoor.CrashKernel, ageSeconds: 20);
-        story.Cluster.Run(1);
+        var scenario = new FencingScenario();
+        scenario.Panic();
+        scenario.Cluster.Run(20);
+        scenario.Address(LinkLoss.Refused, scenario.Others);
+        scenario.Cluster.Run(1);
+        scenario.Report(ReportOrigin.CrashKernel, ageSeconds: 20);
+        scenario.Cluster.Run(1);
 
-        story.Ask().ShouldContain("long after its crash kernel");
+        scenario.Ask().ShouldContain("long after its crash kernel");
     }
 
     [Theory]
@@ -125,78 +125,78 @@ public sealed class FencingTests
         string objection
     )
     {
-        var story = new FencingStory();
-        story.Panic();
+        var scenario = new FencingScenario();
+        scenario.Panic();
         var evidence = new Attachment(type, source, 1, "") { Name = name, State = state };
-        story.Cluster.Give(
+        scenario.Cluster.Give(
             3,
-            new Input.Asked(999, new EntryPayload.Attached(story.Incident(3)!.Id, evidence, default))
+            new Input.Asked(999, new EntryPayload.Attached(scenario.Incident(3)!.Id, evidence, default))
         );
-        story.Cluster.Run(0.5);
+        scenario.Cluster.Run(0.5);
 
-        Matches(story.Ask(), objection).ShouldBeTrue();
+        Matches(scenario.Ask(), objection).ShouldBeTrue();
     }
 
     [Fact]
     public void ANodeWithAStaleLedger_GetsTheMastersAnswer()
     {
-        var story = new FencingStory();
-        var cluster = story.Cluster;
-        story.Panic();
+        var scenario = new FencingScenario();
+        var cluster = scenario.Cluster;
+        scenario.Panic();
         cluster.IsLost = (_, node, message) => node == 3 && CarriesEntries(message);
-        cluster.Boot[story.Victim]++;
-        cluster.Start(story.Victim);
+        cluster.Boot[scenario.Victim]++;
+        cluster.Start(scenario.Victim);
         cluster.Run(2);
-        cluster.Stop(story.Victim);
+        cluster.Stop(scenario.Victim);
         cluster.Run(4);
 
-        story.Incident(3)!.IsOpen.ShouldBeTrue();
-        story.Ask().ShouldContain("no open failure");
+        scenario.Incident(3)!.IsOpen.ShouldBeTrue();
+        scenario.Ask().ShouldContain("no open failure");
     }
 
     [Fact]
     public void AMasterThatIsCutOff_ConfirmsNothing()
     {
-        var story = new FencingStory();
-        story.Panic();
-        var master = story.Cluster.Master;
-        story.Isolate(master);
+        var scenario = new FencingScenario();
+        scenario.Panic();
+        var master = scenario.Cluster.Master;
+        scenario.Isolate(master);
 
-        story.Ask(master).ShouldContain("master");
+        scenario.Ask(master).ShouldContain("master");
     }
 
     [Fact]
     public void WhenEveryObserverHasRestarted_ThereIsNoProof()
     {
-        var story = new FencingStory();
-        story.Panic();
-        Array.ForEach(story.Others, story.Restart);
-        story.Cluster.Run(6);
+        var scenario = new FencingScenario();
+        scenario.Panic();
+        Array.ForEach(scenario.Others, scenario.Restart);
+        scenario.Cluster.Run(6);
 
-        story.Ask().ShouldContain("no running rasd has watched it");
+        scenario.Ask().ShouldContain("no running rasd has watched it");
     }
 
     [Fact]
     public void ANodeThatRejectsConnections_IsNotSilent_UntilItStopsAnswering()
     {
-        var story = new FencingStory();
-        story.Cluster.Stop(story.Victim, LinkLoss.Rejected);
-        story.Cluster.Run(20);
-        story.Incident(3).ShouldBeNull();
+        var scenario = new FencingScenario();
+        scenario.Cluster.Stop(scenario.Victim, LinkLoss.Rejected);
+        scenario.Cluster.Run(20);
+        scenario.Incident(3).ShouldBeNull();
 
-        story.Address(LinkLoss.Unreachable, story.Others);
-        story.Cluster.Run(10);
+        scenario.Address(LinkLoss.Unreachable, scenario.Others);
+        scenario.Cluster.Run(10);
 
-        story.Incident(3)!.Kind.ShouldBe(EventKind.Silent);
+        scenario.Incident(3)!.Kind.ShouldBe(EventKind.Silent);
     }
 
     [Fact]
     public void ANodeWhoseHelloIsRefused_IsNotSilent()
     {
-        var story = new FencingStory();
-        var cluster = story.Cluster;
+        var scenario = new FencingScenario();
+        var cluster = scenario.Cluster;
         cluster.Rewrite = (_, message) =>
-            message is Message.Hello hello && hello.Node == new NodeId(story.Victim)
+            message is Message.Hello hello && hello.Node == new NodeId(scenario.Victim)
                 ? hello with
                 {
                     Cluster = ClusterId.New(7, isOrdered: false),
@@ -204,12 +204,12 @@ public sealed class FencingTests
                 : message;
         for (var attempt = 0; attempt < 20; attempt++)
         {
-            Array.ForEach(story.Others, node => cluster.Reconnect(node, story.Victim));
+            Array.ForEach(scenario.Others, node => cluster.Reconnect(node, scenario.Victim));
             cluster.Run(0.5);
         }
 
         cluster.Status(3).Links.ShouldContain(link => link.Refusal.Contains("cluster id mismatch"));
-        story.Incident(3).ShouldBeNull();
+        scenario.Incident(3).ShouldBeNull();
     }
 
     internal static bool CarriesEntries(Message message) =>

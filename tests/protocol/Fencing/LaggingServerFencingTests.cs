@@ -90,7 +90,7 @@ public sealed class LaggingServerFencingTests
         for (var left = bySnapshot ? 12 : 0; left > 0; left--)
         {
             var master = site.Cluster.Master;
-            var filler = site.Report(agent, new(master), EventKind.LinkChange, ReportDoor.KernelLog);
+            var filler = site.Report(agent, new(master), EventKind.LinkChange, ReportOrigin.KernelLog);
             site.Cluster.Give(master, new Input.Raised(filler, null));
         }
 
@@ -109,11 +109,11 @@ public sealed class LaggingServerFencingTests
     private IncidentId Panic()
     {
         var master = site.Cluster.Master;
-        var report = site.Report(agent, new(master), EventKind.Panic, ReportDoor.KernelModule, 35_000);
+        var report = site.Report(agent, new(master), EventKind.Panic, ReportOrigin.KernelModule, 35_000);
         site.Cluster.Give(master, new Input.Raised(report, null));
         site.See(agent, AgentState.Unreachable);
         site.Run(4);
-        return site.Book.OpenFatal(agent).ShouldNotBeNull().Id;
+        return site.State.OpenFatal(agent).ShouldNotBeNull().Id;
     }
 
     private void CatchUp()
@@ -121,6 +121,6 @@ public sealed class LaggingServerFencingTests
         site.NeverHeard.Add((lagging, agent));
         site.Lag(null);
         site.Run(8);
-        site.Cluster.Machines[lagging].Book.Lives[agent].Current.ShouldBe(site.Book.Lives[agent].Current);
+        site.Cluster.Machines[lagging].State.NodeBoots[agent].Current.ShouldBe(site.State.NodeBoots[agent].Current);
     }
 }

@@ -8,14 +8,19 @@ public class GroupChangeTests
 {
     private static readonly ClusterId Cluster = new(7);
 
-    private static Voter Seat(int node) => new(new NodeId(node), new DiskId((UInt128)(1000 + node)));
+    private static Voter Voter(int node) => new(new NodeId(node), new DiskId((UInt128)(1000 + node)));
 
     private static void AskToStop(MiniCluster cluster, int node, bool isOff = false, ulong nonce = 11) =>
         cluster.Give(
             cluster.Running.Last(),
             new Input.Asked(
                 nonce,
-                new EntryPayload.StopPlanned(new NodeId(node), cluster.LifeOf(node), isOff, new Warrant("anna", "", 0))
+                new EntryPayload.StopPlanned(
+                    new NodeId(node),
+                    cluster.BootOf(node),
+                    isOff,
+                    new AuditDetails("anna", "", 0)
+                )
             )
         );
 
@@ -29,9 +34,9 @@ public class GroupChangeTests
     [Fact]
     public void G1_SwapOfTwoVoters_CannotStandInOneEntry()
     {
-        var swap = new EntryPayload.GroupChanged([Seat(0), Seat(1), Seat(3)], Seat(3), GroupCause.Seated, null);
-        swap.IsOneStepFrom([Seat(0), Seat(1), Seat(2)]).ShouldBeFalse();
-        var disk = new MiniDisk(Seat(0).Disk);
+        var swap = new EntryPayload.GroupChanged([Voter(0), Voter(1), Voter(3)], Voter(3), GroupCause.Seated, null);
+        swap.IsOneStepFrom([Voter(0), Voter(1), Voter(2)]).ShouldBeFalse();
+        var disk = new MiniDisk(Voter(0).Disk);
         disk.Write(
             DiskWrite.Nothing with
             {
@@ -41,16 +46,16 @@ public class GroupChangeTests
                     new Entry(
                         new LogIndex(1),
                         new Term(1),
-                        new EntryPayload.Founded(Cluster, [Seat(0), Seat(1), Seat(2)])
+                        new EntryPayload.Bootstrapped(Cluster, [Voter(0), Voter(1), Voter(2)])
                     ),
                     new Entry(new LogIndex(2), new Term(1), swap),
                 ],
             }
         );
-        var map = new MiniCluster(4);
-        var self = new NodeIdentity(new NodeId(0), map.LifeOf(0), 1);
+        var topology = new MiniCluster(4);
+        var self = new NodeIdentity(new NodeId(0), topology.BootOf(0), 1);
         Should.Throw<InvalidOperationException>(() =>
-            new NodeMachine(self, map.Topology, map.Options, disk.State, map.Now)
+            new NodeMachine(self, topology.Topology, topology.Options, disk.State, topology.Now)
         );
     }
 
@@ -101,11 +106,11 @@ public class GroupChangeTests
         DiesAndStalls(cluster, victim, master);
         cluster.RunUntil(() => cluster.Status(master).Voters.Count == 4, 3).ShouldBeTrue();
 
-        var said = cluster.Panic((master + 3) % 5, witness, 77);
-        cluster.Give(witness, new Input.Raised(said, new DeviceRef(0, 1)));
+        var reported = cluster.Panic((master + 3) % 5, witness, 77);
+        cluster.Give(witness, new Input.Raised(reported, new DeviceRef(0, 1)));
 
         cluster
-            .RunUntil(() => cluster.Of<Effect.Release>(witness).Any(release => release.Report == said.Id), 3.5)
+            .RunUntil(() => cluster.Of<Effect.Release>(witness).Any(release => release.Report == reported.Id), 3.5)
             .ShouldBeTrue();
         cluster.Unstall(master);
         Becomes(cluster, [.. Enumerable.Range(0, 5).Where(node => node != victim)]).ShouldBeTrue();
@@ -120,7 +125,7 @@ public class GroupChangeTests
         DiesAndStalls(cluster, victim, master);
         cluster.Give(master, new Input.StorageStalled("full"));
         cluster.Run(2);
-        cluster.Of<Effect.Note>(master).ShouldNotContain(note => note.Fact is Fact.GroupChanging);
+        cluster.Of<Effect.Note>(master).ShouldNotContain(note => note.Diagnostic is DiagnosticEvent.GroupChanging);
         cluster.Unstall(master);
         Becomes(cluster, [.. Enumerable.Range(0, 5).Where(node => node != victim)]).ShouldBeTrue();
     }
@@ -216,7 +221,7 @@ public class GroupChangeTests
     }
 
     [Fact]
-    public void G4_FollowerThatHasTheLogButNotOnItsDisk_IsNotSeated()
+    public void G4_FollowerThatHasTheLogButNotOnItsDisk_IsNotPromoted()
     {
         var cluster = Joined(6);
         cluster.Stall(5);
@@ -283,7 +288,7 @@ public class GroupChangeTests
     }
 
     [Fact]
-    public void G5_PlannedStopOfANodeThatIsAboutToBeSeated_IsNotGrantedWhileASeatIsOnItsWay()
+    public void G5_PlannedStopOfANodeThatIsAboutToBePromoted_IsNotGrantedWhileAVoteIsOnItsWay()
     {
         // Which moment matters is not known here, so all are tried; the wish is on its way to the disk for a while.
         var granted = 0;
@@ -364,7 +369,7 @@ public class GroupChangeTests
     }
 
     [Fact]
-    public void G5_PlannedStopThatIsTakenBack_GivesTheSeatBack()
+    public void G5_PlannedStopThatIsTakenBack_GivesTheVoteBack()
     {
         var cluster = Joined();
         var leaves = (cluster.Master + 1) % 5;
@@ -376,7 +381,7 @@ public class GroupChangeTests
     }
 
     [Fact]
-    public void G5_StoppedNodeThatStartsAnew_IsSeatedAgain()
+    public void G5_StoppedNodeThatRestarts_IsPromotedAgain()
     {
         var cluster = Joined();
         var leaves = (cluster.Master + 1) % 5;
@@ -395,7 +400,7 @@ public class GroupChangeTests
     {
         Dies(cluster, victim);
         cluster
-            .RunUntil(() => cluster.Status(master).Book.Incidents.Values.Any(incident => incident.IsAcked))
+            .RunUntil(() => cluster.Status(master).State.Incidents.Values.Any(incident => incident.IsAcked))
             .ShouldBeTrue();
         cluster.Run(0.5);
         cluster.Stall(master);
@@ -405,7 +410,7 @@ public class GroupChangeTests
     [Theory]
     [InlineData(350, true)]
     [InlineData(450, false)]
-    public void G4_FollowerWhoseDiskLagsBehind_IsSeatedOnlyWithinTheLeastElectionTimeout(int lagsMs, bool isSeated)
+    public void G4_FollowerWhoseDiskLagsBehind_IsPromotedOnlyWithinTheLeastElectionTimeout(int lagsMs, bool isVoter)
     {
         var cluster = Joined(6);
         var (master, slow) = (cluster.Master, cluster.Disks[5].State.Disk);
@@ -416,28 +421,30 @@ public class GroupChangeTests
         Dies(cluster, cluster.Running.First(node => node < 5 && node != master));
         for (ulong word = 1; word <= 250; word++)
         {
-            var words = cluster.Panic(master, master, word).Words with { Waiter = Waiter.Nobody, WindowMs = null };
-            words = words with { Id = words.Id with { Kind = EventKind.MemoryFault } };
-            cluster.Give(master, new Input.Raised(new Report(words, cluster.Now, null), null));
+            var report = cluster.Panic(master, master, word).Event with { Waiter = Waiter.Nobody, WindowMs = null };
+            report = report with { Id = report.Id with { Kind = EventKind.MemoryFault } };
+            cluster.Give(master, new Input.Raised(new Report(report, cluster.Now, null), null));
             cluster.Run(0.02);
         }
 
-        Changes(cluster, master).Any(change => change.Cause == GroupCause.Seated).ShouldBe(isSeated);
+        Changes(cluster, master).Any(change => change.Cause == GroupCause.Seated).ShouldBe(isVoter);
     }
 
     // G6: of four that live and one that is told to die, three have seats.
     [Fact]
-    public void G6_FollowerThatIsToldToDie_CountsNotAsLive()
+    public void G6_FollowerThatIsReportedFailing_CountsNotAsLive()
     {
         const int dying = 4;
         var cluster = new MiniCluster(5, 3);
         cluster.Stop(dying);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 4)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 4))
+            .ShouldBeTrue();
         cluster.Give(3, new Input.Raised(cluster.Panic(dying, 3), new DeviceRef(0, 1)));
         cluster.Run(1);
         cluster.Start(dying);
         cluster.Run(5);
-        cluster.Status(cluster.Master).Book.OpenFatal(new NodeId(dying)).ShouldNotBeNull();
+        cluster.Status(cluster.Master).State.OpenFatal(new NodeId(dying)).ShouldNotBeNull();
         cluster.Status(cluster.Master).Health[dying].ShouldBe(NodeHealth.Up);
         Group(cluster).ShouldBe([0, 1, 2]);
     }

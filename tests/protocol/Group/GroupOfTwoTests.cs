@@ -1,6 +1,6 @@
 using ClusterRas.Fabric;
 using static ClusterRas.Protocol.Tests.GroupTests;
-using static ClusterRas.Protocol.Tests.RecoveryStory;
+using static ClusterRas.Protocol.Tests.RecoveryScenario;
 
 namespace ClusterRas.Protocol.Tests;
 
@@ -19,7 +19,7 @@ public class GroupOfTwoTests
     }
 
     [Fact]
-    public void Two_OtherDiesWithWords_MasterStaysRemovesItAndAcks()
+    public void Two_OtherDiesWithReports_MasterStaysRemovesItAndAcks()
     {
         var cluster = Two();
         var master = cluster.Master;
@@ -48,7 +48,7 @@ public class GroupOfTwoTests
         Becomes(cluster, master).ShouldBeTrue();
         cluster.RunUntil(() => Incidents()[0].Closed == CloseReason.Operator).ShouldBeTrue();
 
-        Incident[] Incidents() => [.. cluster.Status(master).Book.Incidents.Values];
+        Incident[] Incidents() => [.. cluster.Status(master).State.Incidents.Values];
     }
 
     // The machine is off before its disk has the entry that says so.
@@ -58,26 +58,26 @@ public class GroupOfTwoTests
         var cluster = Two();
         var master = cluster.Master;
         var (other, term) = (1 - master, cluster.Status(master).Term);
-        var id = ReportId.ForDevice(new NodeId(other), cluster.LifeOf(other).Boot, EventKind.PowerOff, 7, 0);
-        var words = new Words(id, null, null, new NodeId(other), id.Boot, 0, Waiter.Ours, 5000, null);
+        var id = ReportId.ForDevice(new NodeId(other), cluster.BootOf(other).Id, EventKind.PowerOff, 7, 0);
+        var report = new EventReport(id, null, null, new NodeId(other), id.Boot, 0, Waiter.Ours, 5000, null);
         var device = new DeviceRef(0, 1);
         cluster.Give(
             other,
-            new Input.Raised(new Report(words, cluster.Now, cluster.Now + TimeSpan.FromSeconds(5)), device)
+            new Input.Raised(new Report(report, cluster.Now, cluster.Now + TimeSpan.FromSeconds(5)), device)
         );
         cluster.RunUntil(() => cluster.Of<Effect.Release>(other).Any(), 1).ShouldBeTrue();
         cluster.Run(0.01);
         cluster.Stop(other);
         cluster.Run(0.1);
         cluster.Disks[master].Entries[^1].Payload.ShouldBeOfType<EntryPayload.Released>();
-        cluster.Status(master).Book.Incidents.Values.Single().IsTold.ShouldBeFalse();
+        cluster.Status(master).State.Incidents.Values.Single().IsFailureReported.ShouldBeFalse();
 
         Becomes(cluster, master).ShouldBeTrue();
         cluster.Status(master).Term.ShouldBe(term);
     }
 
     [Fact]
-    public void Two_OtherIsSilentWithoutWords_MasterSteps()
+    public void Two_OtherIsSilentWithoutReports_MasterSteps()
     {
         var cluster = Two();
         var master = cluster.Master;
@@ -88,7 +88,7 @@ public class GroupOfTwoTests
     }
 
     [Fact]
-    public void Two_MasterDiesWithWords_NothingIsAcked()
+    public void Two_MasterDiesWithReports_NothingIsAcked()
     {
         var cluster = Two();
         Dies(cluster, cluster.Master);
@@ -102,12 +102,12 @@ public class GroupOfTwoTests
     {
         var cluster = Two();
         var master = cluster.Master;
-        var words = new Words(
-            ReportId.ForNonce(new NodeId(master), cluster.LifeOf(master).Boot, ReportDoor.Said, EventKind.PowerOff, 77),
+        var report = new EventReport(
+            ReportId.ForNonce(new NodeId(master), cluster.BootOf(master).Id, ReportOrigin.Said, EventKind.PowerOff, 77),
             null,
             null,
             new NodeId(master),
-            cluster.LifeOf(master).Boot,
+            cluster.BootOf(master).Id,
             0,
             Waiter.Ours,
             5000,
@@ -115,7 +115,7 @@ public class GroupOfTwoTests
         );
         cluster.Give(
             master,
-            new Input.Raised(new Report(words, cluster.Now, cluster.Now + TimeSpan.FromSeconds(5)), null)
+            new Input.Raised(new Report(report, cluster.Now, cluster.Now + TimeSpan.FromSeconds(5)), null)
         );
         cluster.RunUntil(() => cluster.Status(1 - master).IsReady, 3).ShouldBeTrue();
         cluster.Stop(master);
@@ -126,23 +126,23 @@ public class GroupOfTwoTests
     [Fact]
     public void Two_DiskOfTheOtherIsLost_IsElectedByItsOwnVoteAndStays()
     {
-        var bed = new RaftBed(voters: 2);
-        bed.Wakes(bed.WakesIn);
-        bed.Raft.IsLeader.ShouldBeFalse("the other has a vote");
+        var fixture = new RaftFixture(voters: 2);
+        fixture.Wakes(fixture.WakesIn);
+        fixture.Raft.IsLeader.ShouldBeFalse("the other has a vote");
 
-        bed = new RaftBed(voters: 2);
-        bed.Lost.Add(RaftBed.Seat(1));
-        bed.Wakes(bed.WakesIn);
-        bed.Raft.IsLeader.ShouldBeTrue();
-        bed.Wakes(800);
-        bed.Wakes(800);
-        bed.Raft.IsLeader.ShouldBeTrue("nobody else could take its place");
-        bed.Raft.IsReady.ShouldBeFalse("what two have is on the disks of both");
+        fixture = new RaftFixture(voters: 2);
+        fixture.Lost.Add(RaftFixture.Voter(1));
+        fixture.Wakes(fixture.WakesIn);
+        fixture.Raft.IsLeader.ShouldBeTrue();
+        fixture.Wakes(800);
+        fixture.Wakes(800);
+        fixture.Raft.IsLeader.ShouldBeTrue("nobody else could take its place");
+        fixture.Raft.IsReady.ShouldBeFalse("what two have is on the disks of both");
 
-        bed = new RaftBed(voters: 3);
-        bed.Lost.Add(RaftBed.Seat(1));
-        bed.Wakes(bed.WakesIn);
-        bed.Raft.IsLeader.ShouldBeFalse("a third one has a vote");
+        fixture = new RaftFixture(voters: 3);
+        fixture.Lost.Add(RaftFixture.Voter(1));
+        fixture.Wakes(fixture.WakesIn);
+        fixture.Raft.IsLeader.ShouldBeFalse("a third one has a vote");
     }
 
     // Scenario handed-over-by-a-lost-disk: the last master was the one with the lost disk, and the other never read that the loss is committed.
@@ -158,42 +158,42 @@ public class GroupOfTwoTests
         bool isGranted
     )
     {
-        var bed = new RaftBed(voters, self: 1);
-        bed.Lost.Add(RaftBed.Seat(1));
-        var (term, disk, last) = (new Term(2), RaftBed.Seat(0).Disk, new LogIndex(upTo));
+        var fixture = new RaftFixture(voters, self: 1);
+        fixture.Lost.Add(RaftFixture.Voter(1));
+        var (term, disk, last) = (new Term(2), RaftFixture.Voter(0).Disk, new LogIndex(upTo));
         if (hasAsked)
         {
-            bed.Comes(0, new Message.PreVote(term, disk, last, new Term(1), null));
+            fixture.Comes(0, new Message.PreVote(term, disk, last, new Term(1), null));
         }
 
-        bed.Comes(0, new Message.RequestVote(term, disk, last, new Term(1), null, false));
-        bed.Said<Message.RequestVoteReply>(0).ShouldHaveSingleItem().Granted.ShouldBe(isGranted);
+        fixture.Comes(0, new Message.RequestVote(term, disk, last, new Term(1), null, false));
+        fixture.Sent<Message.RequestVoteReply>(0).ShouldHaveSingleItem().Granted.ShouldBe(isGranted);
     }
 
     // What its operator is told: it may go on without the other one (protocol.md 14).
     [Fact]
     public void Two_MasterBesideALostDisk_LeadsNobodyWhileThatDiskDoesNotAnswer()
     {
-        var bed = new RaftBed(voters: 2);
-        bed.Lost.Add(RaftBed.Seat(1));
-        bed.Wakes(bed.WakesIn);
-        var elected = bed.Now;
-        bed.Wakes(800);
-        bed.Raft.LeaderFollowedAt.ShouldBe(elected);
-        bed.Has(1, 5);
-        bed.Raft.LeaderFollowedAt.ShouldBe(bed.Now);
-        bed.Has(1, 0, afterMs: 100, disk: new DiskId(7));
-        bed.Raft.LeaderFollowedAt.ShouldBeNull("another disk has no vote");
+        var fixture = new RaftFixture(voters: 2);
+        fixture.Lost.Add(RaftFixture.Voter(1));
+        fixture.Wakes(fixture.WakesIn);
+        var elected = fixture.Now;
+        fixture.Wakes(800);
+        fixture.Raft.LeaderFollowedAt.ShouldBe(elected);
+        fixture.Has(1, 5);
+        fixture.Raft.LeaderFollowedAt.ShouldBe(fixture.Now);
+        fixture.Has(1, 0, afterMs: 100, disk: new DiskId(7));
+        fixture.Raft.LeaderFollowedAt.ShouldBeNull("another disk has no vote");
 
-        bed = new RaftBed();
-        bed.IsElected();
-        bed.Passes(700);
-        bed.Raft.LeaderFollowedAt.ShouldBe(bed.Now, "it would step down");
+        fixture = new RaftFixture();
+        fixture.IsElected();
+        fixture.Passes(700);
+        fixture.Raft.LeaderFollowedAt.ShouldBe(fixture.Now, "it would step down");
     }
 
     // The one that is seated has a slow disk, and the other voter is gone: with the seat taken back, its copy would not count.
     [Fact]
-    public void Two_OtherIsGoneWhileAThirdIsSeated_GoOnWithTheThird()
+    public void Two_OtherIsGoneWhileAThirdIsPromoted_GoOnWithTheThird()
     {
         var cluster = TwoOfThree();
         cluster.Boot[2]++;
@@ -242,7 +242,7 @@ public class GroupOfTwoTests
     }
 
     [Fact]
-    public void Vote_BecauseOfLastWords_CarriesTheWordsToo()
+    public void Vote_BecauseOfFailureReports_CarriesTheReportsToo()
     {
         var cluster = Joined();
         var old = cluster.Master;

@@ -18,13 +18,13 @@ public class GroupStepTests
     [InlineData("0 1 2 3", 0, false)]
     [InlineData("0 1 2", 0, false)]
     [InlineData("0 1 2", 3, false)]
-    public void Change_OfThreeSeats_IsOneStepOrNone(string after, int changed, bool isOneStep)
+    public void Change_OfThreeVoters_IsOneStepOrNone(string after, int changed, bool isOneStep)
     {
-        EquatableArray<Voter> voters = new([.. after.Split(' ').Select(int.Parse).Select(Seat)]);
-        new EntryPayload.GroupChanged(voters, Seat(changed), GroupCause.Seated, null)
-            .IsOneStepFrom([Seat(0), Seat(1), Seat(2)])
+        EquatableArray<Voter> voters = new([.. after.Split(' ').Select(int.Parse).Select(Voter)]);
+        new EntryPayload.GroupChanged(voters, Voter(changed), GroupCause.Seated, null)
+            .IsOneStepFrom([Voter(0), Voter(1), Voter(2)])
             .ShouldBe(isOneStep);
     }
 
-    private static Voter Seat(int node) => new(new NodeId(node), new DiskId((UInt128)(1000 + node)));
+    private static Voter Voter(int node) => new(new NodeId(node), new DiskId((UInt128)(1000 + node)));
 }

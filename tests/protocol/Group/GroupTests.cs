@@ -12,7 +12,7 @@ public class GroupTests
     {
         var cluster = new MiniCluster(nodes, control);
         cluster
-            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == nodes))
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == nodes))
             .ShouldBeTrue();
         cluster.Run(0.5);
         return cluster;
@@ -36,7 +36,12 @@ public class GroupTests
     internal static MiniCluster TwoOfThree()
     {
         var cluster = Joined(3, 3);
-        var drain = new EntryPayload.StopPlanned(new NodeId(2), cluster.LifeOf(2), false, new Warrant("anna", "", 0));
+        var drain = new EntryPayload.StopPlanned(
+            new NodeId(2),
+            cluster.BootOf(2),
+            false,
+            new AuditDetails("anna", "", 0)
+        );
         cluster.Give(0, new Input.Asked(1_000, drain));
         Becomes(cluster, 0, 1).ShouldBeTrue();
         Dies(cluster, 2);
@@ -53,7 +58,7 @@ public class GroupTests
         [.. cluster.Disks[node].Entries.Select(entry => entry.Payload).OfType<EntryPayload.GroupChanged>()];
 
     [Fact]
-    public void G3_ToldAndSilentVoter_IsRemovedAndACaughtUpFollowerSeated()
+    public void G3_ReportedAndSilentVoter_IsRemovedAndACaughtUpFollowerPromoted()
     {
         var cluster = Joined(7);
         var victim = Enumerable.Range(0, 5).First(node => node != cluster.Master);
@@ -71,11 +76,11 @@ public class GroupTests
         var changes = Changes(cluster, cluster.Master);
         changes.Select(change => change.Cause).ShouldBe([GroupCause.Died, GroupCause.Seated]);
         changes[0].Changed.Node.ShouldBe(new NodeId(victim));
-        changes[0].Incident.ShouldBe(cluster.Status(cluster.Master).Book.Incidents.Values.Single().Id);
+        changes[0].Incident.ShouldBe(cluster.Status(cluster.Master).State.Incidents.Values.Single().Id);
     }
 
     [Fact]
-    public void G3_ToldMaster_IsRemovedByItsSuccessor()
+    public void G3_ReportedMaster_IsRemovedByItsSuccessor()
     {
         var cluster = Joined(7);
         var victim = cluster.Master;
@@ -86,7 +91,7 @@ public class GroupTests
     }
 
     [Fact]
-    public void G3_FalseWordOnALiveVoter_RemovesNobody()
+    public void G3_FalseReportOnALiveVoter_RemovesNobody()
     {
         var cluster = Joined();
         var victim = cluster.Running.First(node => node != cluster.Master);
@@ -96,15 +101,15 @@ public class GroupTests
         Group(cluster).ShouldBe([0, 1, 2, 3, 4]);
         cluster
             .Of<Effect.Note>()
-            .Select(note => note.Fact)
-            .OfType<Fact.GroupChangeWaits>()
+            .Select(note => note.Diagnostic)
+            .OfType<DiagnosticEvent.GroupChangeWaits>()
             .ShouldContain(waits =>
                 waits.Node == new NodeId(victim) && waits.Reason.Contains("still receives its heartbeats")
             );
     }
 
     [Fact]
-    public void G3_WordOnOneThatOnlyARelayReaches_RemovesNobody()
+    public void G3_ReportOnOneThatOnlyARelayReaches_RemovesNobody()
     {
         var cluster = Joined();
         var master = cluster.Master;
@@ -128,7 +133,7 @@ public class GroupTests
     }
 
     [Fact]
-    public void G3_WordOnOneThatOnlyTheOthersHear_RemovesNobody()
+    public void G3_ReportOnOneThatOnlyTheOthersHear_RemovesNobody()
     {
         var cluster = Joined();
         var master = cluster.Master;
@@ -143,12 +148,13 @@ public class GroupTests
         cluster
             .Of<Effect.Note>()
             .ShouldContain(note =>
-                note.Fact is Fact.GroupChangeWaits && $"{note.Fact}".Contains("no second voter has confirmed")
+                note.Diagnostic is DiagnosticEvent.GroupChangeWaits
+                && $"{note.Diagnostic}".Contains("no second voter has confirmed")
             );
     }
 
     [Fact]
-    public void G3_SilentWithoutWords_NeverShrinksTheGroup()
+    public void G3_SilentWithoutReports_NeverShrinksTheGroup()
     {
         var cluster = Joined(7);
         var master = cluster.Master;
@@ -209,7 +215,7 @@ public class GroupTests
     }
 
     [Fact]
-    public void G6_ToldDeathsOneAtATime_AreSurvivedDownToTwoNodes_WithThreeVoters()
+    public void G6_ReportedDeathsOneAtATime_AreSurvivedDownToTwoNodes_WithThreeVoters()
     {
         var cluster = Joined();
         for (var deaths = 0; deaths < 3; deaths++)
@@ -219,7 +225,7 @@ public class GroupTests
         }
 
         Group(cluster).Length.ShouldBe(3);
-        cluster.Status(cluster.Master).Book.Incidents.Values.Count(incident => incident.IsAcked).ShouldBe(3);
+        cluster.Status(cluster.Master).State.Incidents.Values.Count(incident => incident.IsAcked).ShouldBe(3);
     }
 
     [Theory]
@@ -258,7 +264,7 @@ public class GroupTests
     }
 
     [Fact]
-    public void G6_ToldDeathsFromSixteen_KeepFiveSeatsWhileFiveLive()
+    public void G6_ReportedDeathsFromSixteen_KeepFiveVotersWhileFiveLive()
     {
         var cluster = Joined(16);
         while (cluster.Running.Count() > 3)
@@ -280,7 +286,7 @@ public class GroupTests
     }
 
     [Fact]
-    public void G7_RemovedVoter_ComesBackAsFollowerAndIsSeatedAgain()
+    public void G7_RemovedVoter_ComesBackAsFollowerAndIsPromotedAgain()
     {
         var cluster = Joined();
         var victim = cluster.Running.First(node => node != cluster.Master);
@@ -295,7 +301,7 @@ public class GroupTests
     }
 
     [Fact]
-    public void G7_BackInANewLifeBeforeItsRemoval_IsAVoterAsBefore()
+    public void G7_BackInANewPreviousBootItsRemoval_IsAVoterAsBefore()
     {
         var cluster = Joined();
         var victim = cluster.Running.First(node => node != cluster.Master);
@@ -309,7 +315,7 @@ public class GroupTests
     }
 
     [Fact]
-    public void G7_PowerCycleOfAll_IsSurvivedByEverySeat()
+    public void G7_PowerCycleOfAll_IsSurvivedByEveryVoter()
     {
         var cluster = Joined(3, 3);
         foreach (var node in cluster.Running.ToArray())
@@ -339,24 +345,27 @@ public class GroupTests
         cluster.Boot[victim]++;
         cluster.Start(victim);
         cluster.Run(5);
-        cluster.Status(cluster.Master).Book.Lives[new NodeId(victim)].Current.ShouldBe(cluster.LifeOf(victim));
+        cluster.Status(cluster.Master).State.NodeBoots[new NodeId(victim)].Current.ShouldBe(cluster.BootOf(victim));
         Group(cluster).ShouldBe(full);
     }
 
     // What people were told of is over: the next wait is another one.
     [Fact]
-    public void G3_SecondFalseWordOnALiveVoter_IsToldToPeopleAsTheFirst()
+    public void G3_SecondFalseReportOnALiveVoter_IsToldToPeopleAsTheFirst()
     {
         var cluster = Joined();
         var victim = cluster.Running.First(node => node != cluster.Master);
         var witness = cluster.Running.First(node => node != victim);
-        for (var word = 1; word <= 2; word++)
+        for (var report = 1; report <= 2; report++)
         {
-            var panic = cluster.Panic(victim, witness, (ulong)word, windowMs: 4_000);
+            var panic = cluster.Panic(victim, witness, (ulong)report, windowMs: 4_000);
             cluster.Give(witness, new Input.Raised(panic, new DeviceRef(0, 1)));
             cluster.Run(20);
-            cluster.Status(cluster.Master).Book.Incidents.Values.ShouldAllBe(incident => !incident.IsOpen);
-            cluster.Of<Effect.Note>().Count(note => note.Fact is Fact.GroupChangeWaits).ShouldBe(word);
+            cluster.Status(cluster.Master).State.Incidents.Values.ShouldAllBe(incident => !incident.IsOpen);
+            cluster
+                .Of<Effect.Note>()
+                .Count(note => note.Diagnostic is DiagnosticEvent.GroupChangeWaits)
+                .ShouldBe(report);
         }
     }
 }

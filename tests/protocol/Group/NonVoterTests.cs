@@ -56,7 +56,7 @@ public class NonVoterTests
         Settle(cluster, "0");
         cluster
             .Status(0)
-            .Book.Group.Newest.ShouldNotBeNull()
+            .State.Group.Newest.ShouldNotBeNull()
             .Payload.ShouldBeOfType<EntryPayload.GroupChanged>()
             .Cause.ShouldBe(GroupCause.NonVoter);
         Drain(cluster);
@@ -92,7 +92,7 @@ public class NonVoterTests
             0,
             new Input.Asked(
                 1,
-                new EntryPayload.StopPlanned(new NodeId(0), cluster.LifeOf(0), false, new Warrant("a", "b", 0))
+                new EntryPayload.StopPlanned(new NodeId(0), cluster.BootOf(0), false, new AuditDetails("a", "b", 0))
             )
         );
 

@@ -4,7 +4,7 @@ using static ClusterRas.Protocol.Tests.GroupTests;
 namespace ClusterRas.Protocol.Tests;
 
 /// <summary>A voter that the map has no more, to whom the master has no link, gets its seat back because its removal found no majority.</summary>
-public class UndoneRemovalTests : MapChangeBed
+public class UndoneRemovalTests : TopologyChangeFixture
 {
     [Fact]
     public void Handover_AfterSuchAnUndo_IsRefusedInWords()
@@ -13,9 +13,9 @@ public class UndoneRemovalTests : MapChangeBed
         var gone = cluster.Master == 2 ? 1 : 2;
         var staying = Enumerable.Range(0, 3).Where(node => node != gone).ToArray();
         cluster.Stop(gone);
-        var next = cluster.MapOf([.. staying, 3, 4], [.. staying, 3]);
+        var next = cluster.TopologyOf([.. staying, 3, 4], [.. staying, 3]);
         var first = cluster.Master;
-        Ask(cluster, first, Wish(cluster.Topology, next));
+        Ask(cluster, first, Proposal(cluster.Topology, next));
         cluster.RunUntil(() => Run(cluster, next, 1, first)).ShouldBeTrue();
 
         // A disk that takes nothing changes no group.
@@ -37,8 +37,8 @@ public class UndoneRemovalTests : MapChangeBed
         var stranger = cluster.Add(next);
         cluster.Stop(stranger);
         cluster.Give(master, HelloOf(new NodeId(stranger), cluster.Status(master).Cluster, next));
-        cluster.RunUntil(() => SeatsOf(cluster, master).Contains(gone), 1).ShouldBeTrue();
-        var asked = Ask(cluster, master, new EntryPayload.HandoverAsked(null, new Warrant("anna", "", 0)));
+        cluster.RunUntil(() => VotersOf(cluster, master).Contains(gone), 1).ShouldBeTrue();
+        var asked = Ask(cluster, master, new EntryPayload.HandoverAsked(null, new AuditDetails("anna", "", 0)));
         cluster.Run(0.01);
         Answer(cluster, asked).ShouldNotBeNull().ShouldContain("cannot take over");
     }
@@ -55,16 +55,16 @@ public class UndoneRemovalTests : MapChangeBed
             .Select(seen => (int?)seen.Node)
             .FirstOrDefault();
 
-    private static Input.Arrived HelloOf(NodeId stranger, ClusterId cluster, Topology map) =>
+    private static Input.Arrived HelloOf(NodeId stranger, ClusterId cluster, Topology topology) =>
         new(
             new LinkId(stranger, new Die(0), TransportKind.Grpc),
             new Frame(
                 0,
                 0,
                 0,
-                new Message.Hello(stranger, default, new DiskId(9), cluster, map.Digest.ToString(), 9, 0, true)
+                new Message.Hello(stranger, default, new DiskId(9), cluster, topology.Digest.ToString(), 9, 0, true)
                 {
-                    MapKin = [map.Digest.ToString()],
+                    RelatedDigests = [topology.Digest.ToString()],
                 }
             )
         );

@@ -12,7 +12,7 @@ public sealed class IncidentIndexTests
         EventKind.MemoryFault,
     ];
 
-    private IncidentBook book = IncidentBook.Empty;
+    private ClusterState state = ClusterState.Empty;
     private long index;
 
     [Theory]
@@ -21,7 +21,7 @@ public sealed class IncidentIndexTests
     public void Queries_AgreeWithAScan_ThroughCompactionsAndReplacements(ulong seed)
     {
         var prng = new Prng(seed);
-        List<IncidentBook> history = [book];
+        List<ClusterState> history = [state];
         var dismissed = 0;
         for (var step = 1; step <= 600; step++)
         {
@@ -30,34 +30,34 @@ public sealed class IncidentIndexTests
             Apply(
                 prng.Below(8) switch
                 {
-                    0 => new EntryPayload.Joined(node, new Life(new BootId((uint)step), step), new DiskId(1)),
+                    0 => new EntryPayload.Joined(node, new BootIdentity(new BootId((uint)step), step), new DiskId(1)),
                     1 => new EntryPayload.Closed(id, CloseReason.Operator, "anna"),
                     2 => new EntryPayload.Closed(id, CloseReason.HeardAgain, ""),
                     3 => new EntryPayload.FellSilent(id, default),
                     _ => Opened(node, Kinds[prng.Below(Kinds.Length)]),
                 }
             );
-            book = step % 50 == 0 ? book.Retain(10).Book : book;
-            book =
+            state = step % 50 == 0 ? state.Retain(10).State : state;
+            state =
                 step % 170 == 0
-                    ? book with
+                    ? state with
                     {
-                        Incidents = book.Incidents.Remove(
-                            book.Incidents.Keys.First(key => !book.Incidents[key].IsOpen)
+                        Incidents = state.Incidents.Remove(
+                            state.Incidents.Keys.First(key => !state.Incidents[key].IsOpen)
                         ),
                     }
-                    : book;
+                    : state;
 
-            var all = book.Incidents.Values;
+            var all = state.Incidents.Values;
             var earlier = history[(int)prng.Below(history.Count)];
-            book.OutagesOf(node).ShouldBe(all.Where(one => one.Victim == node && !one.Kind.IsOnlyNoted()));
-            book.Dismissed().ShouldBe(all.Where(one => one.DismissedAt is not null));
-            book.NewestFirst().ShouldBe(all.Reverse());
-            book.NewestFirst(id.Index.Value).ShouldBe(all.Where(one => one.Id.CompareTo(id) < 0).Reverse());
-            book.ChangedSince(earlier).ShouldBe(all.Except(earlier.Incidents.Values));
-            earlier.ChangedSince(book).ShouldBe(earlier.Incidents.Values.Except(all));
-            dismissed += book.Dismissed().Count();
-            history.Add(book);
+            state.OutagesOf(node).ShouldBe(all.Where(one => one.Victim == node && !one.Kind.IsOnlyNoted()));
+            state.Dismissed().ShouldBe(all.Where(one => one.DismissedAt is not null));
+            state.NewestFirst().ShouldBe(all.Reverse());
+            state.NewestFirst(id.Index.Value).ShouldBe(all.Where(one => one.Id.CompareTo(id) < 0).Reverse());
+            state.ChangedSince(earlier).ShouldBe(all.Except(earlier.Incidents.Values));
+            earlier.ChangedSince(state).ShouldBe(earlier.Incidents.Values.Except(all));
+            dismissed += state.Dismissed().Count();
+            history.Add(state);
         }
 
         dismissed.ShouldBePositive();
@@ -67,7 +67,7 @@ public sealed class IncidentIndexTests
     public void ChangeList_IsBounded_AndNeedsOneScanEachTimeItStartsOver()
     {
         Apply(Opened(new NodeId(0), EventKind.MemoryFault));
-        var sample = book.Incidents.Values.Single();
+        var sample = state.Incidents.Values.Single();
         var current = IncidentIndex.Empty;
         var scans = 0;
         for (var number = 1; number <= 3 * ChangeList<IncidentId>.CountMax; number++)
@@ -84,8 +84,8 @@ public sealed class IncidentIndexTests
     }
 
     private EntryPayload.Opened Opened(NodeId node, EventKind kind) =>
-        new(node, book.Lives.GetValueOrDefault(node)?.Current ?? default, 0, kind, null, 0, null, []);
+        new(node, state.NodeBoots.GetValueOrDefault(node)?.Current ?? default, 0, kind, null, 0, null, []);
 
     private void Apply(EntryPayload payload) =>
-        book = book.Apply(new Entry(new LogIndex(++index), new Term(1), payload) { UnixMs = index }, Instant.Zero);
+        state = state.Apply(new Entry(new LogIndex(++index), new Term(1), payload) { UnixMs = index }, Instant.Zero);
 }

@@ -10,7 +10,7 @@ public class RetentionRuleTests
 
     private static readonly EventKind[] Kinds = [EventKind.OutOfMemory, EventKind.KernelReboot, EventKind.Panic];
 
-    private IncidentBook book = IncidentBook.Empty with { FeatureLevel = FeatureLevels.Supported };
+    private ClusterState state = ClusterState.Empty with { FeatureLevel = FeatureLevels.Supported };
     private long index;
 
     [Theory]
@@ -25,11 +25,11 @@ public class RetentionRuleTests
         Repeat(10, () =>
         {
             Repeat(Limit, () => Add(Noisy, flood));
-            book = book.Retain(Limit).Book;
+            state = state.Retain(Limit).State;
         });
 
         Of(Quiet).ShouldBe(history);
-        book.Incidents.Count.ShouldBeInRange(Limit, 2 * Limit);
+        state.Incidents.Count.ShouldBeInRange(Limit, 2 * Limit);
     }
 
     [Fact]
@@ -37,19 +37,19 @@ public class RetentionRuleTests
     {
         Repeat(80, () => Add(10 + (int)(index % 16), EventKind.KernelReboot));
         Repeat(500, () => Add(Noisy, EventKind.MemoryFault));
-        book = book.Retain(Limit).Book;
+        state = state.Retain(Limit).State;
 
         Of(Noisy).Count.ShouldBe(20);
-        book.Incidents.Count.ShouldBe(Limit);
+        state.Incidents.Count.ShouldBe(Limit);
     }
 
     [Fact]
     public void BelowItsFeatureLevel_TheOldestGo_AsOnOlderReplicas()
     {
-        book = book with { FeatureLevel = 7 };
+        state = state with { FeatureLevel = 7 };
         Add(Quiet, EventKind.OutOfMemory);
         Repeat(Limit, () => Add(Noisy, EventKind.OutOfMemory));
-        book = book.Retain(Limit).Book;
+        state = state.Retain(Limit).State;
 
         Of(Quiet).ShouldBeEmpty();
     }
@@ -57,13 +57,13 @@ public class RetentionRuleTests
     [Fact]
     public void TheEntryThatRaisesTheLevel_DropsWhatAnotherReplicaMayHaveDropped()
     {
-        book = book with { FeatureLevel = 7 };
+        state = state with { FeatureLevel = 7 };
         Add(Quiet, EventKind.OutOfMemory);
         Repeat(Limit, () => Add(Noisy, EventKind.OutOfMemory));
         var raise = Next(new EntryPayload.FeatureLevelRaised(FeatureLevels.Supported));
 
-        RetentionRule.DroppedBy(raise, book, Limit).ShouldBe(Of(Quiet));
-        RetentionRule.DroppedBy(raise, Apply(book, raise), Limit).ShouldBeEmpty();
+        RetentionRule.DroppedBy(raise, state, Limit).ShouldBe(Of(Quiet));
+        RetentionRule.DroppedBy(raise, Apply(state, raise), Limit).ShouldBeEmpty();
     }
 
     [Fact]
@@ -71,7 +71,7 @@ public class RetentionRuleTests
     {
         Repeat(3 * Limit, () => Add(10 + (int)index, EventKind.KernelReboot));
         Repeat(3, () => Add(Noisy, EventKind.KernelReboot));
-        book = book.Retain(Limit).Book;
+        state = state.Retain(Limit).State;
 
         Of(Noisy).Count.ShouldBe(3);
     }
@@ -83,18 +83,19 @@ public class RetentionRuleTests
         {
             var random = new Random(seed);
             var (nodes, limit) = (random.Next(1, 80), random.Next(10, 70));
-            var often = book = IncidentBook.Empty with { FeatureLevel = FeatureLevels.Supported };
+            var often = state = ClusterState.Empty with { FeatureLevel = FeatureLevels.Supported };
             Repeat(300, () =>
             {
                 var node = random.Next(3) == 0 ? random.Next(nodes) : random.Next(2);
                 often = Add(node, Kinds[random.Next(3)]).Aggregate(often, Apply);
-                often = random.Next(20) == 0 ? often.Retain(limit).Book : often;
+                often = random.Next(20) == 0 ? often.Retain(limit).State : often;
             });
 
-            var kept = book.Retain(limit).Book;
-            often.Retain(limit).Book.Incidents.Keys.ShouldBe(kept.Incidents.Keys, $"seed {seed}");
+            var kept = state.Retain(limit).State;
+            often.Retain(limit).State.Incidents.Keys.ShouldBe(kept.Incidents.Keys, $"seed {seed}");
             var certainFrom = RetentionRule.OldestCertain(kept, limit)?.Id.Index.Value ?? 0;
-            book.Incidents.Values.Where(one => one.IsOver && one.Id.Index.Value >= certainFrom)
+            state
+                .Incidents.Values.Where(one => one.IsOver && one.Id.Index.Value >= certainFrom)
                 .ShouldAllBe(one => kept.Incidents.ContainsKey(one.Id), $"seed {seed}");
         }
     }
@@ -109,12 +110,12 @@ public class RetentionRuleTests
             Add(node, EventKind.KernelReboot);
         }
 
-        book = book.Retain(11_000).Book;
+        state = state.Retain(11_000).State;
 
-        (book.Incidents.Count, Of(Noisy).Count).ShouldBe((11_000, 1000));
+        (state.Incidents.Count, Of(Noisy).Count).ShouldBe((11_000, 1000));
     }
 
-    private static IncidentBook Apply(IncidentBook book, Entry entry) => book.Apply(entry, Instant.Zero);
+    private static ClusterState Apply(ClusterState state, Entry entry) => state.Apply(entry, Instant.Zero);
 
     private static void Repeat(int times, Action action)
     {
@@ -125,19 +126,19 @@ public class RetentionRuleTests
     }
 
     private List<IncidentId> Of(int node) =>
-        [.. book.Incidents.Values.Where(one => one.Victim.Value == node).Select(one => one.Id)];
+        [.. state.Incidents.Values.Where(one => one.Victim.Value == node).Select(one => one.Id)];
 
     /// <summary>Opens and closes an incident, and returns the entries.</summary>
     private List<Entry> Add(int node, EventKind kind)
     {
-        var life = new Life(new BootId((UInt128)index + 1), 1);
-        List<Entry> entries = [Next(new EntryPayload.Opened(new NodeId(node), life, 0, kind, null, 0, null, []))];
+        var boot = new BootIdentity(new BootId((UInt128)index + 1), 1);
+        List<Entry> entries = [Next(new EntryPayload.Opened(new NodeId(node), boot, 0, kind, null, 0, null, []))];
         if (!kind.IsOnlyNoted())
         {
             entries.Add(Next(new EntryPayload.Closed(new(entries[0].Index), CloseReason.Rebooted, "")));
         }
 
-        book = entries.Aggregate(book, Apply);
+        state = entries.Aggregate(state, Apply);
         return entries;
     }
 

@@ -15,7 +15,7 @@ public class BeatClockTests
     [InlineData(1_299, 1, 1_300)]
     [InlineData(1_300, 1, 1_600)]
     [InlineData(1_750, 1, 1_900)]
-    public void Beat_ThatIsDue_IsCountedOnceAndTheRhythmStays(int wokenMs, long number, int nextMs)
+    public void Beat_ThatIsDue_IsCountedOnceAndTheTimingStays(int wokenMs, long number, int nextMs)
     {
         clock.Wake(At(wokenMs));
         (clock.Number, clock.Next).ShouldBe((number, At(nextMs)));

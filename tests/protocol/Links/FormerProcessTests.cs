@@ -7,15 +7,15 @@ public sealed class FormerProcessTests
     private const ulong Former = 11;
     private const ulong Present = 13;
 
-    private readonly NodeBed bed = new();
+    private readonly NodeFixture fixture = new();
     private readonly Instant openedAt;
     private TimeSpan behind;
 
     public FormerProcessTests()
     {
-        openedAt = bed.Now;
-        bed.Does(new Input.LinkOpened(NodeBed.Link(Peer)));
-        bed.Runs(1);
+        openedAt = fixture.Now;
+        fixture.Does(new Input.LinkOpened(NodeFixture.Link(Peer)));
+        fixture.Runs(1);
     }
 
     [Theory]
@@ -24,17 +24,17 @@ public sealed class FormerProcessTests
     public void Frame_OfTheFormer_IsNeitherAnsweredNorCounted(ulong process)
     {
         Greets(Present);
-        Comes(process, new Message.LifeProbe(1), sequence: 500);
-        bed.Done<Effect.Send>().ShouldBeEmpty();
-        Comes(Present, new Message.LifeProbe(2), sequence: 1);
-        bed.Done<Effect.Send>().ShouldHaveSingleItem().Frame.AckHighest.ShouldBe(1ul);
+        Comes(process, new Message.LivenessProbe(1), sequence: 500);
+        fixture.Done<Effect.Send>().ShouldBeEmpty();
+        Comes(Present, new Message.LivenessProbe(2), sequence: 1);
+        fixture.Done<Effect.Send>().ShouldHaveSingleItem().Frame.AckHighest.ShouldBe(1ul);
     }
 
     [Fact]
     public void Clock_OfTheFormer_TakesNoTimeFromAHandler()
     {
         Greets(Present);
-        bed.Runs(2_000);
+        fixture.Runs(2_000);
         Comes(Former, new Message.LinkAck());
         StartsHandler().ShouldBeTrue();
     }
@@ -47,21 +47,21 @@ public sealed class FormerProcessTests
     {
         Greets(Present);
         Comes(Present, new Message.LinkAck());
-        bed.Does(new Input.LinkClosed(NodeBed.Link(Peer), LinkLoss.Closed));
-        bed.Runs(5_000);
-        bed.Does(new Input.LinkOpened(NodeBed.Link(Peer)));
+        fixture.Does(new Input.LinkClosed(NodeFixture.Link(Peer), LinkLoss.Closed));
+        fixture.Runs(5_000);
+        fixture.Does(new Input.LinkOpened(NodeFixture.Link(Peer)));
         behind = TimeSpan.FromSeconds(5);
-        Greets(Present, isAnswer ? bed.Now : openedAt);
+        Greets(Present, isAnswer ? fixture.Now : openedAt);
         StartsHandler().ShouldBe(isAnswer);
     }
 
     [Fact]
     public void Start_BehindAHelloThatTookLongerThanItsDeadline_WaitsForAQuickAnswer()
     {
-        bed.Runs(1_500);
+        fixture.Runs(1_500);
         Greets(Present);
         StartsHandler().ShouldBeFalse();
-        Greets(Present, bed.Now);
+        Greets(Present, fixture.Now);
         StartsHandler().ShouldBeTrue();
     }
 
@@ -70,10 +70,10 @@ public sealed class FormerProcessTests
     {
         Greets(Present);
         Greets(Former);
-        var asked = bed.Said<Message.Hello>().ShouldHaveSingleItem();
+        var asked = fixture.Sent<Message.Hello>().ShouldHaveSingleItem();
         asked.WantsAnswer.ShouldBeTrue();
         IsAnswered(Former).ShouldBeFalse();
-        Greets(Present, bed.Now);
+        Greets(Present, fixture.Now);
         IsAnswered(Present).ShouldBeTrue();
     }
 
@@ -81,14 +81,14 @@ public sealed class FormerProcessTests
     public void Present_WhoseHelloWasLost_IsAskedForAnother_AndTheFormerDisturbsItNoMore()
     {
         Greets(Former);
-        bed.Runs(300);
+        fixture.Runs(300);
         IsAnswered(Present).ShouldBeFalse();
-        var asked = bed.Said<Message.Hello>().ShouldHaveSingleItem();
+        var asked = fixture.Sent<Message.Hello>().ShouldHaveSingleItem();
         asked.WantsAnswer.ShouldBeTrue();
         IsAnswered(Present).ShouldBeFalse();
-        bed.Said<Message.Hello>().ShouldBeEmpty("it has just asked");
+        fixture.Sent<Message.Hello>().ShouldBeEmpty("it has just asked");
 
-        Greets(Present, bed.Now);
+        Greets(Present, fixture.Now);
         Greets(Former);
         (IsAnswered(Present), IsAnswered(Former)).ShouldBe((true, false));
     }
@@ -98,9 +98,9 @@ public sealed class FormerProcessTests
     {
         Greets(Present);
         Comes(Former, new Message.Refused("another topology"));
-        bed.Status().Links.ShouldContain(link => link.Refusal == "another topology");
+        fixture.Status().Links.ShouldContain(link => link.Refusal == "another topology");
         Comes(Present, new Message.LinkAck());
-        bed.Status().Links.ShouldAllBe(link => link.Refusal == "");
+        fixture.Status().Links.ShouldAllBe(link => link.Refusal == "");
     }
 
     private bool StartsHandler()
@@ -114,24 +114,24 @@ public sealed class FormerProcessTests
             TimeSpan.FromSeconds(1),
             new Term(2)
         );
-        Comes(Present, new Message.HandlerStart(call, bed.HelloOf(Peer).Answers, bed.Now));
-        return bed.Done<Effect.StartHandler>().Length > 0;
+        Comes(Present, new Message.HandlerStart(call, fixture.HelloOf(Peer).Answers, fixture.Now));
+        return fixture.Done<Effect.StartHandler>().Length > 0;
     }
 
     private bool IsAnswered(ulong process)
     {
-        Comes(process, new Message.LifeProbe(1));
-        return bed.Said<Message.LifeReply>().Length > 0;
+        Comes(process, new Message.LivenessProbe(1));
+        return fixture.Sent<Message.LivenessReply>().Length > 0;
     }
 
     private void Greets(ulong process, Instant? answers = null) =>
         Comes(
             process,
-            bed.HelloOf(Peer) with
+            fixture.HelloOf(Peer) with
             {
                 Nonce = process,
                 AnswersSentAt = answers ?? openedAt,
-                Life = new Life(new BootId(process), (int)process),
+                Boot = new BootIdentity(new BootId(process), (int)process),
             }
         );
 
@@ -141,8 +141,8 @@ public sealed class FormerProcessTests
         var frame = new Frame(sequence, acknowledged, 0, message)
         {
             Process = ProcessMark.Of(process),
-            SentAt = bed.Now - behind + TimeSpan.FromDays(process == Present ? 0 : 3),
+            SentAt = fixture.Now - behind + TimeSpan.FromDays(process == Present ? 0 : 3),
         };
-        bed.Does(new Input.Arrived(NodeBed.Link(Peer), frame));
+        fixture.Does(new Input.Arrived(NodeFixture.Link(Peer), frame));
     }
 }

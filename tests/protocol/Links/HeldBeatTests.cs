@@ -10,7 +10,9 @@ public class HeldBeatTests
     private static MiniCluster Settled()
     {
         var cluster = new MiniCluster(5, 3) { SaysWhenSent = true };
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 5)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 5))
+            .ShouldBeTrue();
         cluster.Run(5);
         return cluster;
     }
@@ -32,18 +34,18 @@ public class HeldBeatTests
     private static (int From, int To)[] Ways(MiniCluster cluster) =>
         [.. from one in cluster.Running from other in cluster.Running where one != other select (one, other)];
 
-    private static VoterBed AskingBecauseOfHeldBeats()
+    private static VoterFixture AskingBecauseOfHeldBeats()
     {
-        var bed = new VoterBed();
-        for (var beat = 0; bed.Now.Role == RaftRole.Follower; beat++)
+        var fixture = new VoterFixture();
+        for (var beat = 0; fixture.Now.Role == RaftRole.Follower; beat++)
         {
             beat.ShouldBeLessThan(300);
-            bed.Leads(bed.Master, bed.Term, bed.Last.Index, Held);
-            bed.Comes(bed.Other, new Message.LinkAck(), sentAgo: TimeSpan.Zero);
+            fixture.Leads(fixture.Master, fixture.Term, fixture.Last.Index, Held);
+            fixture.Comes(fixture.Other, new Message.LinkAck(), sentAgo: TimeSpan.Zero);
         }
 
-        bed.Now.Role.ShouldBe(RaftRole.PreCandidate);
-        return bed;
+        fixture.Now.Role.ShouldBe(RaftRole.PreCandidate);
+        return fixture;
     }
 
     [Fact]
@@ -64,7 +66,7 @@ public class HeldBeatTests
         cluster.Run(10);
         cluster.Status(other).IsReady.ShouldBeTrue();
         cluster.Status(narrow).Master.ShouldBe(new NodeId(other), "late as it hears, it follows");
-        cluster.Status(narrow).Book.Incidents.Count.ShouldBe(1);
+        cluster.Status(narrow).State.Incidents.Count.ShouldBe(1);
     }
 
     [Fact]
@@ -95,90 +97,99 @@ public class HeldBeatTests
     [Fact]
     public void HeldBeats_AreNoBeats_ButTheirEntriesAreTaken()
     {
-        var bed = AskingBecauseOfHeldBeats();
-        bed.Leads(bed.Master, bed.Term, bed.Beyond(1), Held, bed.More(1, bed.Term));
-        bed.Now.Role.ShouldBe(RaftRole.PreCandidate);
-        bed.Now.CommitIndex.ShouldBe(bed.Beyond(1));
-        bed.Leads(bed.Master, bed.Term, bed.Beyond(1), Held);
-        bed.Said<Message.AppendEntriesReply>().ShouldContain(reply => reply.Accepted && reply.Matched == bed.Beyond(1));
+        var fixture = AskingBecauseOfHeldBeats();
+        fixture.Leads(fixture.Master, fixture.Term, fixture.Beyond(1), Held, fixture.More(1, fixture.Term));
+        fixture.Now.Role.ShouldBe(RaftRole.PreCandidate);
+        fixture.Now.CommitIndex.ShouldBe(fixture.Beyond(1));
+        fixture.Leads(fixture.Master, fixture.Term, fixture.Beyond(1), Held);
+        fixture
+            .Sent<Message.AppendEntriesReply>()
+            .ShouldContain(reply => reply.Accepted && reply.Matched == fixture.Beyond(1));
 
-        bed.Leads(bed.Master, bed.Term, bed.Beyond(1));
-        bed.Now.Role.ShouldBe(RaftRole.Follower, "one that comes in time is a beat");
+        fixture.Leads(fixture.Master, fixture.Term, fixture.Beyond(1));
+        fixture.Now.Role.ShouldBe(RaftRole.Follower, "one that comes in time is a beat");
     }
 
     // With its own vote, which is none, half of a group would elect it: and of three, the two others somebody else in the same term (S1).
     [Fact]
-    public void HeldBeat_ThatTakesTheSeatOfOneWhoAsks_EndsItsCandidacy()
+    public void HeldBeat_ThatTakesTheVoteOfOneWhoAsks_EndsItsCandidacy()
     {
-        var bed = AskingBecauseOfHeldBeats();
-        var self = new Voter(new NodeId(bed.Self), bed.DiskOf(bed.Self));
+        var fixture = AskingBecauseOfHeldBeats();
+        var self = new Voter(new NodeId(fixture.Self), fixture.DiskOf(fixture.Self));
         var removal = new EntryPayload.GroupChanged(
-            [.. bed.Now.Voters.Where(voter => voter != self)],
+            [.. fixture.Now.Voters.Where(voter => voter != self)],
             self,
             GroupCause.Stopped,
             null
         );
-        bed.Leads(bed.Master, bed.Term, bed.Beyond(1), Held, new Entry(bed.Beyond(1), bed.Term, removal));
-        bed.Now.Voters.ShouldNotContain(self);
+        fixture.Leads(
+            fixture.Master,
+            fixture.Term,
+            fixture.Beyond(1),
+            Held,
+            new Entry(fixture.Beyond(1), fixture.Term, removal)
+        );
+        fixture.Now.Voters.ShouldNotContain(self);
 
-        bed.Comes(bed.Other, new Message.PreVoteReply(bed.Later(), bed.DiskOf(bed.Other), true));
-        bed.Comes(bed.Master, new Message.PreVoteReply(bed.Later(), bed.DiskOf(bed.Master), true));
-        bed.Now.Term.ShouldBe(bed.Term);
+        fixture.Comes(fixture.Other, new Message.PreVoteReply(fixture.Later(), fixture.DiskOf(fixture.Other), true));
+        fixture.Comes(fixture.Master, new Message.PreVoteReply(fixture.Later(), fixture.DiskOf(fixture.Master), true));
+        fixture.Now.Term.ShouldBe(fixture.Term);
     }
 
     // It has more of the last master than anybody, stands and loses: what it calls committed is what the next one has sent.
     [Fact]
     public void HeldBeats_OfTheOneWhoWon_CommitNothingOfTheLastOnes()
     {
-        var bed = new VoterBed();
-        bed.Leads(bed.Master, bed.Term, bed.Last.Index, bed.More(5, bed.Term));
-        bed.MissesItsLeader();
-        bed.Comes(bed.Other, new Message.PreVoteReply(bed.Later(), bed.DiskOf(bed.Other), true));
-        bed.Now.Role.ShouldBe(RaftRole.Candidate);
-        bed.Cluster.RunUntil(() => bed.Now.Role == RaftRole.PreCandidate, 3).ShouldBeTrue();
-        bed.Comes(bed.Master, new Message.LinkAck(), sentAgo: TimeSpan.Zero);
+        var fixture = new VoterFixture();
+        fixture.Leads(fixture.Master, fixture.Term, fixture.Last.Index, fixture.More(5, fixture.Term));
+        fixture.MissesItsLeader();
+        fixture.Comes(fixture.Other, new Message.PreVoteReply(fixture.Later(), fixture.DiskOf(fixture.Other), true));
+        fixture.Now.Role.ShouldBe(RaftRole.Candidate);
+        fixture.Cluster.RunUntil(() => fixture.Now.Role == RaftRole.PreCandidate, 3).ShouldBeTrue();
+        fixture.Comes(fixture.Master, new Message.LinkAck(), sentAgo: TimeSpan.Zero);
 
-        bed.Leads(bed.Other, bed.Later(), bed.Last.Index, Held, bed.More(1, bed.Later()));
-        bed.Now.Role.ShouldBe(RaftRole.PreCandidate);
-        bed.Leads(bed.Other, bed.Later(), bed.Beyond(3), Held);
-        bed.Now.CommitIndex.ShouldBe(bed.Beyond(1));
+        fixture.Leads(fixture.Other, fixture.Later(), fixture.Last.Index, Held, fixture.More(1, fixture.Later()));
+        fixture.Now.Role.ShouldBe(RaftRole.PreCandidate);
+        fixture.Leads(fixture.Other, fixture.Later(), fixture.Beyond(3), Held);
+        fixture.Now.CommitIndex.ShouldBe(fixture.Beyond(1));
     }
 
     [Fact]
     public void HeldBeats_WhereNobodyElseIsHeard_AreBeats()
     {
-        var bed = new VoterBed();
+        var fixture = new VoterFixture();
         for (var beat = 0; beat < 600; beat++)
         {
-            bed.Leads(bed.Master, bed.Term, bed.Last.Index, Held);
+            fixture.Leads(fixture.Master, fixture.Term, fixture.Last.Index, Held);
         }
 
-        bed.Now.Role.ShouldBe(RaftRole.Follower);
+        fixture.Now.Role.ShouldBe(RaftRole.Follower);
     }
 
     [Fact]
     public void Beat_ThatIsPassedOn_SaysHowLongItWasHeldOnTheWay()
     {
-        var bed = new VoterBed();
+        var fixture = new VoterFixture();
         var beat = new Message.AppendEntries(
-            bed.Term,
-            bed.DiskOf(bed.Master),
-            bed.Last.Index,
-            bed.Last.Term,
-            bed.Last.Index,
+            fixture.Term,
+            fixture.DiskOf(fixture.Master),
+            fixture.Last.Index,
+            fixture.Last.Term,
+            fixture.Last.Index,
             1,
             []
         )
         {
             Held = Held,
         };
-        bed.Comes(bed.Master, new Message.LinkAck(), sentAgo: TimeSpan.Zero);
-        bed.Comes(
-            bed.Master,
-            new Message.Relayed(new NodeId(bed.Master), new NodeId(bed.Other), 77, 1, beat),
+        fixture.Comes(fixture.Master, new Message.LinkAck(), sentAgo: TimeSpan.Zero);
+        fixture.Comes(
+            fixture.Master,
+            new Message.Relayed(new NodeId(fixture.Master), new NodeId(fixture.Other), 77, 1, beat),
             sentAgo: TimeSpan.FromMilliseconds(300)
         );
-        bed.Said<Message.Relayed>()
+        fixture
+            .Sent<Message.Relayed>()
             .ShouldHaveSingleItem()
             .Inner.ShouldBeOfType<Message.AppendEntries>()
             .Held.ShouldBe(Held + TimeSpan.FromMilliseconds(300));

@@ -8,7 +8,9 @@ public class LinkFiguresTests
     private static MiniCluster Joined()
     {
         var cluster = new MiniCluster(3, dies: 1);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 3)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 3))
+            .ShouldBeTrue();
         return cluster;
     }
 
@@ -52,7 +54,7 @@ public class LinkFiguresTests
 
     // As many words as somebody may still look at.
     [Fact]
-    public void Roads_OfAWord_AreKnownUntilAThousandOthersHaveCome()
+    public void Routes_OfAReport_AreKnownUntilAThousandOthersHaveCome()
     {
         var cluster = Joined();
         var (master, witness) = (cluster.Master, (cluster.Master + 1) % 3);
@@ -73,10 +75,10 @@ public class LinkFiguresTests
 
         ReportId Says(ulong word)
         {
-            var words = cluster.Panic(witness, witness, word).Words with { Waiter = Waiter.Nobody, WindowMs = null };
-            words = words with { Id = words.Id with { Kind = EventKind.MemoryFault } };
-            cluster.Give(witness, new Input.Raised(new Report(words, cluster.Now, null), null));
-            return words.Id;
+            var report = cluster.Panic(witness, witness, word).Event with { Waiter = Waiter.Nobody, WindowMs = null };
+            report = report with { Id = report.Id with { Kind = EventKind.MemoryFault } };
+            cluster.Give(witness, new Input.Raised(new Report(report, cluster.Now, null), null));
+            return report.Id;
         }
     }
 }

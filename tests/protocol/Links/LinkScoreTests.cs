@@ -58,7 +58,7 @@ public class LinkScoreTests
     [Theory]
     [InlineData(1, 2)]
     [InlineData(2, 1)]
-    public void Beat_OfWhoHasJustChangedItsRhythm_IsJudgedByTheSlowerOne(int before, int after)
+    public void Beat_OfWhoHasJustChangedItsTiming_IsJudgedByTheSlowerOne(int before, int after)
     {
         score.NoteBeat(Start, Every * before);
         score.NoteBeat(Start + (Every * 2), Every * after);

@@ -11,7 +11,7 @@ public class LinkTableTests
 
     private readonly List<Effect> effects = [];
     private readonly LinkTable links;
-    private readonly Outlet outlet;
+    private readonly StepContext step;
 
     public LinkTableTests()
     {
@@ -25,8 +25,8 @@ public class LinkTableTests
             link.State = LinkState.Up;
         }
 
-        outlet = new Outlet(links);
-        outlet.Begin(At(0), effects);
+        step = new StepContext(links);
+        step.Begin(At(0), effects);
     }
 
     private static Instant At(double ms) => new((long)((100_000 + ms) * 1_000_000));
@@ -39,11 +39,14 @@ public class LinkTableTests
 
     // The peer has kept its end, and would take a low number for a late copy.
     [Fact]
-    public void Link_ThatAMapHasDroppedAndAnotherBringsBack_CountsOn()
+    public void Link_ThatATopologyHasDroppedAndAnotherBringsBack_CountsOn()
     {
-        Rail(Peer).Frame(At(0), new Message.LifeProbe(1), default).Sequence.ShouldBe(1ul);
-        links.Follow(At(1), map: null, []);
-        links.Welcome(NodeBed.Link(1), At(2)).Frame(At(3), new Message.LifeProbe(2), default).Sequence.ShouldBe(2ul);
+        Rail(Peer).Frame(At(0), new Message.LivenessProbe(1), default).Sequence.ShouldBe(1ul);
+        links.Follow(At(1), topology: null, []);
+        links
+            .Welcome(NodeFixture.Link(1), At(2))
+            .Frame(At(3), new Message.LivenessProbe(2), default)
+            .Sequence.ShouldBe(2ul);
     }
 
     // No deadline watches it, and its sender would repeat it only after seconds.
@@ -58,21 +61,21 @@ public class LinkTableTests
         int copies
     )
     {
-        var kept = Enumerable.Range(1, 257).Select(index => RaftBed.NoOp(index, 1));
+        var kept = Enumerable.Range(1, 257).Select(index => RaftFixture.NoOp(index, 1));
         var install = new Message.InstallSnapshot(new(1), default, new(new(257), new(1), [.. kept]), 9);
-        links.Send(At(0), Peer, install, Spread.One, outlet);
+        links.Send(At(0), Peer, install, Spread.One, step);
         effects.ShouldHaveSingleItem().ShouldBeOfType<Effect.Send>().Frame.Sequence.ShouldBe(0ul);
         effects.Clear();
         if (accepted is { } probe)
         {
             var reply = new Message.AppendEntriesReply(new(1), default, true, default, probe);
-            links.NoteFrame(At(1), Rail(Peer, 1), new Frame(0, 0, 0, reply), outlet);
+            links.NoteFrame(At(1), Rail(Peer, 1), new Frame(0, 0, 0, reply), step);
         }
 
         Rail(Peer, 1).State = isOtherUp ? LinkState.Up : LinkState.Suspect;
-        links.TakeElsewhere(At(2), Rail(Peer, 0), outlet);
-        links.TakeElsewhere(At(3), Rail(Peer, 0), outlet);
-        links.TakeElsewhere(At(4), Rail(Peer, 1), outlet);
+        links.TakeElsewhere(At(2), Rail(Peer, 0), step);
+        links.TakeElsewhere(At(3), Rail(Peer, 0), step);
+        links.TakeElsewhere(At(4), Rail(Peer, 1), step);
         effects.OfType<Effect.Send>().Select(send => send.Link).ShouldBe(Enumerable.Repeat(Rail(Peer, 1).Id, copies));
     }
 
@@ -108,7 +111,7 @@ public class LinkTableTests
         IsSilentFrom(1_050);
         Rail(Peer).HeardAt = At(100);
         IsSilentFrom(1_150);
-        links.Unwrap(At(200), Other, new Message.Relayed(Peer, Self, 7, 1, new Message.LinkAck()), outlet);
+        links.Unwrap(At(200), Other, new Message.Relayed(Peer, Self, 7, 1, new Message.LinkAck()), step);
         IsSilentFrom(1_250);
         links.OnPaused(At(300), TimeSpan.FromMilliseconds(60));
         IsSilentFrom(1_310);
@@ -141,7 +144,7 @@ public class LinkTableTests
         Says(Other, 500 + pauseMs);
         links.HasListened(At(1_050), Other, Peer).ShouldBeFalse();
         links.HasListened(At(1_300), Other, Peer).ShouldBe(hasListened);
-        links.NoteListensAnew(Other);
+        links.ResetListening(Other);
         links.HasListened(At(9_000), Other, Peer).ShouldBeFalse();
     }
 
@@ -210,8 +213,8 @@ public class LinkTableTests
     public void Message_ForAnother_IsPassedOnOnceOverEachRail_WhileItHasHopsLeft(int hopsLeft, int frames)
     {
         var relayed = new Message.Relayed(Peer, Other, 7, hopsLeft, new Message.LinkAck());
-        links.Unwrap(At(0), Other, relayed, outlet).ShouldBeNull();
-        links.Unwrap(At(0), Other, relayed, outlet).ShouldBeNull();
+        links.Unwrap(At(0), Other, relayed, step).ShouldBeNull();
+        links.Unwrap(At(0), Other, relayed, step).ShouldBeNull();
         var sent = effects.OfType<Effect.Send>().ToArray();
         sent.Length.ShouldBe(frames);
         var passedOn = relayed with { HopsLeft = hopsLeft - 1 };
@@ -221,11 +224,11 @@ public class LinkTableTests
     [Fact]
     public void Message_ForThisNode_IsTakenOnce()
     {
-        var inner = new Message.LifeProbe(3);
+        var inner = new Message.LivenessProbe(3);
         var relayed = new Message.Relayed(Peer, Self, 7, 0, inner);
-        links.Unwrap(At(0), Other, relayed, outlet).ShouldBe(inner);
-        links.Unwrap(At(0), Other, relayed, outlet).ShouldBeNull();
-        links.Unwrap(At(0), Other, relayed with { Origin = Self }, outlet).ShouldBeNull();
+        links.Unwrap(At(0), Other, relayed, step).ShouldBe(inner);
+        links.Unwrap(At(0), Other, relayed, step).ShouldBeNull();
+        links.Unwrap(At(0), Other, relayed with { Origin = Self }, step).ShouldBeNull();
         effects.ShouldBeEmpty();
     }
 
@@ -234,7 +237,7 @@ public class LinkTableTests
     {
         Says(Other, 0);
         Says(new NodeId(3), 0);
-        links.Send(At(0), Peer, new Message.Granting(1, ""), Spread.Flood, outlet);
+        links.Send(At(0), Peer, new Message.Granting(1, ""), Spread.Flood, step);
         effects.OfType<Effect.Send>().Select(send => send.Link.Peer.Value).ShouldBe([1, 1, 2, 3]);
     }
 
@@ -255,8 +258,8 @@ public class LinkTableTests
         Rail(Peer, 0).State = Rail(Peer, 1).State = isUp ? LinkState.Up : LinkState.Down;
         Says(Other, 0);
         Says(new NodeId(3), 0);
-        links.Unwrap(At(0), new NodeId(3), new Message.Relayed(Peer, Self, 7, 0, brought), outlet);
-        links.Send(At(afterMs), Peer, new Message.Granting(1, ""), Spread.All, outlet);
+        links.Unwrap(At(0), new NodeId(3), new Message.Relayed(Peer, Self, 7, 0, brought), step);
+        links.Send(At(afterMs), Peer, new Message.Granting(1, ""), Spread.All, step);
         effects.OfType<Effect.Send>().Select(send => send.Link.Peer.Value).ShouldBe(given);
     }
 
@@ -264,11 +267,11 @@ public class LinkTableTests
     [Fact]
     public void Frame_ThatNothingGoesBackFor_IsAcknowledgedByAFrameOfItsOwnAfterTenMilliseconds()
     {
-        links.NoteFrame(At(0), Rail(Peer), new Frame(1, 0, 0, new Message.LifeProbe(1)), outlet);
-        links.Flush(At(9.999), outlet);
+        links.NoteFrame(At(0), Rail(Peer), new Frame(1, 0, 0, new Message.LivenessProbe(1)), step);
+        links.Flush(At(9.999), step);
         effects.ShouldBeEmpty();
-        links.Flush(At(10), outlet);
-        links.Flush(At(20), outlet);
+        links.Flush(At(10), step);
+        links.Flush(At(20), step);
         var frame = effects.ShouldHaveSingleItem().ShouldBeOfType<Effect.Send>().Frame;
         (frame.Message, frame.AckHighest).ShouldBe((new Message.LinkAck(), 1ul));
     }
@@ -276,22 +279,22 @@ public class LinkTableTests
     [Theory]
     [InlineData(1_050, 1)]
     [InlineData(1_050.001, 0)]
-    public void Message_WithoutARoad_GoesThroughWhoHasSaidLatelyThatItHearsThePeer(double afterMs, int frames)
+    public void Message_WithoutARoute_GoesThroughWhoHasSaidLatelyThatItHearsThePeer(double afterMs, int frames)
     {
         Rail(Peer, 0).State = Rail(Peer, 1).State = LinkState.Down;
         Says(Other, 0);
-        links.Send(At(afterMs), Peer, new Message.Granting(1, ""), Spread.One, outlet);
+        links.Send(At(afterMs), Peer, new Message.Granting(1, ""), Spread.One, step);
         effects.OfType<Effect.Send>().Count(send => send.Link.Peer == Other).ShouldBe(frames);
     }
 
     [Theory]
     [InlineData(0, 1)]
     [InlineData(1, 0)]
-    public void Message_ForOneRoad_TakesTheRailThatLosesLess(int worn, int taken)
+    public void Message_ForOneRoute_TakesTheRailThatLosesLess(int worn, int taken)
     {
         Rail(Peer, worn).Score.NoteBeat(At(0), TimeSpan.FromMilliseconds(300));
         Rail(Peer, worn).Score.NoteBeat(At(3_000), TimeSpan.FromMilliseconds(300));
-        links.Send(At(3_000), Peer, new Message.Granting(1, ""), Spread.One, outlet);
+        links.Send(At(3_000), Peer, new Message.Granting(1, ""), Spread.One, step);
         effects.OfType<Effect.Send>().ShouldHaveSingleItem().Link.ShouldBe(Rail(Peer, taken).Id);
     }
 
@@ -299,10 +302,10 @@ public class LinkTableTests
     [Theory]
     [InlineData(499.999, 1)]
     [InlineData(500, 0)]
-    public void Decision_ThatWasNotAcknowledged_TakesAnotherRoadOnlyWhileItIsFresh(double afterMs, int frames)
+    public void Decision_ThatWasNotAcknowledged_TakesAnotherRouteOnlyWhileItIsFresh(double afterMs, int frames)
     {
-        LinkTable.Emit(At(0), Rail(Peer, 0), new Message.TimeoutNow(new Term(1), At(0)), outlet);
-        links.TakeElsewhere(At(afterMs), Rail(Peer, 0), outlet);
+        LinkTable.Emit(At(0), Rail(Peer, 0), new Message.TimeoutNow(new Term(1), At(0)), step);
+        links.TakeElsewhere(At(afterMs), Rail(Peer, 0), step);
         effects.OfType<Effect.Send>().Count(send => send.Link == Rail(Peer, 1).Id).ShouldBe(frames);
     }
 
@@ -315,13 +318,13 @@ public class LinkTableTests
             Rail(new NodeId(node)).HeardAt = At(0);
         }
 
-        links.Ask(At(1_050), Peer, new Message.LifeProbe(1), outlet).ShouldBe([Other, new NodeId(3)]);
+        links.Ask(At(1_050), Peer, new Message.LivenessProbe(1), step).ShouldBe([Other, new NodeId(3)]);
         effects.OfType<Effect.Send>().Count(send => send.Link.Peer == Peer).ShouldBe(2);
         links.IsHeardBySomebody(At(1_050), Peer).ShouldBeFalse();
         Says(Other, 0, peerAgoMs: 1_050);
         links.IsHeardBySomebody(At(1_050), Peer).ShouldBeTrue();
         Says(Other, 0, peerAgoMs: 1_051);
         links.IsHeardBySomebody(At(1_050), Peer).ShouldBeFalse();
-        links.Ask(At(1_050.001), Peer, new Message.LifeProbe(1), outlet).ShouldBeEmpty();
+        links.Ask(At(1_050.001), Peer, new Message.LivenessProbe(1), step).ShouldBeEmpty();
     }
 }

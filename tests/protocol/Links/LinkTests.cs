@@ -16,7 +16,7 @@ public class LinkTests
 
     private static Instant At(double ms) => new((long)(ms * 1_000_000));
 
-    private static Message.Granting Word(ulong number) => new Message.Granting(number, "");
+    private static Message.Granting Report(ulong number) => new Message.Granting(number, "");
 
     private ulong Sends(double atMs, Message message, bool rerouted = false) =>
         link.Frame(At(atMs), message, default, rerouted).Sequence;
@@ -31,7 +31,7 @@ public class LinkTests
     [InlineData(257, true, false)]
     public void Snapshot_ThatIsLarge_WaitsForNoAcknowledgement(int entries, bool isRelayed, bool waits)
     {
-        var kept = Enumerable.Range(1, entries).Select(index => RaftBed.NoOp(index, 1));
+        var kept = Enumerable.Range(1, entries).Select(index => RaftFixture.NoOp(index, 1));
         var install = new Message.InstallSnapshot(new(1), default, new(new(entries), new(1), [.. kept]), 1);
         link.NoteReceived(At(0), 1);
         Sends(0, isRelayed ? new Message.Relayed(new(0), new(2), 1, 1, install) : install);
@@ -85,7 +85,7 @@ public class LinkTests
         link.AckDeadline(Least).ShouldBe(Instant.Never);
         for (var number = 1ul; number <= 4; number++)
         {
-            Sends(number, Word(number)).ShouldBe(number);
+            Sends(number, Report(number)).ShouldBe(number);
         }
 
         link.AckDeadline(Least).ShouldBe(At(101));
@@ -107,7 +107,7 @@ public class LinkTests
     public void Ack_ThatHadLeftWithThePeersFirstHello_DoesNotMakeItsFrameFresh(int sentAt, int heldMs)
     {
         link.Transit.Note(At(0), At(100));
-        Sends(4_990, Word(1));
+        Sends(4_990, Report(1));
         link.Transit.Note(At(5_000), At(sentAt));
         link.NoteAcks(At(5_000), 1, 0);
         link.Transit.LastHeld.ShouldBe(TimeSpan.FromMilliseconds(heldMs));
@@ -118,12 +118,12 @@ public class LinkTests
     {
         for (var number = 1ul; number <= 100; number++)
         {
-            Sends(0, Word(number));
+            Sends(0, Report(number));
             link.NoteAcks(At(0), number, 0).ShouldBeTrue();
         }
 
-        Sends(1, Word(101));
-        Sends(2, Word(102));
+        Sends(1, Report(101));
+        Sends(2, Report(102));
         link.NoteAcks(At(3), 102, 0).ShouldBeTrue();
         link.AckDeadline(Least).ShouldBe(At(101), "it is not told of yet");
     }
@@ -131,11 +131,11 @@ public class LinkTests
     [Theory]
     [InlineData(65, true)]
     [InlineData(66, false)]
-    public void Frame_TooFarBackToBeToldOf_IsNeitherWaitedForNorMeasured(ulong highest, bool isTold)
+    public void Frame_TooFarBackToBeNotifiedOf_IsNeitherWaitedForNorMeasured(ulong highest, bool isReported)
     {
-        Sends(0, Word(1));
-        link.NoteAcks(At(30), highest, ulong.MaxValue).ShouldBe(isTold);
-        link.Score.RoundTrip.ShouldBe(isTold ? TimeSpan.FromMilliseconds(30) : null);
+        Sends(0, Report(1));
+        link.NoteAcks(At(30), highest, ulong.MaxValue).ShouldBe(isReported);
+        link.Score.RoundTrip.ShouldBe(isReported ? TimeSpan.FromMilliseconds(30) : null);
         link.AckDeadline(Least).ShouldBe(Instant.Never);
     }
 
@@ -153,22 +153,22 @@ public class LinkTests
             Measures(roundTripMs);
         }
 
-        Sends(0, Word(1));
+        Sends(0, Report(1));
         link.AckDeadline(Least).ShouldBe(At(afterMs));
         link.TakeOverdue(At(afterMs - 0.001), Least).ShouldBeEmpty();
-        link.TakeOverdue(At(afterMs), Least).ShouldBe([Word(1)]);
+        link.TakeOverdue(At(afterMs), Least).ShouldBe([Report(1)]);
         link.TakeOverdue(At(afterMs + 1), Least).ShouldBeEmpty("each is told once");
         link.AckDeadline(Least).ShouldBe(Instant.Never);
     }
 
     [Fact]
-    public void Overdue_IsWhatHasWaitedForSoLong_ButNotWhatHasChangedRoadsAlready()
+    public void Overdue_IsWhatHasWaitedForSoLong_ButNotWhatHasChangedRoutesAlready()
     {
-        Sends(0, Word(1));
-        Sends(10, Word(2), rerouted: true);
-        Sends(20, Word(3));
-        Sends(30, Word(4));
-        link.TakeOverdue(At(120), Least).ShouldBe([Word(1), Word(3)]);
+        Sends(0, Report(1));
+        Sends(10, Report(2), rerouted: true);
+        Sends(20, Report(3));
+        Sends(30, Report(4));
+        link.TakeOverdue(At(120), Least).ShouldBe([Report(1), Report(3)]);
         link.AckDeadline(Least).ShouldBe(At(130));
         link.NoteAcks(At(600), 1, 0).ShouldBeTrue("late as it is, it tells how slow the peer is");
         link.Score.RoundTrip.ShouldBe(TimeSpan.FromMilliseconds(600));
@@ -180,14 +180,14 @@ public class LinkTests
     {
         for (var number = 1ul; number <= 65; number++)
         {
-            Sends(number, Word(number));
+            Sends(number, Report(number));
         }
 
-        link.TakeOverdue(At(101), Least).ShouldBe([Word(1)]);
-        Sends(102, Word(66));
-        Sends(103, Word(67));
+        link.TakeOverdue(At(101), Least).ShouldBe([Report(1)]);
+        Sends(102, Report(66));
+        Sends(103, Report(67));
         link.TakeOverdue(Instant.Never, Least)
-            .ShouldBe([.. Enumerable.Range(2, 63).Select(number => Word((ulong)number)), Word(66)]);
+            .ShouldBe([.. Enumerable.Range(2, 63).Select(number => Report((ulong)number)), Report(66)]);
     }
 
     [Theory]
@@ -234,7 +234,7 @@ public class LinkTests
     [Fact]
     public void NewProcess_OfThePeer_IsOwedNothingAndOwesNothing()
     {
-        Sends(0, Word(1));
+        Sends(0, Report(1));
         link.NoteReceived(At(1), 2);
         link.NoteReceived(At(1), 3);
         link.Score.NoteBeat(At(0), Least);
@@ -256,7 +256,7 @@ public class LinkTests
         link.Forgive(At(0), Least);
         link.HeardAt.ShouldBeNull();
         (link.HeardAt, link.OpenedAt) = (At(10), At(20));
-        Sends(30, Word(1));
+        Sends(30, Report(1));
         link.Score.NoteBeat(At(0), Least);
         link.Forgive(At(1_500), TimeSpan.FromMilliseconds(pauseMs));
         (link.HeardAt, link.OpenedAt).ShouldBe((At(heardMs), At(openedMs)));
@@ -271,7 +271,7 @@ public class LinkTests
     [InlineData(66, false)]
     public void Frame_ThatIsTooFarBack_IsWaitedForNoMore(ulong highest, bool isWaitedFor)
     {
-        Sends(0, Word(1)).ShouldBe(1ul);
+        Sends(0, Report(1)).ShouldBe(1ul);
         link.NoteAcks(At(10), highest, 0).ShouldBeFalse();
         (link.AckDeadline(Least) != Instant.Never).ShouldBe(isWaitedFor);
     }

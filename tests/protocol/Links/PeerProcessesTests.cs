@@ -44,5 +44,5 @@ public class PeerProcessesTests
     private static Instant At(double seconds) => new((long)(seconds * 1_000_000_000));
 
     private static Message.Hello Hello(ulong process, int boot = 1) =>
-        new(new NodeId(4), new Life(new BootId((UInt128)boot), boot), default, default, "", process, 0, false);
+        new(new NodeId(4), new BootIdentity(new BootId((UInt128)boot), boot), default, default, "", process, 0, false);
 }

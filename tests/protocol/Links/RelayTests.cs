@@ -34,17 +34,18 @@ public class RelayTests
     [InlineData(false)]
     public void Message_ThatIsPassedOn_CountsByTheLineageOfWhoSaidIt(bool isOfOurs)
     {
-        var bed = new NodeBed();
-        bed.Does(new Input.LinkOpened(NodeBed.Link(1)));
-        bed.Greets(1);
+        var fixture = new NodeFixture();
+        fixture.Does(new Input.LinkOpened(NodeFixture.Link(1)));
+        fixture.Greets(1);
         var mark = new RecoveryMark(1, new Term(1), new LogIndex(1), new Voter(new NodeId(2), new DiskId(102)), []);
         var lineage = isOfOurs ? default : Lineage.Of(new ClusterId(7), [mark]);
         var ask = new Message.RequestVote(new Term(9), new DiskId(102), new LogIndex(1), new Term(1), null, false);
 
-        bed.Comes(1, new Message.Relayed(new NodeId(2), new NodeId(0), 1, 0, ask) { Lineage = lineage });
+        fixture.Comes(1, new Message.Relayed(new NodeId(2), new NodeId(0), 1, 0, ask) { Lineage = lineage });
 
-        bed.Done<Effect.Persist>().Any(persist => persist.Write.HardState?.Vote is not null).ShouldBe(isOfOurs);
-        bed.Facts<Fact.FrameDropped>()
+        fixture.Done<Effect.Persist>().Any(persist => persist.Write.HardState?.Vote is not null).ShouldBe(isOfOurs);
+        fixture
+            .Facts<DiagnosticEvent.FrameDropped>()
             .Any(dropped => dropped.Reason == "from a different cluster or recovery")
             .ShouldBe(!isOfOurs);
     }

@@ -6,13 +6,13 @@ namespace ClusterRas.Protocol.Tests;
 public class SelfLinkTests
 {
     private readonly SelfLink echo = new(new NodeId(1));
-    private readonly Outlet outlet = new(null!);
+    private readonly StepContext step = new(null!);
 
-    public SelfLinkTests() => outlet.Begin(At(0), []);
+    public SelfLinkTests() => step.Begin(At(0), []);
 
     private static Instant At(double ms) => new((long)((100_000 + ms) * 1_000_000));
 
-    private void Sends(params double[] atMs) => Array.ForEach(atMs, at => echo.Send(At(at), default, outlet));
+    private void Sends(params double[] atMs) => Array.ForEach(atMs, at => echo.Send(At(at), default, step));
 
     private double? Comes(ulong number, double atMs) => echo.OnArrived(At(atMs), number)?.TotalMilliseconds;
 

@@ -8,17 +8,17 @@ public class SilenceWatchTests
     private static readonly NodeId Self = new(0);
     private static readonly NodeId Peer = new(1);
     private static readonly NodeId Other = new(2);
-    private static readonly Life Life = new(new BootId(5), 5);
+    private static readonly BootIdentity Boot = new(new BootId(5), 5);
     private const ulong Process = 77;
 
     private readonly List<Effect> effects = [];
     private readonly LinkTable links;
     private readonly SelfLink echo = new(Self);
-    private readonly Outlet outlet;
+    private readonly StepContext step;
     private readonly SilenceWatch watch;
     private bool isMaster = true;
     private bool isKnown;
-    private int vectorsTold;
+    private int vectorsSent;
     private Instant now = new(100_000_000_000);
 
     public SilenceWatchTests()
@@ -33,15 +33,15 @@ public class SilenceWatchTests
             (link.State, link.HeardAt) = (LinkState.Up, now);
         }
 
-        outlet = new Outlet(links);
-        outlet.Begin(now, effects);
-        watch = new SilenceWatch(links, echo, new ProtocolOptions(), outlet, Process)
+        step = new StepContext(links);
+        step.Begin(now, effects);
+        watch = new SilenceWatch(links, echo, new ProtocolOptions(), step, Process)
         {
             ProbeGrace = _ => TimeSpan.Zero,
             IsMaster = () => isMaster,
             IsKnown = _ => isKnown,
-            TellVector = () => vectorsTold++,
-            BeatToSelf = () => echo.Send(outlet.Now, Life, outlet),
+            SendVector = () => vectorsSent++,
+            BeatToSelf = () => echo.Send(step.Now, Boot, step),
         };
     }
 
@@ -53,23 +53,28 @@ public class SilenceWatchTests
         now += Ms(ms);
         links.Find(new LinkId(Other, new Die(0), TransportKind.Grpc))!.HeardAt = now;
         effects.Clear();
-        outlet.Begin(now, effects);
+        step.Begin(now, effects);
         (what ?? watch.Wake)();
     }
 
     private T[] Facts<T>()
-        where T : Fact => [.. effects.OfType<Effect.Note>().Select(note => note.Fact).OfType<T>()];
+        where T : DiagnosticEvent => [.. effects.OfType<Effect.Note>().Select(note => note.Diagnostic).OfType<T>()];
 
     private ulong Asked() =>
-        effects.OfType<Effect.Send>().Select(send => send.Frame.Message).OfType<Message.LifeProbe>().Single().Number;
+        effects
+            .OfType<Effect.Send>()
+            .Select(send => send.Frame.Message)
+            .OfType<Message.LivenessProbe>()
+            .Single()
+            .Number;
 
     /// <summary>It has missed three beats, and is asked whether it lives.</summary>
     private ulong Suspects()
     {
         After(900);
-        Facts<Fact.NodeSuspected>().ShouldBeEmpty();
+        Facts<DiagnosticEvent.NodeSuspected>().ShouldBeEmpty();
         After(1);
-        Facts<Fact.NodeSuspected>().ShouldBe([new Fact.NodeSuspected(Peer, Ms(901), [Other])]);
+        Facts<DiagnosticEvent.NodeSuspected>().ShouldBe([new DiagnosticEvent.NodeSuspected(Peer, Ms(901), [Other])]);
         return Asked();
     }
 
@@ -102,12 +107,12 @@ public class SilenceWatchTests
         After(0);
         isMaster = true;
         After(5);
-        Facts<Fact.NodeSuspected>().ShouldHaveSingleItem().Node.ShouldBe(Peer);
+        Facts<DiagnosticEvent.NodeSuspected>().ShouldHaveSingleItem().Node.ShouldBe(Peer);
     }
 
     // It may be on its way, and of two nodes nobody else can say that he has not listened for it.
     [Fact]
-    public void Node_ThatIsNewInTheMap_HasItsTimeFromThenOn()
+    public void Node_ThatIsNewInTheTopology_HasItsTimeFromThenOn()
     {
         After(5_000, () => links.Follow(now, new MiniCluster(4, 3, dies: 1).Topology, []));
         watch.SignOf(new NodeId(3)).ShouldBe(now);
@@ -130,48 +135,48 @@ public class SilenceWatchTests
     public void Answer_ToTheLastQuestion_RefutesTheSuspicion()
     {
         var number = Suspects();
-        After(10, () => watch.OnReply(Peer, new Message.LifeReply(number + 1, Life), Other));
-        After(1, () => watch.OnReply(Peer, new Message.LifeReply(number - Process, Life), Other));
+        After(10, () => watch.OnReply(Peer, new Message.LivenessReply(number + 1, Boot), Other));
+        After(1, () => watch.OnReply(Peer, new Message.LivenessReply(number - Process, Boot), Other));
         watch.AskedFor(Peer).ShouldNotBeEmpty("the process before has counted, too");
-        After(9, () => watch.OnReply(Peer, new Message.LifeReply(number, Life), Other));
-        Facts<Fact.SuspicionRefuted>().ShouldBe([new Fact.SuspicionRefuted(Peer, Other)]);
+        After(9, () => watch.OnReply(Peer, new Message.LivenessReply(number, Boot), Other));
+        Facts<DiagnosticEvent.SuspicionRefuted>().ShouldBe([new DiagnosticEvent.SuspicionRefuted(Peer, Other)]);
         watch.AskedFor(Peer).ShouldBeEmpty();
-        (watch.SignOf(Peer), watch.AnswerOf(Peer, Life)).ShouldBe((now, now + Ms(-20)), "it lived when it was asked");
-        watch.AnswerOf(Peer, new Life(new BootId(6), 6)).ShouldBeNull();
+        (watch.SignOf(Peer), watch.AnswerOf(Peer, Boot)).ShouldBe((now, now + Ms(-20)), "it lived when it was asked");
+        watch.AnswerOf(Peer, new BootIdentity(new BootId(6), 6)).ShouldBeNull();
 
         // From now on it is as if it had been heard then.
         After(900);
-        Facts<Fact.NodeSuspected>().ShouldBeEmpty();
+        Facts<DiagnosticEvent.NodeSuspected>().ShouldBeEmpty();
         After(1);
-        Facts<Fact.NodeSuspected>().Length.ShouldBe(1);
+        Facts<DiagnosticEvent.NodeSuspected>().Length.ShouldBe(1);
         number = Asked();
-        After(10, () => watch.OnReply(Peer, new Message.LifeReply(number, Life), Peer));
-        Facts<Fact.SuspicionRefuted>().ShouldBe([new Fact.SuspicionRefuted(Peer, null)]);
+        After(10, () => watch.OnReply(Peer, new Message.LivenessReply(number, Boot), Peer));
+        Facts<DiagnosticEvent.SuspicionRefuted>().ShouldBe([new DiagnosticEvent.SuspicionRefuted(Peer, null)]);
     }
 
     [Fact]
     public void Answer_GrowsNoOlder_WhileThisProcessStandsStill()
     {
         var number = Suspects();
-        After(10, () => watch.OnReply(Peer, new Message.LifeReply(number, Life), Peer));
+        After(10, () => watch.OnReply(Peer, new Message.LivenessReply(number, Boot), Peer));
         var answered = now;
         After(10, () => watch.OnPaused(Ms(4)));
         watch.SignOf(Peer).ShouldBe(answered + Ms(4));
         After(10, () => watch.OnPaused(Ms(60_000)));
         watch.SignOf(Peer).ShouldBe(now);
-        watch.AnswerOf(Peer, Life).ShouldBe(answered + Ms(-10), "that it lived later is not known");
+        watch.AnswerOf(Peer, Boot).ShouldBe(answered + Ms(-10), "that it lived later is not known");
     }
 
     // Whoever was given up before what had come was taken has had its time.
     [Theory]
     [InlineData(149, false)]
     [InlineData(150, true)]
-    public void Suspect_HasItsTimeAnew_WhereThisProcessStoodStill(int takenUpToMs, bool isInVain)
+    public void Suspect_HasItsTimeAgain_WhereThisProcessStoodStill(int takenUpToMs, bool isInVain)
     {
         Suspects();
         var asked = now;
         After(100, () => watch.OnPaused(Ms(40), asked + Ms(takenUpToMs)));
-        After(50, () => echo.Send(now, Life, outlet));
+        After(50, () => echo.Send(now, Boot, step));
         After(45, () => echo.OnArrived(now, 1));
         watch.WasAskedInVain(Peer).ShouldBe(isInVain);
     }
@@ -196,34 +201,34 @@ public class SilenceWatchTests
         Suspects();
         links.Find(new LinkId(Peer, new Die(0), TransportKind.Grpc))!.HeardAt = now;
         After(150);
-        Facts<Fact.SuspicionRefuted>().ShouldBe([new Fact.SuspicionRefuted(Peer, null)]);
+        Facts<DiagnosticEvent.SuspicionRefuted>().ShouldBe([new DiagnosticEvent.SuspicionRefuted(Peer, null)]);
         After(750);
         After(1);
-        Facts<Fact.NodeSuspected>().Length.ShouldBe(1);
+        Facts<DiagnosticEvent.NodeSuspected>().Length.ShouldBe(1);
         isMaster = false;
         After(150);
         watch.AskedFor(Peer).ShouldBeEmpty();
     }
 
     [Fact]
-    public void Master_IsToldOnceWhomThisNodeMisses_AndANewOneAtOnce()
+    public void Master_IsReportedOnceWhomThisNodeMisses_AndANewOneAtOnce()
     {
         isMaster = false;
         After(0);
         After(900);
         After(150);
-        vectorsTold.ShouldBe(0);
+        vectorsSent.ShouldBe(0);
         After(1);
-        vectorsTold.ShouldBe(1);
+        vectorsSent.ShouldBe(1);
         After(900);
-        vectorsTold.ShouldBe(1);
+        vectorsSent.ShouldBe(1);
         watch.OnMasterChanged();
         watch.NextWake.ShouldBe(now);
         After(0);
-        vectorsTold.ShouldBe(2);
+        vectorsSent.ShouldBe(2);
         links.Find(new LinkId(Peer, new Die(0), TransportKind.Grpc))!.HeardAt = now;
         After(900);
         After(900);
-        vectorsTold.ShouldBe(3, "it was heard in between");
+        vectorsSent.ShouldBe(3, "it was heard in between");
     }
 }

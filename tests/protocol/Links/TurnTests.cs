@@ -20,7 +20,7 @@ public class TurnTests
             .Select(beat => beat.Die)
             .Zip(beats.Skip(1).Select(beat => beat.Die))
             .ShouldAllBe(two => two.First != two.Second);
-        beats.ShouldAllBe(beat => beat.Said.TakesTurns);
+        beats.ShouldAllBe(beat => beat.Reported.TakesTurns);
     }
 
     [Fact]
@@ -40,7 +40,7 @@ public class TurnTests
 
         var beats = Beats(cluster, 0, 1);
         Gaps(beats.Where(beat => beat.Die == 1)).ShouldAllBe(gap => gap == Turn);
-        beats.ShouldAllBe(beat => !beat.Said.TakesTurns);
+        beats.ShouldAllBe(beat => !beat.Reported.TakesTurns);
         Gaps(Beats(cluster, 0, 2)).ShouldAllBe(gap => gap == Turn);
 
         cluster.Heal();
@@ -78,7 +78,7 @@ public class TurnTests
     }
 
     [Fact]
-    public void Rail_ThatIsNotHeard_AsksWithEachBeat_SoThatItIsLinkedAnewAtOnce()
+    public void Rail_ThatIsNotHeard_AsksWithEachBeat_SoThatItIsLinkedAgainAtOnce()
     {
         var cluster = Settled();
         var link = new LinkId(new NodeId(1), new Die(0), TransportKind.Grpc);
@@ -95,7 +95,7 @@ public class TurnTests
     }
 
     [Fact]
-    public void Loss_IsNotToldOfRailsThatTakeTurns_NorWhereTheyBeginOrEndTo()
+    public void Loss_IsNotNotifiedOfRailsThatTakeTurns_NorWhereTheyBeginOrEndTo()
     {
         var cluster = Settled();
         cluster.CutRail(0, 1, 0);
@@ -115,7 +115,7 @@ public class TurnTests
     }
 
     /// <summary>What one node says to another from now on, as it leaves.</summary>
-    private static List<(Instant At, int Die, Message.Heartbeat Said)> Beats(MiniCluster cluster, int from, int to)
+    private static List<(Instant At, int Die, Message.Heartbeat Reported)> Beats(MiniCluster cluster, int from, int to)
     {
         var since = cluster.Now;
         cluster.Run(Seconds);
@@ -129,7 +129,7 @@ public class TurnTests
         return beats;
     }
 
-    private static IEnumerable<TimeSpan> Gaps(IEnumerable<(Instant At, int Die, Message.Heartbeat Said)> beats)
+    private static IEnumerable<TimeSpan> Gaps(IEnumerable<(Instant At, int Die, Message.Heartbeat Reported)> beats)
     {
         var at = beats.Select(beat => beat.At).ToList();
         return at.Skip(1).Zip(at, static (next, before) => next - before);

@@ -19,13 +19,13 @@ public class AgentLivenessTests
         site.See(agent, AgentState.Unreachable);
         site.Run(3);
 
-        var incident = site.Book.Incidents.Values.ShouldHaveSingleItem();
-        (incident.Kind, incident.Victim, incident.Silence!.Sights.Count).ShouldBe((EventKind.Silent, agent, 3));
+        var incident = site.State.Incidents.Values.ShouldHaveSingleItem();
+        (incident.Kind, incident.Victim, incident.Silence!.Contacts.Count).ShouldBe((EventKind.Silent, agent, 3));
         site.Cluster.Status(site.Follower).HealthOf(agent).ShouldBe(NodeHealth.Unheard);
 
         site.See(agent, null, site.Follower);
         site.Run(2);
-        site.Book.Incidents.Values.ShouldHaveSingleItem().Closed.ShouldBe(CloseReason.HeardAgain);
+        site.State.Incidents.Values.ShouldHaveSingleItem().Closed.ShouldBe(CloseReason.HeardAgain);
     }
 
     [Theory]
@@ -44,7 +44,7 @@ public class AgentLivenessTests
 
         site.Run(8);
 
-        site.Book.Incidents.ShouldBeEmpty();
+        site.State.Incidents.ShouldBeEmpty();
     }
 
     [Fact]
@@ -54,12 +54,12 @@ public class AgentLivenessTests
         site.Mute.Add(quiet);
         site.See(agent, AgentState.Unreachable);
         site.Run(10);
-        site.Book.OpenFatal(agent).ShouldBeNull();
+        site.State.OpenFatal(agent).ShouldBeNull();
 
         site.Cluster.Stop(quiet);
         site.Run(4);
 
-        site.Book.OpenFatal(agent).ShouldNotBeNull();
+        site.State.OpenFatal(agent).ShouldNotBeNull();
     }
 
     [Fact]
@@ -77,7 +77,7 @@ public class AgentLivenessTests
 
         site.Run(15);
 
-        site.Book.OutagesOf(agent).ShouldBeEmpty();
+        site.State.OutagesOf(agent).ShouldBeEmpty();
     }
 
     [Fact]
@@ -95,7 +95,7 @@ public class AgentLivenessTests
         followers.ForEach(site.Cluster.Unstall);
         site.Run(2);
 
-        site.Book.OutagesOf(agent).ShouldHaveSingleItem().Closed.ShouldBe(CloseReason.Rebooted);
+        site.State.OutagesOf(agent).ShouldHaveSingleItem().Closed.ShouldBe(CloseReason.Rebooted);
     }
 
     [Fact]
@@ -107,13 +107,13 @@ public class AgentLivenessTests
 
         site.Run(4);
 
-        ActionHold.HeldIn(site.Book).Select(incident => incident.Victim).ShouldBe(nodes, ignoreOrder: true);
+        ActionHold.HeldIn(site.State).Select(incident => incident.Victim).ShouldBe(nodes, ignoreOrder: true);
     }
 
     [Fact]
     public void Report_RetriedAtAnotherServerAcrossAFailover_IsOneIncidentAndIsAnswered()
     {
-        var report = site.Report(agent, agent, EventKind.OutOfMemory, ReportDoor.KernelLog);
+        var report = site.Report(agent, agent, EventKind.OutOfMemory, ReportOrigin.KernelLog);
         var first = site.Cluster.Master;
         site.Cluster.Give(first, new Input.Raised(report, null));
         site.Run(0.5);
@@ -124,7 +124,7 @@ public class AgentLivenessTests
         site.Cluster.Give(second, new Input.Raised(report, null));
         site.Run(1);
 
-        var incident = site.Book.Incidents.Values.Where(one => one.Victim == agent).ShouldHaveSingleItem();
+        var incident = site.State.Incidents.Values.Where(one => one.Victim == agent).ShouldHaveSingleItem();
         site.Cluster.Of<Effect.Delivered>(second).ShouldHaveSingleItem().Incident.ShouldBe(incident.Id);
     }
 
@@ -132,10 +132,10 @@ public class AgentLivenessTests
     public void Panic_ProvesDeath_UntilTheAddressAnswers()
     {
         var server = site.Cluster.Master;
-        var report = site.Report(agent, new NodeId(server), EventKind.Panic, ReportDoor.KernelModule, 35_000);
+        var report = site.Report(agent, new NodeId(server), EventKind.Panic, ReportOrigin.KernelModule, 35_000);
         site.Cluster.Give(server, new Input.Raised(report, null));
         site.Run(0.1);
-        var incident = site.Book.OpenFatal(agent).ShouldNotBeNull().Id;
+        var incident = site.State.OpenFatal(agent).ShouldNotBeNull().Id;
         site.AskDeath(incident).ShouldBe("it still sends heartbeats");
 
         site.See(agent, AgentState.Unreachable);
@@ -181,7 +181,7 @@ public class AgentLivenessTests
     [Fact]
     public void Death_IsProvenRightAfterItsOwnJoin_ButNotIfItJoinsAfterItsPanic()
     {
-        var claim = new Input.NameClaimed(agent, site.Book.Lives[agent].Current.Boot);
+        var claim = new Input.NameClaimed(agent, site.State.NodeBoots[agent].Current.Id);
         site.See(agent, AgentState.Late);
         site.Run(1);
         site.Cluster.Give(site.Cluster.Master, claim);
@@ -199,9 +199,9 @@ public class AgentLivenessTests
     private IncidentId Panic(TimeSpan ago)
     {
         var master = site.Cluster.Master;
-        var report = site.Report(agent, new NodeId(master), EventKind.Panic, ReportDoor.KernelModule, 35_000);
+        var report = site.Report(agent, new NodeId(master), EventKind.Panic, ReportOrigin.KernelModule, 35_000);
         site.Cluster.Give(master, new Input.Raised(report with { RaisedAt = report.RaisedAt - ago }, null));
         site.Run(0.1);
-        return site.Book.OpenFatal(agent).ShouldNotBeNull().Id;
+        return site.State.OpenFatal(agent).ShouldNotBeNull().Id;
     }
 }

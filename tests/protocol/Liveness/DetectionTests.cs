@@ -11,7 +11,7 @@ public class DetectionTests
     [InlineData("default", 1_300)]
     [InlineData("fast", 350)]
     [InlineData("calm", 5_500)]
-    public void Death_WithoutAWord_IsKnownToAllWithinTheProfilesTime(string profile, int withinMs)
+    public void Death_WithoutAReport_IsKnownToAllWithinTheProfilesTime(string profile, int withinMs)
     {
         var cluster = Settled(5, TimingProfile.Find(profile)!);
         var victim = Other(cluster, 2);
@@ -26,7 +26,7 @@ public class DetectionTests
     }
 
     [Fact]
-    public void Death_WithoutAWord_LeavesInTheLogWhoHeardItLast()
+    public void Death_WithoutAReport_LeavesInTheLogWhoHeardItLast()
     {
         var cluster = Settled(5);
         var (master, victim) = (cluster.Master, Other(cluster, 2));
@@ -34,14 +34,14 @@ public class DetectionTests
         cluster.RunUntil(() => SilenceOf(cluster, master, victim)?.Silence is not null).ShouldBeTrue();
 
         var silence = SilenceOf(cluster, master, victim)!.Silence!;
-        silence.Sights.Select(sight => sight.By).Distinct().Count().ShouldBe(4);
-        silence.Sights.Count.ShouldBe(8);
-        silence.Sights.ShouldNotContain(sight => sight.By == new NodeId(victim));
+        silence.Contacts.Select(contact => contact.By).Distinct().Count().ShouldBe(4);
+        silence.Contacts.Count.ShouldBe(8);
+        silence.Contacts.ShouldNotContain(contact => contact.By == new NodeId(victim));
         silence.Asked.Count.ShouldBe(3);
         silence.Asked.ShouldNotContain(new NodeId(victim));
         var last = silence.Last.ShouldNotBeNull();
         last.AgoMs.ShouldNotBeNull().ShouldBeGreaterThan((long)cluster.Options.SilentAfter.TotalMilliseconds);
-        silence.Sights.ShouldAllBe(sight => sight.AgoMs >= last.AgoMs);
+        silence.Contacts.ShouldAllBe(contact => contact.AgoMs >= last.AgoMs);
     }
 
     // Nobody but the master misses it, and the others' beats say so: it is never even asked whether it lives in vain.
@@ -56,10 +56,10 @@ public class DetectionTests
         SilenceOf(cluster, master, suspect).ShouldBeNull();
         var refuted = cluster
             .Of<Effect.Note>(master)
-            .Select(note => note.Fact)
-            .OfType<Fact.SuspicionRefuted>()
+            .Select(note => note.Diagnostic)
+            .OfType<DiagnosticEvent.SuspicionRefuted>()
             .ToArray();
-        refuted.ShouldContain(fact => fact.Node == new NodeId(suspect) && fact.Through != null);
+        refuted.ShouldContain(diagnostic => diagnostic.Node == new NodeId(suspect) && diagnostic.Through != null);
         cluster.Master.ShouldBe(master);
     }
 
@@ -85,11 +85,11 @@ public class DetectionTests
         var (master, suspect) = (cluster.Master, Other(cluster, 2));
         cluster.Rewrite = (from, message) =>
             from != suspect ? message
-            : message is Message.LifeReply reply ? reply with { Number = reply.Number + 1_000 }
-            : message is Message.Relayed { Inner: Message.LifeReply } relayed
+            : message is Message.LivenessReply reply ? reply with { Number = reply.Number + 1_000 }
+            : message is Message.Relayed { Inner: Message.LivenessReply } relayed
                 ? relayed with
                 {
-                    Inner = new Message.LifeReply(0, cluster.LifeOf(suspect)),
+                    Inner = new Message.LivenessReply(0, cluster.BootOf(suspect)),
                 }
             : new Message.Refused("lost");
         foreach (var peer in cluster.Running.Where(peer => peer != suspect))
@@ -112,7 +112,7 @@ public class DetectionTests
 
         cluster.Run(10);
 
-        cluster.Status(master).Book.Incidents.ShouldBeEmpty();
+        cluster.Status(master).State.Incidents.ShouldBeEmpty();
         cluster.Status(master).Health[node].ShouldBe(NodeHealth.Degraded);
         Suspicions(cluster, node).ShouldBe(0);
     }
@@ -127,8 +127,8 @@ public class DetectionTests
         cluster.Thaw(master);
         cluster.Run(5);
 
-        cluster.Running.ShouldAllBe(node => cluster.Status(node).Book.Incidents.Count == 0);
-        cluster.Of<Effect.Note>(master).Count(note => note.Fact is Fact.NodeSuspected).ShouldBe(0);
+        cluster.Running.ShouldAllBe(node => cluster.Status(node).State.Incidents.Count == 0);
+        cluster.Of<Effect.Note>(master).Count(note => note.Diagnostic is DiagnosticEvent.NodeSuspected).ShouldBe(0);
     }
 
     // What peers send waits in the queue of a busy process: its heartbeats to itself wait there, too.
@@ -162,7 +162,7 @@ public class DetectionTests
     }
 
     [Fact]
-    public void Words_AfterASilence_BecomeOneWithIt()
+    public void Reports_AfterASilence_BecomeOneWithIt()
     {
         var cluster = Settled(5);
         var (master, victim) = (cluster.Master, Other(cluster, 2));
@@ -173,7 +173,7 @@ public class DetectionTests
         cluster.Give(master, new Input.Raised(cluster.Panic(victim, master), new DeviceRef(1, 1)));
         cluster.Run(2);
 
-        var one = cluster.Status(master).Book.Incidents.Values.ShouldHaveSingleItem();
+        var one = cluster.Status(master).State.Incidents.Values.ShouldHaveSingleItem();
         one.Id.ShouldBe(silent.Id);
         one.Kind.ShouldBe(EventKind.Panic);
         one.Reports.Count.ShouldBe(1);
@@ -181,7 +181,7 @@ public class DetectionTests
     }
 
     [Fact]
-    public void Death_ThatWasTold_IsNotSilentTwice()
+    public void Death_ThatWasReported_IsNotSilentTwice()
     {
         var cluster = Settled(5);
         var (master, victim) = (cluster.Master, Other(cluster, 2));
@@ -189,14 +189,14 @@ public class DetectionTests
         cluster.Stop(victim);
         cluster.Run(5);
 
-        var one = cluster.Status(master).Book.Incidents.Values.ShouldHaveSingleItem();
+        var one = cluster.Status(master).State.Incidents.Values.ShouldHaveSingleItem();
         one.Kind.ShouldBe(EventKind.Panic);
         one.FellSilent.ShouldBeTrue();
-        one.Silence.ShouldNotBeNull().Sights.ShouldNotBeEmpty();
+        one.Silence.ShouldNotBeNull().Contacts.ShouldNotBeEmpty();
     }
 
     [Fact]
-    public void Silence_OfALifeThatIsHeardAgain_IsRefutedAndCanComeBack()
+    public void Silence_OfABootThatIsHeardAgain_IsRefutedAndCanComeBack()
     {
         var cluster = Settled(5);
         var (master, node) = (cluster.Master, Other(cluster, 2));
@@ -208,7 +208,7 @@ public class DetectionTests
         cluster.Freeze(node);
         cluster
             .RunUntil(
-                () => cluster.Status(master).Book.Incidents.Values.Count(one => one.Kind == EventKind.Silent) == 2,
+                () => cluster.Status(master).State.Incidents.Values.Count(one => one.Kind == EventKind.Silent) == 2,
                 5
             )
             .ShouldBeTrue();
@@ -216,7 +216,7 @@ public class DetectionTests
 
     // The master alone does not hear it: its own answer through a peer is a frame of that life.
     [Fact]
-    public void Silence_OfALifeThatOnlyOthersHearAgain_IsRefuted()
+    public void Silence_OfABootThatOnlyOthersHearAgain_IsRefuted()
     {
         var cluster = Settled(5);
         var (master, node) = (cluster.Master, Other(cluster, 2));
@@ -251,7 +251,7 @@ public class DetectionTests
         var options = TunedProtocol.Of((profile ?? TimingProfile.Default).Tuning);
         var cluster = new MiniCluster(nodes, Math.Min(nodes, 3), options: options);
         cluster
-            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == nodes), 60)
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == nodes), 60)
             .ShouldBeTrue();
         cluster.Run(options.SilentAfter.TotalSeconds * 3);
         return cluster;
@@ -262,20 +262,22 @@ public class DetectionTests
     private static Incident? SilenceOf(MiniCluster cluster, int at, int victim) =>
         cluster
             .Status(at)
-            .Book.Incidents.Values.FirstOrDefault(one =>
+            .State.Incidents.Values.FirstOrDefault(one =>
                 one.Victim == new NodeId(victim) && (one.Kind == EventKind.Silent || one.FellSilent)
             );
 
     private static int Suspicions(MiniCluster cluster, int node) =>
         cluster
             .Of<Effect.Note>()
-            .Count(note => note.Fact is Fact.NodeSuspected suspected && suspected.Node == new NodeId(node));
+            .Count(note =>
+                note.Diagnostic is DiagnosticEvent.NodeSuspected suspected && suspected.Node == new NodeId(node)
+            );
 
     [Fact]
     public void Process_ThatStarts_HasNotStoodStillBefore()
     {
         var cluster = Settled(3);
-        cluster.Of<Effect.Note>().ShouldNotContain(note => note.Fact is Fact.Paused);
+        cluster.Of<Effect.Note>().ShouldNotContain(note => note.Diagnostic is DiagnosticEvent.Paused);
     }
 
     [Fact]
@@ -284,8 +286,8 @@ public class DetectionTests
         var cluster = Settled(3);
         cluster.Effects.ShouldNotContain(seen =>
             seen.Effect is Effect.Note
-            && ((Effect.Note)seen.Effect).Fact is Fact.HealthChanged
-            && ((Fact.HealthChanged)((Effect.Note)seen.Effect).Fact).Node == new NodeId(seen.Node)
+            && ((Effect.Note)seen.Effect).Diagnostic is DiagnosticEvent.HealthChanged
+            && ((DiagnosticEvent.HealthChanged)((Effect.Note)seen.Effect).Diagnostic).Node == new NodeId(seen.Node)
         );
     }
 
@@ -304,7 +306,7 @@ public class DetectionTests
             .Of<Effect.Send>(master)
             .Select(send => send.Frame.Message)
             .OfType<Message.Relayed>()
-            .Where(relayed => relayed.Inner is Message.LifeProbe)
+            .Where(relayed => relayed.Inner is Message.LivenessProbe)
             .Select(relayed => (relayed.Destination, relayed.Inner))
             .Distinct()
             .Select(asked => asked.Inner)
@@ -314,35 +316,35 @@ public class DetectionTests
     }
 
     [Fact]
-    public void People_AreToldOnce_ThatANodeLooksOtherwise()
+    public void People_AreReportedOnce_ThatANodeLooksOtherwise()
     {
         var cluster = Settled(5);
         var (master, node) = (cluster.Master, Other(cluster, 2));
         cluster.Effects.Clear();
         cluster.Stop(node);
         cluster.Run(20);
-        var told = cluster
+        var reported = cluster
             .Of<Effect.Note>(master)
-            .Select(note => note.Fact)
-            .OfType<Fact.HealthChanged>()
+            .Select(note => note.Diagnostic)
+            .OfType<DiagnosticEvent.HealthChanged>()
             .Where(changed => changed.Node == new NodeId(node))
             .Select(changed => changed.Health)
             .ToArray();
-        told[^1].ShouldBe(NodeHealth.Unheard);
-        told.ShouldBeUnique();
+        reported[^1].ShouldBe(NodeHealth.Unheard);
+        reported.ShouldBeUnique();
     }
 
     // What it knows of the others' links is as old as their last beats, and it may have to judge at once.
     [Fact]
-    public void Master_ThatIsNew_IsToldAtOnceWhomTheOthersMiss()
+    public void Master_ThatIsNew_IsReportedAtOnceWhomTheOthersMiss()
     {
         var cluster = Settled(5);
         cluster.Stop(4);
         cluster.Run(3);
         var next = cluster.Running.First(node => node != cluster.Master);
-        var wish = new EntryPayload.HandoverAsked(new NodeId(next), new Warrant("anna", "", 0));
+        var proposal = new EntryPayload.HandoverAsked(new NodeId(next), new AuditDetails("anna", "", 0));
         cluster.Effects.Clear();
-        cluster.Give(next, new Input.Asked(1, wish));
+        cluster.Give(next, new Input.Asked(1, proposal));
         cluster.RunUntil(() => cluster.Status(next).IsReady, 5).ShouldBeTrue();
         cluster.Run(0.1);
 
@@ -351,7 +353,7 @@ public class DetectionTests
             var met = cluster
                 .Effects.First(seen =>
                     seen.Node == node
-                    && seen.Effect is Effect.Note { Fact: Fact.MasterChanged changed }
+                    && seen.Effect is Effect.Note { Diagnostic: DiagnosticEvent.MasterChanged changed }
                     && changed.Master == new NodeId(next)
                 )
                 .At;
@@ -375,19 +377,20 @@ public class DetectionTests
         }
 
         cluster.RunUntil(() => Suspicions(cluster, suspect) > 0, 2).ShouldBeTrue();
-        cluster.MoreDelay = message => TimeSpan.FromSeconds(message is Message.LifeReply or Message.Relayed ? 60 : 0);
+        cluster.MoreDelay = message =>
+            TimeSpan.FromSeconds(message is Message.LivenessReply or Message.Relayed ? 60 : 0);
         cluster.Heal();
         cluster.Run(0.5);
         cluster
             .Of<Effect.Note>(master)
-            .Select(note => note.Fact)
-            .ShouldContain(new Fact.SuspicionRefuted(new NodeId(suspect), null));
+            .Select(note => note.Diagnostic)
+            .ShouldContain(new DiagnosticEvent.SuspicionRefuted(new NodeId(suspect), null));
     }
 
     [Theory]
     [InlineData(0.4, 0)]
     [InlineData(0.7, 1)]
-    public void Pause_OfHalfASecond_IsToldToPeople(double seconds, int told)
+    public void Pause_OfHalfASecond_IsToldToPeople(double seconds, int reported)
     {
         var cluster = Settled(3);
         var node = Other(cluster, 1);
@@ -395,7 +398,7 @@ public class DetectionTests
         cluster.Run(seconds);
         cluster.Thaw(node);
         cluster.Run(1);
-        cluster.Of<Effect.Note>(node).Count(note => note.Fact is Fact.Paused).ShouldBe(told);
+        cluster.Of<Effect.Note>(node).Count(note => note.Diagnostic is DiagnosticEvent.Paused).ShouldBe(reported);
     }
 
     // The process stood still, not its queue: that is charged once.
@@ -410,8 +413,8 @@ public class DetectionTests
         cluster.Run(2);
         cluster.Thaw(node);
         cluster.Run(1);
-        var facts = cluster.Of<Effect.Note>(node).Select(note => note.Fact).ToArray();
-        facts.OfType<Fact.Paused>().Count().ShouldBe(1);
-        facts.OfType<Fact.Starved>().ShouldBeEmpty();
+        var diagnostics = cluster.Of<Effect.Note>(node).Select(note => note.Diagnostic).ToArray();
+        diagnostics.OfType<DiagnosticEvent.Paused>().Count().ShouldBe(1);
+        diagnostics.OfType<DiagnosticEvent.Starved>().ShouldBeEmpty();
     }
 }

@@ -10,19 +10,19 @@ public class ListeningTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Voters_ThatTakeOneMapAfterTheOther_AreNoWitnessesOfASilence(bool takeMaps)
+    public void Voters_ThatTakeOneTopologyAfterTheOther_AreNoWitnessesOfASilence(bool takeTopologies)
     {
         var cluster = Joined();
         var victim = (cluster.Master + 1) % 5;
         int[] others = [.. Enumerable.Range(0, 5).Where(node => node != victim)];
         cluster.Rewrite = (_, message) =>
-            takeMaps && message is Message.Heartbeat beat
+            takeTopologies && message is Message.Heartbeat beat
                 ? beat with
                 {
-                    MapVersion = (long)((cluster.Now - Instant.Zero).TotalMilliseconds / 500),
+                    TopologyVersion = (long)((cluster.Now - Instant.Zero).TotalMilliseconds / 500),
                 }
                 : message;
         Dies(cluster, victim);
-        Becomes(cluster, others).ShouldBe(!takeMaps);
+        Becomes(cluster, others).ShouldBe(!takeTopologies);
     }
 }

@@ -32,7 +32,7 @@ public sealed class RestartingAgentTests
         // Each process first reports that it hears nobody, and no probe is answered.
         cluster.Distance[(distant, looping)] = TimeSpan.FromMilliseconds(40);
         cluster.Rewrite = static (_, message) =>
-            message is Message.Relayed { Inner: Message.LifeReply } ? new Message.LinkAck() : message;
+            message is Message.Relayed { Inner: Message.LivenessReply } ? new Message.LinkAck() : message;
         Loop(cluster, looping, 0.9, 0.1, seconds: 15);
 
         Silent(cluster).ShouldBeEmpty();
@@ -73,7 +73,7 @@ public sealed class RestartingAgentTests
     private static int[] Silent(MiniCluster cluster) =>
         [
             .. cluster
-                .Running.SelectMany(node => cluster.Status(node).Book.Incidents.Values)
+                .Running.SelectMany(node => cluster.Status(node).State.Incidents.Values)
                 .Select(incident => incident.Victim.Value)
                 .Distinct(),
         ];

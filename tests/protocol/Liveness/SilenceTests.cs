@@ -9,7 +9,9 @@ public class SilenceTests
     public void Silence_WitnessHasJustStarted_WaitsUntilItHasListened()
     {
         var cluster = new MiniCluster(3);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 3)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 3))
+            .ShouldBeTrue();
         var master = cluster.Master;
         var (witness, victim) = ((master + 1) % 3, (master + 2) % 3);
         cluster.Cut(master, victim);
@@ -21,20 +23,22 @@ public class SilenceTests
         cluster.Start(witness);
         var since = cluster.Now;
         cluster
-            .RunUntil(() => cluster.Status(master).Book.Incidents.Values.Any(one => one.Kind == EventKind.Silent))
+            .RunUntil(() => cluster.Status(master).State.Incidents.Values.Any(one => one.Kind == EventKind.Silent))
             .ShouldBeTrue();
 
         (cluster.Now - since).ShouldBeGreaterThan(cluster.Options.SilentAfter);
         cluster.Master.ShouldBe(master);
-        cluster.Status(master).Book.Incidents.Values.Single().Victim.ShouldBe(new NodeId(victim));
+        cluster.Status(master).State.Incidents.Values.Single().Victim.ShouldBe(new NodeId(victim));
     }
 
     // Its other frames come, so it is there, and it might hear the one whom nobody else hears.
     [Fact]
-    public void Silence_WhileAHeardNodeDoesNotSayWhomItHears_IsNotTold()
+    public void Silence_WhileAHeardNodeDoesNotSayWhomItHears_IsNotReported()
     {
         var cluster = new MiniCluster(3);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 3)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 3))
+            .ShouldBeTrue();
         var master = cluster.Master;
         var (witness, victim) = ((master + 1) % 3, (master + 2) % 3);
         var isMute = true;
@@ -49,15 +53,17 @@ public class SilenceTests
         isMute = false;
         cluster.RunUntil(IsSilent, 3).ShouldBeTrue();
 
-        bool IsSilent() => cluster.Status(master).Book.Incidents.Values.Any(one => one.Kind == EventKind.Silent);
+        bool IsSilent() => cluster.Status(master).State.Incidents.Values.Any(one => one.Kind == EventKind.Silent);
     }
 
     // The master's own roads to it are cut, and its machine says to others that nobody listens there.
     [Fact]
-    public void Silence_OfAnAgentWhoseMachineRefusesOthers_IsNotTold()
+    public void Silence_OfAnAgentWhoseMachineRefusesOthers_IsNotReported()
     {
         var cluster = new MiniCluster(3);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 3)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 3))
+            .ShouldBeTrue();
         var (master, victim) = (cluster.Master, (cluster.Master + 1) % 3);
         cluster.Stop(victim, LinkLoss.Refused);
         foreach (var link in cluster.Status(master).Links.Where(link => link.Link.Peer == new NodeId(victim)))
@@ -66,7 +72,7 @@ public class SilenceTests
         }
 
         cluster.Run(5);
-        cluster.Status(master).Book.Incidents.ShouldBeEmpty();
+        cluster.Status(master).State.Incidents.ShouldBeEmpty();
     }
 
     // All others have said whom they miss, and the own beat is what it waited for: it waits for no other occasion.
@@ -75,16 +81,18 @@ public class SilenceTests
     [InlineData(70)]
     [InlineData(140)]
     [InlineData(210)]
-    public void Silence_ForWhichOnlyTheOwnBeatIsMissing_IsToldAsSoonAsThatIsBack(int laterMs)
+    public void Silence_ForWhichOnlyTheOwnBeatIsMissing_IsReportedAsSoonAsThatIsBack(int laterMs)
     {
         var cluster = new MiniCluster(3);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 3)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 3))
+            .ShouldBeTrue();
         var (master, victim) = (cluster.Master, (cluster.Master + 2) % 3);
         cluster.SelfDelay = TimeSpan.FromMilliseconds(40);
         cluster.Run(3 + (laterMs / 1000.0));
         cluster.Stop(victim);
         var heard = cluster.Effects.Last(seen => seen.Node == victim && seen.Effect is Effect.Send).At;
-        cluster.RunUntil(() => cluster.Status(master).Book.Incidents.Count > 0, 3).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(master).State.Incidents.Count > 0, 3).ShouldBeTrue();
         (cluster.Now - heard).ShouldBeInRange(
             cluster.Options.SilentAfter,
             cluster.Options.SilentAfter + cluster.SelfDelay + TimeSpan.FromMilliseconds(10)
@@ -96,10 +104,12 @@ public class SilenceTests
     public void Silence_ThatIsInTheLogWithoutItsEvidence_GetsItFromTheNextMaster()
     {
         var cluster = new MiniCluster(3);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 3)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 3))
+            .ShouldBeTrue();
         cluster.Run(1);
         cluster.Stop((cluster.Master + 2) % 3);
-        cluster.RunUntil(() => cluster.Status(cluster.Master).Book.Incidents.Count > 0, 3).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(cluster.Master).State.Incidents.Count > 0, 3).ShouldBeTrue();
         cluster.Run(1);
         var left = cluster.Running.ToArray();
         Array.ForEach(left, node => cluster.Stop(node));
@@ -113,7 +123,7 @@ public class SilenceTests
         Array.ForEach(left, cluster.Start);
         cluster
             .RunUntil(
-                () => left.All(node => cluster.Status(node).Book.Incidents.Values.Single().Silence is not null),
+                () => left.All(node => cluster.Status(node).State.Incidents.Values.Single().Silence is not null),
                 5
             )
             .ShouldBeTrue();
@@ -124,7 +134,9 @@ public class SilenceTests
     public void Suspect_IsAskedThroughPeersThatAreConnectedOnly()
     {
         var cluster = new MiniCluster(5);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 5)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 5))
+            .ShouldBeTrue();
         cluster.Run(1);
         var (master, suspect, ended) = (cluster.Master, (cluster.Master + 1) % 5, (cluster.Master + 2) % 5);
         cluster.Stop(suspect);
@@ -136,17 +148,19 @@ public class SilenceTests
         IEnumerable<EquatableArray<NodeId>> Asked() =>
             cluster
                 .Of<Effect.Note>(master)
-                .Select(note => note.Fact)
-                .OfType<Fact.NodeSuspected>()
+                .Select(note => note.Diagnostic)
+                .OfType<DiagnosticEvent.NodeSuspected>()
                 .Select(suspected => suspected.Through);
     }
 
     // Nothing of it comes to the master any more, not even through the other.
     [Fact]
-    public void Silence_OfANodeThatAnotherHearsAtThisVeryMoment_IsNotTold()
+    public void Silence_OfANodeThatAnotherHearsAtThisVeryMoment_IsNotReported()
     {
         var cluster = new MiniCluster(3);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 3)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 3))
+            .ShouldBeTrue();
         var (master, witness, missed) = (cluster.Master, (cluster.Master + 1) % 3, (cluster.Master + 2) % 3);
         cluster.Cut(master, missed);
         cluster.Rewrite = (from, message) =>
@@ -157,8 +171,8 @@ public class SilenceTests
                 _ => message,
             };
         cluster.Run(10);
-        cluster.Of<Effect.Note>(master).ShouldContain(note => note.Fact is Fact.NodeSuspected);
-        cluster.Status(cluster.Master).Book.Incidents.ShouldBeEmpty();
+        cluster.Of<Effect.Note>(master).ShouldContain(note => note.Diagnostic is DiagnosticEvent.NodeSuspected);
+        cluster.Status(cluster.Master).State.Incidents.ShouldBeEmpty();
 
         static Heard Now(Heard heard) => heard with { AgoMs = 0 };
     }
@@ -168,7 +182,9 @@ public class SilenceTests
     public void Node_ThatIsHeardThroughOthersOnly_IsAskedOnceInItsTime()
     {
         var cluster = new MiniCluster(5, 3);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 5)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 5))
+            .ShouldBeTrue();
         cluster.Run(2);
         cluster.Cut(cluster.Master, 4);
         cluster.Run(2);
@@ -176,7 +192,9 @@ public class SilenceTests
         cluster.Run(10);
         cluster
             .Of<Effect.Note>(cluster.Master)
-            .Count(note => note.Fact is Fact.NodeSuspected suspected && suspected.Node == new NodeId(4))
+            .Count(note =>
+                note.Diagnostic is DiagnosticEvent.NodeSuspected suspected && suspected.Node == new NodeId(4)
+            )
             .ShouldBeInRange(5, 12);
     }
 
@@ -197,7 +215,7 @@ public class SilenceTests
             }
         );
         cluster
-            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == nodes), 20)
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == nodes), 20)
             .ShouldBeTrue();
         cluster.Run(3);
         var master = cluster.Master;
@@ -217,10 +235,12 @@ public class SilenceTests
 
     // As where one of its rails is dialled again and again.
     [Fact]
-    public void Silence_WhereAWitnessSaysHelloAgain_IsToldInTime()
+    public void Silence_WhereAWitnessSaysHelloAgain_IsReportedInTime()
     {
         var cluster = new MiniCluster(3);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 3)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 3))
+            .ShouldBeTrue();
         cluster.Run(3);
         var (master, witness, victim) = (cluster.Master, (cluster.Master + 1) % 3, (cluster.Master + 2) % 3);
         var hello = cluster
@@ -234,15 +254,17 @@ public class SilenceTests
             cluster.Run(0.3);
         }
 
-        cluster.Status(master).Book.Incidents.Values.ShouldHaveSingleItem().Victim.ShouldBe(new NodeId(victim));
+        cluster.Status(master).State.Incidents.Values.ShouldHaveSingleItem().Victim.ShouldBe(new NodeId(victim));
     }
 
     // Never are the beats of both as young as half a beat, and two beats are enough.
     [Fact]
-    public void Silence_WhereWitnessesLoseBeatsInTurns_IsToldAllTheSame()
+    public void Silence_WhereWitnessesLoseBeatsInTurns_IsReportedAllTheSame()
     {
         var cluster = new MiniCluster(4);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 4)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 4))
+            .ShouldBeTrue();
         cluster.Run(3);
         var (master, victim) = (cluster.Master, 3);
         var witness = cluster.Running.First(node => node != master && node != victim);
@@ -251,7 +273,7 @@ public class SilenceTests
                 ? new Message.LinkAck()
                 : message;
         cluster.Stop(victim);
-        cluster.RunUntil(() => cluster.Status(master).Book.Incidents.Count > 0, 5).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(master).State.Incidents.Count > 0, 5).ShouldBeTrue();
 
         bool IsOdd() => cluster.Now.Nanoseconds / 300_000_000 % 2 == 1;
     }

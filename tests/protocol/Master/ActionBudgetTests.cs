@@ -6,7 +6,7 @@ namespace ClusterRas.Protocol.Tests;
 public class ActionBudgetTests
 {
     private const int Host = 3;
-    private static readonly Warrant Anna = new("anna", "the PDU failed", 1);
+    private static readonly AuditDetails Anna = new("anna", "the PDU failed", 1);
     private static readonly HandlerDeclaration Fence = new(
         "fence",
         [EventKind.Silent, EventKind.Panic, EventKind.MemoryFault],
@@ -19,11 +19,11 @@ public class ActionBudgetTests
     private readonly MiniCluster cluster = new(8, 3, dies: 1, new ProtocolOptions { LogEntriesMax = 64 });
     private ulong nonce;
 
-    private IncidentBook Book => cluster.Status(Host).Book;
+    private ClusterState State => cluster.Status(Host).State;
 
     private List<HandlerCall> Calls => [.. cluster.Of<Effect.StartHandler>().Select(start => start.Call)];
 
-    private int[] Held => [.. ActionHold.HeldIn(Book).Select(incident => incident.Victim.Value).Order()];
+    private int[] Held => [.. ActionHold.HeldIn(State).Select(incident => incident.Victim.Value).Order()];
 
     [Theory]
     [InlineData(0.0)]
@@ -116,11 +116,15 @@ public class ActionBudgetTests
         Release(5);
         Calls.Select(call => call.Victim.Value).ShouldBe([5]);
         SnapshotAndRestartVoters();
-        ActionHold.HeldIn(cluster.Status(cluster.Master).Book).Select(one => one.Victim.Value).Order().ShouldBe([6, 7]);
+        ActionHold
+            .HeldIn(cluster.Status(cluster.Master).State)
+            .Select(one => one.Victim.Value)
+            .Order()
+            .ShouldBe([6, 7]);
 
         Release(5, 6);
         Calls.Select(call => call.Victim.Value).ShouldBe([5, 6]);
-        Book.Audit.Acts.Count(act => act.Payload is EntryPayload.HoldDecided).ShouldBe(2);
+        State.Audit.Entries.Count(entry => entry.Payload is EntryPayload.HoldDecided).ShouldBe(2);
     }
 
     [Theory]
@@ -130,7 +134,7 @@ public class ActionBudgetTests
     {
         Start();
         cluster.Freeze(7);
-        cluster.RunUntil(() => !Book.Open.IsEmpty).ShouldBeTrue();
+        cluster.RunUntil(() => !State.Open.IsEmpty).ShouldBeTrue();
         var master = cluster.Master;
         cluster.Stop(master);
         if (!isSwitch)
@@ -207,10 +211,10 @@ public class ActionBudgetTests
         );
         cluster.Run(3);
         cluster.Of<Effect.Release>().Single().Verdict.ShouldBe(verdict);
-        Book.Incidents.Values.Single().Verdict.ShouldBe(verdict);
+        State.Incidents.Values.Single().Verdict.ShouldBe(verdict);
     }
 
-    private Topology Map(int silentNodesMax, int callsMax = 32) =>
+    private Topology ClusterTopology(int silentNodesMax, int callsMax = 32) =>
         Topology.Create(
             "mini",
             cluster.Topology.Nodes,
@@ -228,11 +232,11 @@ public class ActionBudgetTests
         cluster.Run(0.1);
         foreach (var node in Enumerable.Range(0, 8).Where(node => node != down))
         {
-            cluster.Files[node] = Map(silentNodesMax, callsMax);
+            cluster.Files[node] = ClusterTopology(silentNodesMax, callsMax);
             cluster.Start(node);
         }
 
-        cluster.RunUntil(() => Book.Lives.Count == cluster.Running.Count()).ShouldBeTrue();
+        cluster.RunUntil(() => State.NodeBoots.Count == cluster.Running.Count()).ShouldBeTrue();
         Ask(new EntryPayload.HandlerDeclared(handler)).ShouldBe("");
         cluster.Give(Host, new Input.HandlersPresent([handler.Name]));
         cluster.Run(2);
@@ -258,15 +262,15 @@ public class ActionBudgetTests
     }
 
     private void Release(params int[] nodes) =>
-        Ask(new EntryPayload.HoldDecided([.. nodes.Select(node => Book.OpenFatal(new(node))!.Id)], false, Anna))
+        Ask(new EntryPayload.HoldDecided([.. nodes.Select(node => State.OpenFatal(new(node))!.Id)], false, Anna))
             .ShouldBe("");
 
     private void Faults(int count, EventKind kind = EventKind.MemoryFault)
     {
         for (var at = 0; at < count; at++)
         {
-            var id = ReportId.ForDevice(new NodeId(4), cluster.LifeOf(4).Boot, kind, ++nonce, 1);
-            var report = new Words(id, null, null, new NodeId(4), default, 0, Waiter.Nobody, null, null);
+            var id = ReportId.ForDevice(new NodeId(4), cluster.BootOf(4).Id, kind, ++nonce, 1);
+            var report = new EventReport(id, null, null, new NodeId(4), default, 0, Waiter.Nobody, null, null);
             cluster.Give(4, new Input.Raised(new Report(report, cluster.Now, null), new DeviceRef(0, 1)));
         }
 

@@ -10,7 +10,9 @@ public class AnswerTests
     private static MiniCluster Joined(params EventKind[] guarded)
     {
         var cluster = new MiniCluster(5, 3);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 5)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 5))
+            .ShouldBeTrue();
         if (guarded.Length > 0)
         {
             // It is there, and never answers.
@@ -28,7 +30,7 @@ public class AnswerTests
         cluster.Running.First(node => node != cluster.Master && node < 3);
 
     private static Incident Incident(MiniCluster cluster) =>
-        cluster.Status(cluster.Master).Book.Incidents.Values.Single();
+        cluster.Status(cluster.Master).State.Incidents.Values.Single();
 
     private static void Closes(MiniCluster cluster) =>
         cluster.Give(
@@ -37,7 +39,7 @@ public class AnswerTests
         );
 
     [Fact]
-    public void Word_ThatComesAfterItsClaimWasClosed_IsAnsweredClosed()
+    public void Report_ThatComesAfterItsIncidentWasClosed_IsAnsweredClosed()
     {
         var cluster = Joined();
         var witness = Witness(cluster);
@@ -63,7 +65,7 @@ public class AnswerTests
     }
 
     [Fact]
-    public void Word_WhoseClaimIsClosedWhileHandlersWork_WaitsForThemNoLonger()
+    public void Report_WhoseIncidentIsClosedWhileHandlersWork_WaitsForThemNoLonger()
     {
         var cluster = Joined(EventKind.Panic);
         var witness = Witness(cluster);
@@ -76,19 +78,19 @@ public class AnswerTests
     }
 
     [Fact]
-    public void Word_WithoutAWindow_WaitsForNoHandler()
+    public void Report_WithoutAWindow_WaitsForNoHandler()
     {
         var cluster = Joined(EventKind.Panic);
         var panic = cluster.Panic(Victim, 3);
-        var words = panic.Words with { Waiter = Waiter.Nobody, WindowMs = null };
-        cluster.Give(3, new Input.Raised(new Report(words, cluster.Now, null), null));
+        var report = panic.Event with { Waiter = Waiter.Nobody, WindowMs = null };
+        cluster.Give(3, new Input.Raised(new Report(report, cluster.Now, null), null));
         cluster.RunUntil(() => cluster.Of<Effect.Delivered>(3).Any(), 1).ShouldBeTrue();
         cluster.Of<Effect.Delivered>(3).Single().Verdict.ShouldBe(Verdict.Recorded);
     }
 
     // Words are held for a minute: this one is older than that when the log has it at last, and its witness still waits.
     [Fact]
-    public void Word_ThatIsCommittedLongAfterItWasSaid_IsAnsweredAtOnce()
+    public void Report_ThatIsCommittedLongAfterItWasSaid_IsAnsweredAtOnce()
     {
         var cluster = Joined();
         var followers = cluster.Running.Where(node => node != cluster.Master).ToArray();
@@ -100,7 +102,7 @@ public class AnswerTests
         IsAnswered().ShouldBeFalse();
         Array.ForEach(followers, cluster.Unstall);
         cluster
-            .RunUntil(() => cluster.Running.Any(node => cluster.Status(node).Book.FindByReport(report.Id) is not null))
+            .RunUntil(() => cluster.Running.Any(node => cluster.Status(node).State.FindByReport(report.Id) is not null))
             .ShouldBeTrue();
         cluster.RunUntil(IsAnswered, 0.2).ShouldBeTrue();
 
@@ -115,8 +117,8 @@ public class AnswerTests
     {
         var cluster = Joined(EventKind.PowerOff);
         var panic = cluster.Panic(3, 3, windowMs: 4_000);
-        var words = panic.Words with { Id = panic.Id with { Kind = EventKind.PowerOff }, Waiter = Waiter.StockLocal };
-        cluster.Give(3, new Input.Raised(panic with { Words = words }, new DeviceRef(0, 1)));
+        var report = panic.Event with { Id = panic.Id with { Kind = EventKind.PowerOff }, Waiter = Waiter.StockLocal };
+        cluster.Give(3, new Input.Raised(panic with { Event = report }, new DeviceRef(0, 1)));
         cluster.RunUntil(() => cluster.Of<Effect.Release>(3).Any(), 3.5).ShouldBeTrue();
         cluster.Of<Effect.Release>(3).Single().Result.ShouldBe(1UL);
     }
@@ -126,8 +128,8 @@ public class AnswerTests
     {
         var cluster = Joined(EventKind.PowerOff);
         var panic = cluster.Panic(3, 3);
-        var words = panic.Words with { Id = panic.Id with { Kind = EventKind.PowerOff }, Waiter = Waiter.StockLocal };
-        cluster.Give(3, new Input.Raised(panic with { Words = words }, new DeviceRef(0, 1)));
+        var report = panic.Event with { Id = panic.Id with { Kind = EventKind.PowerOff }, Waiter = Waiter.StockLocal };
+        cluster.Give(3, new Input.Raised(panic with { Event = report }, new DeviceRef(0, 1)));
         cluster.Run(1);
         cluster.Of<Effect.Release>(3).ShouldBeEmpty();
         Closes(cluster);
@@ -139,11 +141,11 @@ public class AnswerTests
     [Theory]
     [InlineData(20_000, 3_500)]
     [InlineData(-2_000, 1_500)]
-    public void Window_OfAWordSaidAgain_IsLoweredAndNeverRaised(int longerMs, int answeredAfterMs)
+    public void Window_OfAReportSaidAgain_IsLoweredAndNeverRaised(int longerMs, int answeredAfterMs)
     {
         var cluster = Joined(EventKind.Panic);
         var witness = Witness(cluster);
-        var said = cluster.Now;
+        var reported = cluster.Now;
         var report = cluster.Panic(Victim, witness, windowMs: 5_000);
         cluster.Give(witness, new Input.Raised(report, new DeviceRef(0, 1)));
         cluster.Run(0.1);
@@ -156,7 +158,7 @@ public class AnswerTests
             )
         );
         cluster.RunUntil(() => cluster.Of<Effect.Release>(witness).Any(), 6).ShouldBeTrue();
-        (cluster.Now - said).ShouldBeInRange(
+        (cluster.Now - reported).ShouldBeInRange(
             TimeSpan.FromMilliseconds(answeredAfterMs),
             TimeSpan.FromMilliseconds(answeredAfterMs + 100)
         );
@@ -164,10 +166,10 @@ public class AnswerTests
 
     // While it is master nobody else looks at claims.
     [Fact]
-    public void Claim_OnAMasterThatGoesOn_IsContradictedInItsTime()
+    public void Incident_OnAMasterThatGoesOn_IsContradictedInItsTime()
     {
         var cluster = new MiniCluster(1, 1);
-        cluster.RunUntil(() => cluster.Status(0).Book.Lives.Count == 1).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(0).State.NodeBoots.Count == 1).ShouldBeTrue();
         cluster.Give(0, new Input.Raised(cluster.Panic(0, 0, windowMs: 5_000), new DeviceRef(0, 1)));
         cluster.Run(14);
         Incident(cluster).IsOpen.ShouldBeTrue();
@@ -181,17 +183,17 @@ public class AnswerTests
     [InlineData(EventKind.Panic, 15)]
     [InlineData(EventKind.KernelReboot, 70)]
     [InlineData(EventKind.PowerOff, 70)]
-    public void Claim_OnALifeThatGoesOn_IsContradictedInItsTime(EventKind kind, int seconds)
+    public void Incident_OnABootThatGoesOn_IsContradictedInItsTime(EventKind kind, int seconds)
     {
         var cluster = Joined();
-        var said = cluster.Now;
+        var reported = cluster.Now;
         var panic = cluster.Panic(Victim, 3, windowMs: 5_000);
-        var words = panic.Words with { Id = panic.Id with { Kind = kind } };
-        cluster.Give(3, new Input.Raised(panic with { Words = words }, new DeviceRef(0, 1)));
+        var report = panic.Event with { Id = panic.Id with { Kind = kind } };
+        cluster.Give(3, new Input.Raised(panic with { Event = report }, new DeviceRef(0, 1)));
         cluster.Run(1);
         cluster.RunUntil(() => !Incident(cluster).IsOpen, 100).ShouldBeTrue();
         Incident(cluster).Closed.ShouldBe(CloseReason.Contradicted);
-        (cluster.Now - said).ShouldBeInRange(TimeSpan.FromSeconds(seconds), TimeSpan.FromSeconds(seconds + 1));
+        (cluster.Now - reported).ShouldBeInRange(TimeSpan.FromSeconds(seconds), TimeSpan.FromSeconds(seconds + 1));
     }
 
     // Of more than 64 words the log has the first only, and what it has not was held against its victim.
@@ -201,12 +203,14 @@ public class AnswerTests
     public void Voter_OfWhomManyHaveSaidFalselyThatItDies_MayBecomeMaster_OnceThatIsContradicted(bool isWaitedFor)
     {
         var cluster = new MiniCluster(3, 3);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 3)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 3))
+            .ShouldBeTrue();
         var victim = (cluster.Master + 1) % 3;
         var witness = (cluster.Master + 2) % 3;
-        for (var word = 1; word <= Protocol.Incident.EvidenceMax + 6; word++)
+        for (var report = 1; report <= Protocol.Incident.EvidenceMax + 6; report++)
         {
-            var panic = cluster.Panic(victim, witness, (ulong)word, windowMs: 5_000);
+            var panic = cluster.Panic(victim, witness, (ulong)report, windowMs: 5_000);
             var device = new DeviceRef(0, 1);
             cluster.Give(
                 witness,
@@ -215,7 +219,7 @@ public class AnswerTests
                     : new Input.Raised(
                         panic with
                         {
-                            Words = panic.Words with { Waiter = Waiter.Nobody, WindowMs = null },
+                            Event = panic.Event with { Waiter = Waiter.Nobody, WindowMs = null },
                             WindowEnds = null,
                         },
                         null
@@ -225,8 +229,8 @@ public class AnswerTests
 
         cluster.Run(60);
         Incident(cluster).Closed.ShouldBe(CloseReason.Contradicted);
-        var wish = new EntryPayload.HandoverAsked(new NodeId(victim), new Warrant("anna", "", 7));
-        cluster.Give(cluster.Master, new Input.Asked(1, wish));
+        var proposal = new EntryPayload.HandoverAsked(new NodeId(victim), new AuditDetails("anna", "", 7));
+        cluster.Give(cluster.Master, new Input.Asked(1, proposal));
         cluster.Run(2);
         cluster.Of<Effect.Granted>().ShouldHaveSingleItem().Refusal.ShouldBeEmpty();
         cluster.Master.ShouldBe(victim);
@@ -236,22 +240,22 @@ public class AnswerTests
     [Theory]
     [InlineData(5_000L)]
     [InlineData(null)]
-    public void Silence_LongAfterAPowerOffThatDidNotHappen_IsToldAsWhatItIs(long? windowMs)
+    public void Silence_LongAfterAPowerOffThatDidNotHappen_IsReportedAsWhatItIs(long? windowMs)
     {
         var cluster = Joined();
         var panic = cluster.Panic(Victim, Victim);
-        var words = panic.Words with
+        var report = panic.Event with
         {
             Id = panic.Id with { Kind = EventKind.PowerOff },
             Waiter = windowMs is null ? Waiter.Nobody : Waiter.StockLocal,
             WindowMs = windowMs,
         };
         Instant? ends = windowMs is { } ms ? cluster.Now + TimeSpan.FromMilliseconds(ms) : null;
-        cluster.Give(Victim, new Input.Raised(new Report(words, cluster.Now, ends), new DeviceRef(0, 1)));
+        cluster.Give(Victim, new Input.Raised(new Report(report, cluster.Now, ends), new DeviceRef(0, 1)));
         cluster.Run(300);
         cluster.Stop(Victim);
         cluster.Run(5);
-        var incidents = cluster.Status(cluster.Master).Book.Incidents.Values;
+        var incidents = cluster.Status(cluster.Master).State.Incidents.Values;
         incidents.Select(incident => incident.Kind).ShouldBe([EventKind.PowerOff, EventKind.Silent]);
         cluster.Of<Effect.Alarm>().Count().ShouldBe(2);
     }

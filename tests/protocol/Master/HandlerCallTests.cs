@@ -13,7 +13,9 @@ public class HandlerCallTests
     internal static MiniCluster With(params HandlerDeclaration[] handlers)
     {
         var cluster = new MiniCluster(5, 3);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 5)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 5))
+            .ShouldBeTrue();
         var nonce = 1ul;
         foreach (var handler in handlers)
         {
@@ -21,7 +23,7 @@ public class HandlerCallTests
         }
 
         cluster.Give(3, new Input.HandlersPresent([.. handlers.Select(handler => handler.Name)]));
-        cluster.RunUntil(() => cluster.Status(4).Book.Handlers.Count == handlers.Length).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(4).State.Handlers.Count == handlers.Length).ShouldBeTrue();
         cluster.Run(1);
         return cluster;
     }
@@ -54,7 +56,7 @@ public class HandlerCallTests
     }
 
     internal static Incident Incident(MiniCluster cluster) =>
-        cluster.Status(cluster.Master).Book.Incidents.Values.Single();
+        cluster.Status(cluster.Master).State.Incidents.Values.Single();
 
     // A stock kernel is answered 1.5 s before its end; and where that is over, the work is wanted all the same.
     [Theory]
@@ -83,7 +85,7 @@ public class HandlerCallTests
             [
                 .. cluster
                     .Status(cluster.Master)
-                    .Book.Incidents.Values.Where(incident => incident.Victim == new NodeId(Victim)),
+                    .State.Incidents.Values.Where(incident => incident.Victim == new NodeId(Victim)),
             ];
     }
 
@@ -122,8 +124,8 @@ public class HandlerCallTests
         Panics(cluster);
         cluster.RunUntil(() => cluster.Of<Effect.StartHandler>(old).Any()).ShouldBeTrue();
         cluster.MoreDelay = static _ => TimeSpan.FromMicroseconds(-900);
-        var wish = new EntryPayload.HandoverAsked(new NodeId(next), new Warrant("anna", "", 0));
-        cluster.Give(old, new Input.Asked(9, wish));
+        var proposal = new EntryPayload.HandoverAsked(new NodeId(next), new AuditDetails("anna", "", 0));
+        cluster.Give(old, new Input.Asked(9, proposal));
         cluster.RunUntil(() => cluster.Status(next).IsReady, 3).ShouldBeTrue();
         cluster.Run(0.3);
         cluster.Of<Effect.StartHandler>(next).ShouldHaveSingleItem();
@@ -158,7 +160,7 @@ public class HandlerCallTests
 
     // Seed 85661 of 3: it was asked where the machine died, 25 ms before it was back at the master.
     [Fact]
-    public void Call_WhileTheHandlerIsBetweenTwoConnections_WaitsForItWhereTheMachineLives()
+    public void Call_WhileTheHandlerIsBetweenTwoConnections_WaitsForItWhereTheMachineBoots()
     {
         var cluster = With(Drain);
         cluster.Give(4, new Input.HandlersPresent([Drain.Name]));
@@ -201,10 +203,10 @@ public class HandlerCallTests
         cluster.RunUntil(() => cluster.Of<Effect.StartHandler>(3).Count() == 2, 3).ShouldBeTrue();
         cluster.Give(3, new Input.Returned(first));
         cluster.Run(0.9);
-        cluster.Status(cluster.Master).Book.Incidents[first.Call.Incident].IsAnswered.ShouldBeFalse();
+        cluster.Status(cluster.Master).State.Incidents[first.Call.Incident].IsAnswered.ShouldBeFalse();
         Answers(cluster, first.Call.Incident, Drain.Name);
         cluster.Run(0.5);
-        var results = cluster.Status(cluster.Master).Book.Incidents[first.Call.Incident].Results;
+        var results = cluster.Status(cluster.Master).State.Incidents[first.Call.Incident].Results;
         results.ShouldHaveSingleItem().Outcome.ShouldBe(HandlerOutcome.Done);
     }
 
@@ -236,7 +238,7 @@ public class HandlerCallTests
                 }
             );
 
-        Incident Incident() => cluster.Status(cluster.Master).Book.Incidents[first.Incident];
+        Incident Incident() => cluster.Status(cluster.Master).State.Incidents[first.Incident];
     }
 
     [Fact]

@@ -61,7 +61,7 @@ public class HandlerElsewhereTests
     [Theory]
     [InlineData(false, 0.2)]
     [InlineData(true, 1.5)]
-    public void Handler_WhoseOnlyAgentIsStartedAnew_IsCalledThereOnceItIsBack(bool isHarmless, double takes)
+    public void Handler_WhoseOnlyAgentIsRestarted_IsCalledThereOnceItIsBack(bool isHarmless, double takes)
     {
         var cluster = With(Fence with { Idempotent = isHarmless });
         cluster.Stop(3, LinkLoss.Refused);
@@ -125,7 +125,7 @@ public class HandlerElsewhereTests
             cluster.Unstall(node);
         }
 
-        cluster.RunUntil(() => cluster.Status(cluster.Master).Book.Incidents.Count > 0, 1).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(cluster.Master).State.Incidents.Count > 0, 1).ShouldBeTrue();
         Panics(cluster);
         cluster.Run(0.1);
         cluster.Of<Effect.StartHandler>(3).ShouldHaveSingleItem();
@@ -153,7 +153,7 @@ public class HandlerElsewhereTests
         cluster.Stop(4);
         cluster.Run(0.5);
         cluster.Give(3, new Input.HandlersPresent([]));
-        cluster.RunUntil(() => cluster.Status(cluster.Master).Book.Incidents.Values.Any(one => one.FellSilent), 3);
+        cluster.RunUntil(() => cluster.Status(cluster.Master).State.Incidents.Values.Any(one => one.FellSilent), 3);
         cluster.Run(0.5);
         cluster.Of<Effect.StartHandler>().ShouldBeEmpty();
         cluster.Give(3, new Input.HandlersPresent([Fence.Name]));
@@ -229,9 +229,9 @@ public class HandlerElsewhereTests
                 Kinds = [EventKind.MemoryFault],
             }
         );
-        var words = cluster.Panic(Victim, Victim).Words with { Waiter = Waiter.Nobody, WindowMs = null };
-        words = words with { Id = words.Id with { Kind = EventKind.MemoryFault } };
-        cluster.Give(Victim, new Input.Raised(new Report(words, cluster.Now, null), null));
+        var report = cluster.Panic(Victim, Victim).Event with { Waiter = Waiter.Nobody, WindowMs = null };
+        report = report with { Id = report.Id with { Kind = EventKind.MemoryFault } };
+        cluster.Give(Victim, new Input.Raised(new Report(report, cluster.Now, null), null));
         cluster.RunUntil(() => cluster.Of<Effect.StartHandler>().Count() == 2, 1).ShouldBeTrue();
         Answers(cluster, cluster.Of<Effect.StartHandler>().First().Call.Incident, Drain.Name);
         cluster.Run(1);

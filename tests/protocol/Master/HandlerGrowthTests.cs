@@ -12,13 +12,13 @@ public class HandlerGrowthTests
     {
         var cluster = With(handlers);
         cluster.Stop(4);
-        cluster.RunUntil(() => cluster.Status(cluster.Master).Book.Incidents.Count == 1, 3).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(cluster.Master).State.Incidents.Count == 1, 3).ShouldBeTrue();
         cluster.Run(0.2);
         return cluster;
     }
 
     private static Incident Incident(MiniCluster cluster) =>
-        cluster.Status(cluster.Master).Book.Incidents.Values.ShouldHaveSingleItem();
+        cluster.Status(cluster.Master).State.Incidents.Values.ShouldHaveSingleItem();
 
     private static string[] Starts(MiniCluster cluster) =>
         [.. cluster.Of<Effect.StartHandler>().Select(start => start.Call.Handler)];
@@ -68,12 +68,12 @@ public class HandlerGrowthTests
         {
             var witness = Witness(cluster);
             var report = cluster.Panic(4, witness, msgid);
-            var words = report.Words with
+            var eventReport = report.Event with
             {
                 Id = report.Id with { Kind = kind },
                 Detail = new EventDetail.Text(message),
             };
-            cluster.Give(witness, new Input.Raised(report with { Words = words }, new DeviceRef(0, 1)));
+            cluster.Give(witness, new Input.Raised(report with { Event = eventReport }, new DeviceRef(0, 1)));
             cluster.RunUntil(() => Incident(cluster).Kind == kind).ShouldBeTrue();
         }
     }
@@ -102,17 +102,18 @@ public class HandlerGrowthTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Reboot_OfASilentNode_IsAClaimOfItsOwn_WhereThatIsHeardAgain(bool isHeard)
+    public void Reboot_OfASilentNode_IsAnIncidentOfItsOwn_WhereThatIsHeardAgain(bool isHeard)
     {
-        var bed = new MasterBed();
-        bed.Joins(2);
-        bed.Silent.Add(2);
-        bed.Does(300);
-        bed.Incident.Kind.ShouldBe(EventKind.Silent);
-        bed.Silent.Clear();
-        bed.LivedAt = isHeard ? bed.Now : null;
-        bed.Hears(bed.Word(2, kind: EventKind.KernelReboot));
-        bed.Book.Incidents.Values.Select(one => (one.Kind, one.Closed))
+        var fixture = new MasterFixture();
+        fixture.Joins(2);
+        fixture.Silent.Add(2);
+        fixture.Does(300);
+        fixture.Incident.Kind.ShouldBe(EventKind.Silent);
+        fixture.Silent.Clear();
+        fixture.LivedAt = isHeard ? fixture.Now : null;
+        fixture.Hears(fixture.Report(2, kind: EventKind.KernelReboot));
+        fixture
+            .State.Incidents.Values.Select(one => (one.Kind, one.Closed))
             .ShouldBe(
                 isHeard
                     ? [(EventKind.Silent, CloseReason.HeardAgain), (EventKind.KernelReboot, null)]

@@ -118,9 +118,9 @@ public sealed class HandlerStormTests
             Calls.Skip(done).Take(Slots).ToList().ForEach(Answer);
         }
 
-        Calls.Select(call => call.Incident).ShouldBe(site.Book.Incidents.Keys.Order());
+        Calls.Select(call => call.Incident).ShouldBe(site.State.Incidents.Keys.Order());
         Calls.Skip(Slots).ShouldAllBe(call => call.Deadline == Evacuate.Deadline);
-        site.Book.Incidents.Values.ShouldAllBe(incident => incident.Verdict == Verdict.Handled);
+        site.State.Incidents.Values.ShouldAllBe(incident => incident.Verdict == Verdict.Handled);
     }
 
     [Fact]
@@ -132,7 +132,7 @@ public sealed class HandlerStormTests
 
         Calls.Count.ShouldBe(Slots);
         Cluster.Status(Cluster.Master).QueuedCalls.ShouldBeEmpty();
-        site.Book.Incidents.Values.Count(one => one.Results is [{ Outcome: HandlerOutcome.Absent }])
+        site.State.Incidents.Values.Count(one => one.Results is [{ Outcome: HandlerOutcome.Absent }])
             .ShouldBe(Agents - Slots);
     }
 
@@ -165,10 +165,10 @@ public sealed class HandlerStormTests
         Join(boot: 1);
         var reports = Enumerable
             .Range(0, Agents)
-            .Select(number => Raise(site.Book.Agents.Find($"cn{number}")!.Node, EventKind.Panic))
+            .Select(number => Raise(site.State.Agents.Find($"cn{number}")!.Node, EventKind.Panic))
             .ToList();
         site.Run(0.2);
-        site.Book.Open.Count.ShouldBe(Agents);
+        site.State.Open.Count.ShouldBe(Agents);
         return reports;
     }
 
@@ -189,7 +189,7 @@ public sealed class HandlerStormTests
 
     private Report Raise(Fabric.NodeId agent, EventKind kind)
     {
-        var origin = kind == EventKind.Panic ? ReportDoor.KernelModule : ReportDoor.Said;
+        var origin = kind == EventKind.Panic ? ReportOrigin.KernelModule : ReportOrigin.Said;
         var report = site.Report(agent, new(Cluster.Master), kind, origin, windowMs: 5_000);
         Cluster.Give(Cluster.Master, new Input.Raised(report, null));
         return report;

@@ -8,7 +8,9 @@ public class HandlerTests
     private static (MiniCluster Cluster, int Witness) With(bool present, params HandlerDeclaration[] handlers)
     {
         var cluster = new MiniCluster(5, 3);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 5)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 5))
+            .ShouldBeTrue();
         ulong nonce = 1;
         foreach (var handler in handlers)
         {
@@ -20,7 +22,7 @@ public class HandlerTests
             cluster.Give(3, new Input.HandlersPresent([.. handlers.Select(handler => handler.Name)]));
         }
 
-        cluster.RunUntil(() => cluster.Status(4).Book.Handlers.Count == handlers.Length).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(4).State.Handlers.Count == handlers.Length).ShouldBeTrue();
         cluster.Run(0.1);
         return (cluster, cluster.Running.First(node => node != cluster.Master && node < 3));
     }
@@ -51,7 +53,7 @@ public class HandlerTests
     }
 
     [Fact]
-    public void Required_HasAnswered_TheWitnessIsToldAsSoonAsThatIsCommitted()
+    public void Required_HasAnswered_TheWitnessIsReportedAsSoonAsThatIsCommitted()
     {
         var (cluster, witness) = With(true, Required());
         var master = cluster.Master;
@@ -65,7 +67,9 @@ public class HandlerTests
             done.Effect is Effect.Committed { Entries: var entries }
             && entries.Any(entry => entry.Payload is EntryPayload.Answered)
         );
-        ofMaster.First(done => done.Effect is Effect.Note { Fact: Fact.AnswerSent }).At.ShouldBe(committed.At);
+        ofMaster
+            .First(done => done.Effect is Effect.Note { Diagnostic: DiagnosticEvent.AnswerSent })
+            .At.ShouldBe(committed.At);
     }
 
     // Found by a check of 300 simulated lives: 24 had an incident that had "failed" though all who were required had done their part.
@@ -105,13 +109,19 @@ public class HandlerTests
     public void Required_Absent_FailsAfterASecond()
     {
         var (cluster, witness) = With(false, Required());
-        var said = cluster.Now;
+        var reported = cluster.Now;
         cluster.Give(witness, new Input.Raised(cluster.Panic(4, witness), new DeviceRef(0, 1)));
         cluster.RunUntil(() => cluster.Of<Effect.Release>(witness).Any()).ShouldBeTrue();
         cluster.Of<Effect.Release>(witness).Single().Verdict.ShouldBe(Verdict.Failed);
-        (cluster.Now - said).ShouldBeInRange(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1.2));
-        cluster.RunUntil(() => cluster.Status(witness).Book.Incidents.Values.Any(one => one.IsAnswered)).ShouldBeTrue();
-        cluster.Status(witness).Book.Incidents.Values.Single().Results.Single().Outcome.ShouldBe(HandlerOutcome.Absent);
+        (cluster.Now - reported).ShouldBeInRange(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1.2));
+        cluster
+            .RunUntil(() => cluster.Status(witness).State.Incidents.Values.Any(one => one.IsAnswered))
+            .ShouldBeTrue();
+        cluster
+            .Status(witness)
+            .State.Incidents.Values.Single()
+            .Results.Single()
+            .Outcome.ShouldBe(HandlerOutcome.Absent);
     }
 
     [Fact]
@@ -120,13 +130,17 @@ public class HandlerTests
         var (cluster, witness) = With(true, Required(deadlineMs: 60_000));
         cluster.Give(witness, new Input.Raised(cluster.Panic(4, witness, windowMs: 5000), new DeviceRef(0, 1)));
         cluster.RunUntil(() => cluster.Of<Effect.Release>(witness).Any()).ShouldBeTrue();
-        cluster.Of<Effect.Note>(witness).Select(note => note.Fact).OfType<Fact.WindowEnded>().ShouldBeEmpty();
+        cluster
+            .Of<Effect.Note>(witness)
+            .Select(note => note.Diagnostic)
+            .OfType<DiagnosticEvent.WindowEnded>()
+            .ShouldBeEmpty();
 
         // A stock kernel looks once a second: 1,500 ms before the end, the handler having had all the time until then.
         cluster
-            .RunUntil(() => cluster.Status(witness).Book.Incidents.Values.Single().Releases.Count == 1)
+            .RunUntil(() => cluster.Status(witness).State.Incidents.Values.Single().Releases.Count == 1)
             .ShouldBeTrue();
-        cluster.Status(witness).Book.Incidents.Values.Single().Releases[0].LeftMs!.Value.ShouldBeInRange(1400, 1500);
+        cluster.Status(witness).State.Incidents.Values.Single().Releases[0].LeftMs!.Value.ShouldBeInRange(1400, 1500);
     }
 
     // Its node's timer ends with the window: "it has timed out" comes at the very instant at which the ack must leave.
@@ -138,7 +152,7 @@ public class HandlerTests
         var handler = Required(deadlineMs: 60_000);
         alone.Give(0, new Input.Asked(1, new EntryPayload.HandlerDeclared(handler)));
         alone.Give(0, new Input.HandlersPresent([handler.Name]));
-        alone.RunUntil(() => alone.Status(0).Book.Handlers.Count == 1).ShouldBeTrue();
+        alone.RunUntil(() => alone.Status(0).State.Handlers.Count == 1).ShouldBeTrue();
         alone.Give(0, new Input.Raised(alone.Panic(0, 0, windowMs: 3000), new DeviceRef(0, 1)));
         alone.RunUntil(() => alone.Of<Effect.StartHandler>().Any()).ShouldBeTrue();
         var call = alone.Of<Effect.StartHandler>().Single().Call;
@@ -148,7 +162,7 @@ public class HandlerTests
         alone.RunUntil(() => alone.Of<Effect.Release>().Any()).ShouldBeTrue();
         alone.Of<Effect.Release>().Single().Verdict.ShouldBe(Verdict.Recorded);
         alone.Run(0.1);
-        alone.Status(0).Book.Incidents.Values.Single().Verdict.ShouldBe(Verdict.Failed);
+        alone.Status(0).State.Incidents.Values.Single().Verdict.ShouldBe(Verdict.Failed);
     }
 
     // Its successor learns that the incident is committed with its own first entry, or knew it before.
@@ -190,12 +204,12 @@ public class HandlerTests
 
     private static void AskToPowerOff(MiniCluster cluster, int witness)
     {
-        var words = cluster.Panic(witness, witness).Words with { Waiter = Waiter.StockLocal };
-        words = words with { Id = words.Id with { Kind = EventKind.PowerOff } };
+        var report = cluster.Panic(witness, witness).Event with { Waiter = Waiter.StockLocal };
+        report = report with { Id = report.Id with { Kind = EventKind.PowerOff } };
         cluster.Give(
             witness,
             new Input.Raised(
-                new Report(words, cluster.Now, cluster.Now + TimeSpan.FromSeconds(35)),
+                new Report(report, cluster.Now, cluster.Now + TimeSpan.FromSeconds(35)),
                 new DeviceRef(0, 1)
             )
         );
@@ -217,7 +231,7 @@ public class HandlerTests
         // Whoever missed the first answer is given this one.
         (Known().Verdict, Known().Result).ShouldBe((Verdict.Handled, 0UL));
 
-        Incident Known() => cluster.Status(cluster.Master).Book.Incidents[incident];
+        Incident Known() => cluster.Status(cluster.Master).State.Incidents[incident];
     }
 
     [Fact]
@@ -240,8 +254,10 @@ public class HandlerTests
         var (cluster, witness) = With(true, Guard("page", required: false));
         AskToPowerOff(cluster, witness);
         Answer(cluster, HandlerOutcome.Failed);
-        cluster.RunUntil(() => cluster.Status(witness).Book.Incidents.Values.Any(one => one.IsAnswered)).ShouldBeTrue();
-        cluster.Status(witness).Book.Incidents.Values.Single().Result.ShouldBe(0UL);
+        cluster
+            .RunUntil(() => cluster.Status(witness).State.Incidents.Values.Any(one => one.IsAnswered))
+            .ShouldBeTrue();
+        cluster.Status(witness).State.Incidents.Values.Single().Result.ShouldBe(0UL);
     }
 
     [Fact]
@@ -253,7 +269,7 @@ public class HandlerTests
         cluster.RunUntil(() => cluster.Of<Effect.Release>(witness).Any()).ShouldBeTrue();
         cluster.Of<Effect.Release>(witness).Single().Result.ShouldBe(3UL);
         cluster
-            .RunUntil(() => cluster.Status(witness).Book.Incidents.Values.Single().Closed == CloseReason.Noted)
+            .RunUntil(() => cluster.Status(witness).State.Incidents.Values.Single().Closed == CloseReason.Noted)
             .ShouldBeTrue();
     }
 
@@ -285,17 +301,17 @@ public class HandlerTests
         cluster.Of<Effect.StartHandler>().ShouldBeEmpty();
         cluster.Stop(4);
         cluster.RunUntil(() => cluster.Of<Effect.StartHandler>(3).Any(), 2).ShouldBeTrue();
-        cluster.Status(cluster.Master).Book.Incidents.Values.Single().FellSilent.ShouldBeTrue();
+        cluster.Status(cluster.Master).State.Incidents.Values.Single().FellSilent.ShouldBeTrue();
     }
 
     [Fact]
     public void ThatNeedsSilence_VictimStaysHeard_IsTimedOutAtItsDeadline()
     {
         var (cluster, witness) = With(true, Fence(deadlineMs: 6000));
-        var said = cluster.Now;
+        var reported = cluster.Now;
         cluster.Give(witness, new Input.Raised(cluster.Panic(4, witness), new DeviceRef(0, 1)));
         cluster.RunUntil(() => cluster.Of<Effect.Release>(witness).Any()).ShouldBeTrue();
-        (cluster.Now - said).ShouldBeInRange(TimeSpan.FromSeconds(6), TimeSpan.FromSeconds(6.2));
+        (cluster.Now - reported).ShouldBeInRange(TimeSpan.FromSeconds(6), TimeSpan.FromSeconds(6.2));
         cluster.Of<Effect.StartHandler>().ShouldBeEmpty();
         cluster.Of<Effect.Release>(witness).Single().Verdict.ShouldBe(Verdict.Failed);
     }
@@ -318,13 +334,13 @@ public class HandlerTests
         };
 
     [Fact]
-    public void Declaration_SaidAnew_ReplacesTheOldOneAndAppendsNothingIfItIsTheSame()
+    public void Declaration_SaidAgain_ReplacesTheOldOneAndAppendsNothingIfItIsTheSame()
     {
         var (cluster, _) = With(true, Required());
         cluster.Give(3, new Input.Asked(21, new EntryPayload.HandlerDeclared(Required(deadlineMs: 4000))));
         cluster.RunUntil(() => cluster.Of<Effect.Granted>(3).Any(granted => granted.Nonce == 21), 1).ShouldBeTrue();
         cluster.Run(0.5);
-        cluster.Status(4).Book.Handlers["drain"].Handler.Deadline.ShouldBe(TimeSpan.FromSeconds(4));
+        cluster.Status(4).State.Handlers["drain"].Handler.Deadline.ShouldBe(TimeSpan.FromSeconds(4));
 
         // From a node that does not know it yet: the master alone can tell that it is nothing new.
         var last = cluster.Status(cluster.Master).LastIndex;

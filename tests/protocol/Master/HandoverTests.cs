@@ -9,17 +9,17 @@ public class HandoverTests
     private const ulong Nonce = 21;
 
     private static EntryPayload.HandoverAsked To(int? node, string why = "maintenance") =>
-        new(node is { } to ? new NodeId(to) : null, new Warrant("anna", why, 1_700_000_000_000));
+        new(node is { } to ? new NodeId(to) : null, new AuditDetails("anna", why, 1_700_000_000_000));
 
-    private static void Ask(MiniCluster cluster, int at, EntryPayload wish, ulong nonce = Nonce) =>
-        cluster.Give(at, new Input.Asked(nonce, wish));
+    private static void Ask(MiniCluster cluster, int at, EntryPayload proposal, ulong nonce = Nonce) =>
+        cluster.Give(at, new Input.Asked(nonce, proposal));
 
     private static string? Answer(MiniCluster cluster, ulong nonce = Nonce) =>
         cluster.Of<Effect.Granted>().FirstOrDefault(granted => granted.Nonce == nonce)?.Refusal;
 
-    private static string AnswerOf(MiniCluster cluster, int at, EntryPayload wish)
+    private static string AnswerOf(MiniCluster cluster, int at, EntryPayload proposal)
     {
-        Ask(cluster, at, wish);
+        Ask(cluster, at, proposal);
         cluster.RunUntil(() => Answer(cluster) is not null, 5).ShouldBeTrue();
         return Answer(cluster)!;
     }
@@ -39,14 +39,14 @@ public class HandoverTests
         var old = cluster.Master;
         var term = cluster.Status(old).Term;
         var successor = Other(cluster, old);
-        var wish = To(successor);
-        AnswerOf(cluster, 5, wish).ShouldBeEmpty();
+        var proposal = To(successor);
+        AnswerOf(cluster, 5, proposal).ShouldBeEmpty();
         cluster.Master.ShouldBe(successor);
         cluster.Status(successor).Term.ShouldBe(new Term(term.Value + 1));
         cluster.Run(1);
         foreach (var node in cluster.Running)
         {
-            cluster.Status(node).Book.Audit.Acts.Select(act => act.Payload).ShouldBe([wish]);
+            cluster.Status(node).State.Audit.Entries.Select(entry => entry.Payload).ShouldBe([proposal]);
         }
     }
 
@@ -68,10 +68,10 @@ public class HandoverTests
     public void Handover_AskedAgainAfterIt_MovesNothingTwice()
     {
         var cluster = Joined();
-        var wish = To(null);
-        AnswerOf(cluster, 4, wish).ShouldBeEmpty();
+        var proposal = To(null);
+        AnswerOf(cluster, 4, proposal).ShouldBeEmpty();
         var (master, term) = (cluster.Master, cluster.Status(cluster.Master).Term);
-        Ask(cluster, 4, wish, nonce: 22);
+        Ask(cluster, 4, proposal, nonce: 22);
         cluster.Run(3);
         Answer(cluster, 22).ShouldBe("");
         (cluster.Master, cluster.Status(master).Term).ShouldBe((master, term));
@@ -126,7 +126,7 @@ public class HandoverTests
             .Order()
             .ShouldBe(["", "another handover is in progress; try again in a second"]);
         cluster.Run(1);
-        cluster.Status(cluster.Master).Book.Audit.Acts.Count.ShouldBe(1);
+        cluster.Status(cluster.Master).State.Audit.Entries.Count.ShouldBe(1);
     }
 
     // A master appended it that had just lost its majority.
@@ -181,7 +181,7 @@ public class HandoverTests
     {
         var cluster = Joined(6);
         AnswerOf(cluster, 1, To(5)).ShouldBe("n05 is not a voter; voters are n00, n01, n02, n03, n04");
-        cluster.Status(0).Book.Audit.Acts.ShouldBeEmpty("what is refused changes nothing");
+        cluster.Status(0).State.Audit.Entries.ShouldBeEmpty("what is refused changes nothing");
     }
 
     [Fact]
@@ -192,7 +192,7 @@ public class HandoverTests
         cluster.Stall(behind);
         cluster.Give(master, new Input.Raised(cluster.Panic(behind, master), new DeviceRef(0, 1)));
         cluster.RunUntil(() => cluster.Of<Effect.Release>(master).Any()).ShouldBeTrue();
-        var closed = cluster.Status(master).Book.Incidents.Keys.Single();
+        var closed = cluster.Status(master).State.Incidents.Keys.Single();
         Ask(cluster, master, new EntryPayload.Closed(closed, CloseReason.Operator, "anna"), nonce: 22);
         cluster.RunUntil(() => Answer(cluster, 22) == "").ShouldBeTrue();
         AnswerOf(cluster, master, To(behind)).ShouldContain("it is not caught up: its log ends at entry");
@@ -202,7 +202,7 @@ public class HandoverTests
 
     // Found by a simulated life (5 nodes, seed 49000000002632): it had come back a moment ago, and the log had its new life not yet.
     [Fact]
-    public void Handover_ToAVoterThatIsToldToDieInALifeThatIsNotInTheLogYet_IsRefused()
+    public void Handover_ToAVoterThatIsReportedFailingInABootThatIsNotInTheLogYet_IsRefused()
     {
         var cluster = Joined();
         var (master, back) = (cluster.Master, Other(cluster, cluster.Master));
@@ -214,7 +214,7 @@ public class HandoverTests
         cluster.Run(0.5);
         cluster.Give(master, new Input.Raised(cluster.Panic(back, master), new DeviceRef(0, 1)));
         cluster.RunUntil(() => cluster.Of<Effect.Release>(master).Any()).ShouldBeTrue();
-        cluster.Status(master).Book.Lives[new NodeId(back)].Current.ShouldNotBe(cluster.LifeOf(back));
+        cluster.Status(master).State.NodeBoots[new NodeId(back)].Current.ShouldNotBe(cluster.BootOf(back));
 
         // At once, and not after it was tried.
         AnswerOf(cluster, master, To(back)).ShouldBe($"n{back:00} cannot take over: it is reported to be going down");
@@ -275,7 +275,7 @@ public class HandoverTests
     // Found by a simulated life (5 nodes, seed 43000000002194): on a slow road the wish left once more a second later, when the master had
     // taken new entries that the chosen one lacked.
     [Fact]
-    public void Handover_ThatIsGivenUp_IsNotSentByAnotherRoadAnyMore()
+    public void Handover_ThatIsGivenUp_IsNotSentByAnotherRouteAnyMore()
     {
         var cluster = Joined();
         cluster.MoreDelay = _ => TimeSpan.FromMilliseconds(200);
@@ -301,14 +301,19 @@ public class HandoverTests
         Ask(cluster, cluster.Master, To(null));
         cluster.Run(0.1);
 
-        Ask(cluster, cluster.Master, new EntryPayload.Muted(null, [], 1, false, new Warrant("anna", "", 0)), nonce: 22);
+        Ask(
+            cluster,
+            cluster.Master,
+            new EntryPayload.Muted(null, [], 1, false, new AuditDetails("anna", "", 0)),
+            nonce: 22
+        );
         cluster.Run(0.1);
         Answer(cluster, 22).ShouldBe("the master is handing over or waiting for its disk; try again");
     }
 
     // No voter has all of the log when the first word is committed. Here none stands by itself either.
     [Fact]
-    public void Master_ToldToDieWithMoreEntriesOnTheirWay_HandsOverWhenAVoterHasThem()
+    public void Master_ReportedFailingWithMoreEntriesOnTheirWay_HandsOverWhenAVoterHasThem()
     {
         var cluster = Joined(3, 3);
         var master = cluster.Master;
@@ -336,7 +341,7 @@ public class HandoverTests
     }
 
     [Fact]
-    public void Wish_ThatNobodyWaitsForAnyMore_IsNotGrantedLater()
+    public void Proposal_ThatNobodyWaitsForAnyMore_IsNotGrantedLater()
     {
         var cluster = Joined(3, 3);
         var asked = Other(cluster, cluster.Master);
@@ -352,7 +357,7 @@ public class HandoverTests
         cluster.Heal();
         cluster.Run(5);
         HasMaster(cluster).ShouldBeTrue();
-        cluster.Status(0).Book.Audit.Acts.ShouldBeEmpty();
+        cluster.Status(0).State.Audit.Entries.ShouldBeEmpty();
     }
 
     [Fact]
@@ -361,11 +366,11 @@ public class HandoverTests
         var cluster = new MiniCluster(3, 3, options: new ProtocolOptions { LogEntriesMax = 20 });
         cluster.RunUntil(() => HasMaster(cluster)).ShouldBeTrue();
         cluster.Run(1);
-        var wish = To(null);
-        AnswerOf(cluster, 0, wish).ShouldBeEmpty();
-        for (var word = 0; word < 30; word++)
+        var proposal = To(null);
+        AnswerOf(cluster, 0, proposal).ShouldBeEmpty();
+        for (var report = 0; report < 30; report++)
         {
-            cluster.Give(1, new Input.Raised(cluster.Panic(2, 1, (ulong)word), new DeviceRef(0, 1)));
+            cluster.Give(1, new Input.Raised(cluster.Panic(2, 1, (ulong)report), new DeviceRef(0, 1)));
             cluster.Run(0.2);
         }
 
@@ -373,7 +378,7 @@ public class HandoverTests
         cluster.Stop(0);
         cluster.Start(0);
         cluster.Run(1);
-        cluster.Status(0).Book.Audit.Acts.Select(act => act.Payload).ShouldBe([wish]);
+        cluster.Status(0).State.Audit.Entries.Select(entry => entry.Payload).ShouldBe([proposal]);
     }
 
     [Fact]
@@ -383,18 +388,18 @@ public class HandoverTests
         var (master, leaves) = (cluster.Master, Other(cluster, cluster.Master));
         var stop = new EntryPayload.StopPlanned(
             new NodeId(leaves),
-            cluster.LifeOf(leaves),
+            cluster.BootOf(leaves),
             false,
-            new Warrant("anna", "", 0)
+            new AuditDetails("anna", "", 0)
         );
         Ask(cluster, master, stop, nonce: 22);
-        cluster.RunUntil(() => cluster.Status(master).Book.Group.IsStopping(new NodeId(leaves))).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(master).State.Group.IsStopping(new NodeId(leaves))).ShouldBeTrue();
         AnswerOf(cluster, master, To(leaves)).ShouldContain("it is being drained or removed");
     }
 
     // While it hands over it takes no entries: a master that nobody relieves must not try for ever.
     [Fact]
-    public void Master_ThatIsToldToDie_HandsOverOnce()
+    public void Master_ThatIsReportedFailing_HandsOverOnce()
     {
         var cluster = Joined();
         var master = cluster.Master;
@@ -428,29 +433,29 @@ public class HandoverTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Handover_WhileWordsComeFasterThanDisksWrite_IsMadeAndLosesNone(bool isPlannedStop)
+    public void Handover_WhileReportsComeFasterThanDisksWrite_IsMadeAndLosesNone(bool isPlannedStop)
     {
-        const int wordCount = 100;
+        const int reportCount = 100;
         var cluster = Joined(6);
         var old = cluster.Master;
         cluster.SlowFsync = TimeSpan.FromMilliseconds(30);
-        var stop = new EntryPayload.StopPlanned(new NodeId(old), cluster.LifeOf(old), false, To(null).Warrant);
+        var stop = new EntryPayload.StopPlanned(new NodeId(old), cluster.BootOf(old), false, To(null).Audit);
         Ask(cluster, old, isPlannedStop ? stop : To(null));
-        for (var number = 1UL; number <= wordCount; number++)
+        for (var number = 1UL; number <= reportCount; number++)
         {
             cluster.Give(1, new Input.Raised(ReplicationTests.LinkChange(cluster, number), null));
             cluster.Run(0.01);
         }
 
         cluster.Master.ShouldNotBe(old);
-        cluster.RunUntil(() => cluster.Status(old).Book.Incidents.Count == wordCount).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(old).State.Incidents.Count == reportCount).ShouldBeTrue();
     }
 
     [Theory]
     [InlineData(EventKind.LinkChange)]
     [InlineData(EventKind.MemoryFault)]
     [InlineData(EventKind.OutOfMemory)]
-    public void Handover_WhoseSuccessorNeverCatchesUp_HoldsUpNoDeathAndOtherWordsOnlyMeanwhile(EventKind kind)
+    public void Handover_WhoseSuccessorNeverCatchesUp_HoldsUpNoDeathAndOtherReportsOnlyMeanwhile(EventKind kind)
     {
         var cluster = Joined(6);
         var (master, other) = (cluster.Master, Other(cluster, cluster.Master));
@@ -468,17 +473,17 @@ public class HandoverTests
         Kinds().ShouldBe([EventKind.Panic, kind]);
 
         IEnumerable<EventKind> Kinds() =>
-            cluster.Status(master).Book.Incidents.Values.Select(incident => incident.Kind);
+            cluster.Status(master).State.Incidents.Values.Select(incident => incident.Kind);
     }
 
     [Fact]
-    public void Handover_WishedWhileAnotherGoesOn_IsToWait()
+    public void Handover_RequestedWhileAnotherGoesOn_IsToWait()
     {
         var cluster = Joined();
         cluster.MoreDelay = message => TimeSpan.FromSeconds(message is Message.TimeoutNow ? 60 : 0);
         Ask(cluster, cluster.Master, To(null));
         cluster.Run(0.1);
-        var another = new EntryPayload.HandoverAsked(null, new Warrant("bert", "", 0));
+        var another = new EntryPayload.HandoverAsked(null, new AuditDetails("bert", "", 0));
         Ask(cluster, cluster.Master, another, nonce: 22);
         cluster.Run(0.1);
         Answer(cluster, 22)!.ShouldStartWith("another handover is in progress");

@@ -29,7 +29,7 @@ public class LateCallTests
     [Theory]
     [InlineData(true, 2)]
     [InlineData(false, 1)]
-    public void Call_WhoseProcessEndsAtWork_IsMadeAnewIfThatDoesNoHarm(bool isHarmless, int starts)
+    public void Call_WhoseProcessEndsAtWork_IsMadeAgainIfThatDoesNoHarm(bool isHarmless, int starts)
     {
         var cluster = With(Drain with { Idempotent = isHarmless });
         Panics(cluster);
@@ -44,7 +44,7 @@ public class LateCallTests
     }
 
     private static Incident About4(MiniCluster cluster) =>
-        cluster.Status(cluster.Master).Book.Incidents.Values.Single(one => one.Victim == new NodeId(Victim));
+        cluster.Status(cluster.Master).State.Incidents.Values.Single(one => one.Victim == new NodeId(Victim));
 
     // A copy of a start that was lost: its master has given the handler up meanwhile, and a program would be started only to be killed.
     [Fact]
@@ -59,7 +59,7 @@ public class LateCallTests
                 }
                 : message;
         Panics(cluster);
-        cluster.RunUntil(() => cluster.Status(cluster.Master).Book.Incidents.Values.Any(one => one.IsAnswered), 2);
+        cluster.RunUntil(() => cluster.Status(cluster.Master).State.Incidents.Values.Any(one => one.IsAnswered), 2);
         Incident(cluster).Results.ShouldHaveSingleItem().Outcome.ShouldBe(HandlerOutcome.TimedOut);
         cluster.Of<Effect.StartHandler>().ShouldBeEmpty();
     }
@@ -88,21 +88,21 @@ public class LateCallTests
         var other = Witness(cluster);
         if (handsOver)
         {
-            var wish = new EntryPayload.HandoverAsked(new NodeId(other), new Warrant("anna", "", 0));
-            cluster.Give(master, new Input.Asked(1, wish));
+            var proposal = new EntryPayload.HandoverAsked(new NodeId(other), new AuditDetails("anna", "", 0));
+            cluster.Give(master, new Input.Asked(1, proposal));
             cluster.RunUntil(() => cluster.Status(other).IsReady, 3).ShouldBeTrue();
         }
 
         var rail = new LinkId(new NodeId(other), new Die(0), TransportKind.Grpc);
-        var said = new Message.HandlerStart(call, hello.Nonce, cluster.Now);
-        cluster.Give(master, new Input.Arrived(rail, new Frame(0, 0, 0, said)));
+        var start = new Message.HandlerStart(call, hello.Nonce, cluster.Now);
+        cluster.Give(master, new Input.Arrived(rail, new Frame(0, 0, 0, start)));
         cluster.Run(0.1);
         cluster.Of<Effect.StartHandler>(master).Count().ShouldBe(started);
     }
 
     // It has rebooted and panics before its new life is heard: what was heard last is the one before.
     [Fact]
-    public void Call_ForTheEndOfALifeThatNobodyHasHeardYet_WaitsForNothing()
+    public void Call_ForTheEndOfABootThatNobodyHasHeardYet_WaitsForNothing()
     {
         var cluster = With(Drain);
         cluster.Stop(Victim);
@@ -157,7 +157,7 @@ public class LateCallTests
             cluster.Unstall(node);
         }
 
-        cluster.RunUntil(() => cluster.Status(cluster.Master).Book.Incidents.Count == 1, 1).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(cluster.Master).State.Incidents.Count == 1, 1).ShouldBeTrue();
         cluster.Run(1);
         Incident(cluster).FellSilent.ShouldBeTrue();
         cluster.Of<Effect.StartHandler>().ShouldBeEmpty();
@@ -167,12 +167,16 @@ public class LateCallTests
     [Theory]
     [InlineData(false, 2)]
     [InlineData(true, 1)]
-    public void Call_ForAPowerOffThatIsOver_IsNotMadeAnewAgainstWhoIsBack(bool isBack, int starts)
+    public void Call_ForAPowerOffThatIsOver_IsNotMadeAgainAgainstWhoIsBack(bool isBack, int starts)
     {
         var cluster = With(Drain with { Kinds = [EventKind.PowerOff], Idempotent = true });
         var report = cluster.Panic(Victim, Victim, windowMs: 500);
-        var words = report.Words with { Waiter = Waiter.StockLocal, Id = report.Id with { Kind = EventKind.PowerOff } };
-        cluster.Give(Victim, new Input.Raised(report with { Words = words }, new DeviceRef(0, 1)));
+        var eventReport = report.Event with
+        {
+            Waiter = Waiter.StockLocal,
+            Id = report.Id with { Kind = EventKind.PowerOff },
+        };
+        cluster.Give(Victim, new Input.Raised(report with { Event = eventReport }, new DeviceRef(0, 1)));
         cluster.Run(1);
         Incident(cluster).Closed.ShouldBe(CloseReason.Noted);
         if (isBack)
@@ -190,7 +194,7 @@ public class LateCallTests
         PowerOff().IsAnswered.ShouldBe(isBack);
 
         Incident PowerOff() =>
-            cluster.Status(cluster.Master).Book.Incidents.Values.Single(one => one.Kind == EventKind.PowerOff);
+            cluster.Status(cluster.Master).State.Incidents.Values.Single(one => one.Kind == EventKind.PowerOff);
     }
 
     [Fact]
@@ -275,7 +279,7 @@ public class LateCallTests
     public void Call_AgainstTheOnlyNode_IsNotMadeOnceItIsBack()
     {
         var cluster = new MiniCluster(1, 1) { SlowFsync = TimeSpan.FromMilliseconds(500) };
-        cluster.RunUntil(() => cluster.Status(0).Book.Lives.Count == 1).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(0).State.NodeBoots.Count == 1).ShouldBeTrue();
         cluster.Give(0, new Input.Asked(1, new EntryPayload.HandlerDeclared(Drain with { Idempotent = true })));
         cluster.Give(0, new Input.HandlersPresent([Drain.Name]));
         cluster.Run(2);
@@ -296,11 +300,11 @@ public class LateCallTests
         if (isBack)
         {
             cluster.Boot[Victim]++;
-            var life = cluster.LifeOf(Victim);
-            cluster.MoreDelay = said =>
+            var boot = cluster.BootOf(Victim);
+            cluster.MoreDelay = message =>
                 TimeSpan.FromSeconds(
-                    (said is Message.Relayed relayed ? relayed.Inner : said) is Message.Presence there
-                    && there.Life == life
+                    (message is Message.Relayed relayed ? relayed.Inner : message) is Message.Presence there
+                    && there.Boot == boot
                         ? 5
                         : 0
                 );
@@ -318,10 +322,10 @@ public class LateCallTests
     [InlineData(true, 60, 0)]
     public void Call_ThatWasHeldOnItsWay_HasOnlyWhatIsLeft(bool isRelayed, int heldSeconds, int secondsLeft)
     {
-        var bed = new NodeBed();
-        bed.Follows(1);
-        bed.Does(new Input.HandlersPresent([Drain.Name]));
-        var process = bed.Said<Message.Presence>()[0].Process;
+        var fixture = new NodeFixture();
+        fixture.Follows(1);
+        fixture.Does(new Input.HandlersPresent([Drain.Name]));
+        var process = fixture.Sent<Message.Presence>()[0].Process;
         var call = new HandlerCall(
             new IncidentId(new LogIndex(5)),
             Drain.Name,
@@ -331,21 +335,24 @@ public class LateCallTests
             TimeSpan.FromSeconds(5),
             new Term(2)
         );
-        Message start = new Message.HandlerStart(call, process, bed.Now);
+        Message start = new Message.HandlerStart(call, process, fixture.Now);
         Comes(new Message.LinkAck(), default);
-        bed.Runs(90_000);
+        fixture.Runs(90_000);
         Comes(
             isRelayed ? new Message.Relayed(new NodeId(1), new NodeId(0), 9, 0, start) : start,
             TimeSpan.FromSeconds(heldSeconds)
         );
 
-        bed.Done<Effect.StartHandler>()
+        fixture
+            .Done<Effect.StartHandler>()
             .Select(one => one.Call.Deadline.TotalSeconds)
             .ShouldBe(secondsLeft > 0 ? [secondsLeft] : []);
-        bed.Said<Message.HandlerAnswer>().Length.ShouldBe(secondsLeft > 0 ? 0 : 1);
+        fixture.Sent<Message.HandlerAnswer>().Length.ShouldBe(secondsLeft > 0 ? 0 : 1);
 
         void Comes(Message message, TimeSpan held) =>
-            bed.Does(new Input.Arrived(NodeBed.Link(1), new Frame(0, 0, 0, message) { SentAt = bed.Now - held }));
+            fixture.Does(
+                new Input.Arrived(NodeFixture.Link(1), new Frame(0, 0, 0, message) { SentAt = fixture.Now - held })
+            );
     }
 
     // Its rail is crowded, and its next process has told by the other: it would be taken for the newer one, and the handler for gone.
@@ -378,6 +385,6 @@ public class LateCallTests
             new Input.Arrived(new LinkId(new NodeId(3), late.Link.Die, late.Link.Transport), late.Frame)
         );
         cluster.Run(0.5);
-        cluster.Status(cluster.Master).Book.Incidents[call.Incident].IsAnswered.ShouldBeFalse("it is at work");
+        cluster.Status(cluster.Master).State.Incidents[call.Incident].IsAnswered.ShouldBeFalse("it is at work");
     }
 }

@@ -9,44 +9,46 @@ public class LatePresenceTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public void Presence_OfALifeThatIsOver_DoesNotBringItBack(int bootsSince)
+    public void Presence_OfABootThatIsOver_DoesNotBringItBack(int bootsSince)
     {
         const int node = 4;
         var cluster = Joined();
         var master = cluster.Master;
-        var before = new Message.Presence(cluster.LifeOf(node), cluster.Disks[node].State.Disk, 77, []);
+        var before = new Message.Presence(cluster.BootOf(node), cluster.Disks[node].State.Disk, 77, []);
         for (; bootsSince > 0; bootsSince--)
         {
             cluster.Stop(node);
             cluster.Boot[node]++;
             cluster.Start(node);
-            cluster.RunUntil(() => Current() == cluster.LifeOf(node)).ShouldBeTrue();
+            cluster.RunUntil(() => Current() == cluster.BootOf(node)).ShouldBeTrue();
         }
 
         cluster.Give(1, new Input.Raised(cluster.Panic(node, 1), new DeviceRef(0, 1)));
-        cluster.RunUntil(() => cluster.Status(master).Book.Incidents.Count == 1).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(master).State.Incidents.Count == 1).ShouldBeTrue();
 
         var rail = new LinkId(new NodeId(node), new Die(1), TransportKind.Grpc);
         cluster.Give(master, new Input.Arrived(rail, new Frame(0, 0, 0, before)));
         cluster.Run(0.2);
 
-        Current().ShouldBe(cluster.LifeOf(node));
-        cluster.Status(master).Book.Incidents.Values.Single().Closed.ShouldBeNull();
+        Current().ShouldBe(cluster.BootOf(node));
+        cluster.Status(master).State.Incidents.Values.Single().Closed.ShouldBeNull();
 
-        Life Current() => cluster.Status(master).Book.Lives[new NodeId(node)].Current;
+        BootIdentity Current() => cluster.Status(master).State.NodeBoots[new NodeId(node)].Current;
     }
 
     // Its log begins with a snapshot, it has never heard the node itself, and a peer passes on what it had held.
     [Fact]
-    public void Presence_OfALifeThatIsOver_CountsNotForAMasterThatWasFilledSince()
+    public void Presence_OfABootThatIsOver_CountsNotForAMasterThatWasFilledSince()
     {
         const int node = 4;
         var cluster = new MiniCluster(5, 3, options: new ProtocolOptions { LogEntriesMax = 8 });
-        cluster.RunUntil(() => cluster.Running.All(one => cluster.Status(one).Book.Lives.Count == 5)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(one => cluster.Status(one).State.NodeBoots.Count == 5))
+            .ShouldBeTrue();
         var heir = cluster.Running.First(one => one < 3 && one != cluster.Master);
         cluster.Stop(heir);
         Reboot();
-        var over = new Message.Presence(cluster.LifeOf(node), cluster.Disks[node].State.Disk, 77, []);
+        var over = new Message.Presence(cluster.BootOf(node), cluster.Disks[node].State.Disk, 77, []);
         Reboot();
         for (var nonce = 1ul; nonce <= 12; nonce++)
         {
@@ -60,7 +62,7 @@ public class LatePresenceTests
         cluster.Run(1);
         cluster.Give(
             3,
-            new Input.Asked(20, new EntryPayload.HandoverAsked(new NodeId(heir), new Warrant("anna", "", 7)))
+            new Input.Asked(20, new EntryPayload.HandoverAsked(new NodeId(heir), new AuditDetails("anna", "", 7)))
         );
         cluster.RunUntil(() => cluster.Status(heir).IsReady).ShouldBeTrue();
 
@@ -69,65 +71,66 @@ public class LatePresenceTests
         cluster.Give(heir, new Input.Arrived(rail, new Frame(0, 0, 0, relayed)));
         cluster.Run(0.2);
 
-        Current(heir).ShouldBe(cluster.LifeOf(node));
+        Current(heir).ShouldBe(cluster.BootOf(node));
 
         void Reboot()
         {
             cluster.Stop(node);
             cluster.Boot[node]++;
             cluster.Start(node);
-            cluster.RunUntil(() => Current(cluster.Master) == cluster.LifeOf(node)).ShouldBeTrue();
+            cluster.RunUntil(() => Current(cluster.Master) == cluster.BootOf(node)).ShouldBeTrue();
         }
 
-        Life Current(int at) => cluster.Status(at).Book.Lives[new NodeId(node)].Current;
+        BootIdentity Current(int at) => cluster.Status(at).State.NodeBoots[new NodeId(node)].Current;
     }
 
     [Fact]
-    public void Presence_OfALifeThatNeverRegistered_DoesNotTakeThePlaceOfTheNext()
+    public void Presence_OfABootThatNeverRegistered_DoesNotTakeThePlaceOfTheNext()
     {
         const int node = 4;
         var cluster = Joined();
         var master = cluster.Master;
         cluster.Stop(node);
         cluster.Boot[node]++;
-        var brief = new Message.Presence(cluster.LifeOf(node), cluster.Disks[node].State.Disk, 77, []);
+        var brief = new Message.Presence(cluster.BootOf(node), cluster.Disks[node].State.Disk, 77, []);
         cluster.Boot[node]++;
         cluster.Start(node);
-        cluster.RunUntil(() => Current() == cluster.LifeOf(node)).ShouldBeTrue();
+        cluster.RunUntil(() => Current() == cluster.BootOf(node)).ShouldBeTrue();
 
         var rail = new LinkId(new NodeId(node), new Die(1), TransportKind.Grpc);
         cluster.Give(master, new Input.Arrived(rail, new Frame(0, 0, 0, brief)));
         cluster.Run(5);
 
-        Current().ShouldBe(cluster.LifeOf(node));
+        Current().ShouldBe(cluster.BootOf(node));
 
-        Life Current() => cluster.Status(master).Book.Lives[new NodeId(node)].Current;
+        BootIdentity Current() => cluster.Status(master).State.NodeBoots[new NodeId(node)].Current;
     }
 
     // There was no master while it booted, and its kernel was armed by somebody else, so that its words do not say which life ends.
     [Fact]
-    public void Death_InALifeThatIsNotRegisteredYet_IsNoNewsOnTheLifeBefore()
+    public void Death_InABootThatIsNotRegisteredYet_IsNoNewsOnThePreviousBoot()
     {
         const int node = 4;
         var cluster = Joined();
         cluster.Stop(node);
         cluster.RunUntil(() => Incidents().Length == 1).ShouldBeTrue();
         cluster.Boot[node]++;
-        var life = cluster.LifeOf(node);
-        cluster.MoreDelay = said =>
-            (said is Message.Relayed relayed ? relayed.Inner : said) is Message.Presence there && there.Life == life
+        var boot = cluster.BootOf(node);
+        cluster.MoreDelay = message =>
+            (message is Message.Relayed relayed ? relayed.Inner : message) is Message.Presence there
+            && there.Boot == boot
                 ? TimeSpan.FromSeconds(5)
                 : TimeSpan.Zero;
         cluster.Start(node);
         cluster.Run(0.5);
 
-        cluster.Give(1, new Input.Raised(cluster.Panic(node, 1, tag: 0), new DeviceRef(0, 1)));
+        cluster.Give(1, new Input.Raised(cluster.Panic(node, 1, bootCounter: 0), new DeviceRef(0, 1)));
         cluster.Stop(node);
         cluster.Run(0.5);
 
-        Incidents().Select(one => (one.Kind, one.Life)).ShouldContain((EventKind.Panic, life));
+        Incidents().Select(one => (one.Kind, one.Boot)).ShouldContain((EventKind.Panic, boot));
 
-        Incident[] Incidents() => [.. cluster.Status(cluster.Master).Book.Incidents.Values];
+        Incident[] Incidents() => [.. cluster.Status(cluster.Master).State.Incidents.Values];
     }
 
     // Scenario death-after-a-short-life. The log has boot 2, and the master has had no link to that one.
@@ -135,75 +138,82 @@ public class LatePresenceTests
     [InlineData(1, -1_000, 2)]
     [InlineData(3, -1_000, 3)]
     [InlineData(1, 1_000, 1)]
-    public void Death_WithoutATag_IsNotOfALifeThatWasHeardOnlyBeforeTheRegisteredOne(int told, int heardMs, int ends)
+    public void Death_WithoutABootCounter_IsNotOfABootThatWasHeardOnlyBeforeTheRegisteredOne(
+        int reported,
+        int heardMs,
+        int ends
+    )
     {
         const int node = 2;
-        var bed = new MasterBed();
-        bed.Joins(node, boot: 2);
-        (bed.Told, bed.LivedAt) = (MasterBed.LifeOf(node, told), bed.Now + TimeSpan.FromMilliseconds(heardMs));
-        bed.Does(2_000);
+        var fixture = new MasterFixture();
+        fixture.Joins(node, boot: 2);
+        (fixture.Reported, fixture.LivedAt) = (
+            MasterFixture.BootOf(node, reported),
+            fixture.Now + TimeSpan.FromMilliseconds(heardMs)
+        );
+        fixture.Does(2_000);
 
-        bed.Hears(bed.Word(node));
+        fixture.Hears(fixture.Report(node));
 
-        bed.Incident.Life.ShouldBe(MasterBed.LifeOf(node, ends));
+        fixture.Incident.Boot.ShouldBe(MasterFixture.BootOf(node, ends));
     }
 
     // It is heard through peers alone, so no hello replaces the one of its old disk.
     [Fact]
-    public void Presence_WithALowerTagThanWasToldLongAgo_Registers()
+    public void Presence_WithALowerBootCounterThanWasReportedLongAgo_Registers()
     {
         const int node = 2;
-        var bed = new MasterBed();
-        bed.Joins(node, boot: 5);
-        (bed.Told, bed.LivedAt) = (MasterBed.LifeOf(node, 5), bed.Now);
-        bed.Does(60_000);
-        bed.Joins(node, boot: 1);
-        bed.Book.Lives[new NodeId(node)].Current.ShouldBe(MasterBed.LifeOf(node, 1));
+        var fixture = new MasterFixture();
+        fixture.Joins(node, boot: 5);
+        (fixture.Reported, fixture.LivedAt) = (MasterFixture.BootOf(node, 5), fixture.Now);
+        fixture.Does(60_000);
+        fixture.Joins(node, boot: 1);
+        fixture.State.NodeBoots[new NodeId(node)].Current.ShouldBe(MasterFixture.BootOf(node, 1));
     }
 
     [Fact]
-    public void Death_WithATagThatAnotherDiskHasGivenAgain_IsOfTheLifeThatWasTold()
+    public void Death_WithABootCounterThatAnotherDiskHasGivenAgain_IsOfTheBootThatWasReported()
     {
         const int node = 2;
-        var bed = new MasterBed();
-        bed.Joins(node, boot: 1);
-        var anew = new Life(new BootId(77), 1);
-        (bed.Told, bed.LivedAt) = (anew, bed.Now + TimeSpan.FromSeconds(1));
-        bed.Does(2_000);
+        var fixture = new MasterFixture();
+        fixture.Joins(node, boot: 1);
+        var restarted = new BootIdentity(new BootId(77), 1);
+        (fixture.Reported, fixture.LivedAt) = (restarted, fixture.Now + TimeSpan.FromSeconds(1));
+        fixture.Does(2_000);
 
-        var word = bed.Word(node);
-        bed.Hears(word with { Words = word.Words with { Tag = 1 } });
+        var report = fixture.Report(node);
+        fixture.Hears(report with { Event = report.Event with { BootCounter = 1 } });
 
-        bed.Incident.Life.ShouldBe(anew);
+        fixture.Incident.Boot.ShouldBe(restarted);
     }
 
     // Both are in the master's log and not committed yet, as the disks are slow.
     [Fact]
-    public void Presence_OfALifeThatIsOver_DoesNotBringItBack_WhileTheNextOneIsWritten()
+    public void Presence_OfABootThatIsOver_DoesNotBringItBack_WhileTheNextOneIsWritten()
     {
         const int node = 2;
-        var bed = new MasterBed { IsDiskSlow = true };
-        bed.Joins(node, boot: 1);
-        bed.Joins(node, boot: 2);
-        bed.Joins(node, boot: 1);
-        bed.Appended.Lives[new NodeId(node)].Current.ShouldBe(MasterBed.LifeOf(node, 2));
+        var fixture = new MasterFixture { IsDiskSlow = true };
+        fixture.Joins(node, boot: 1);
+        fixture.Joins(node, boot: 2);
+        fixture.Joins(node, boot: 1);
+        fixture.Appended.NodeBoots[new NodeId(node)].Current.ShouldBe(MasterFixture.BootOf(node, 2));
     }
 
     // The master has no link to the node yet. A word of before is an old death if the new life went on after it, and else may be that one's.
     [Theory]
     [InlineData(2_999, 1)]
     [InlineData(3_000, 2)]
-    public void Presence_ShowsThatItsLifeWentOn_AfterAWordThatNamesNone(double heldMs, int bootThatDied)
+    public void Presence_ShowsThatItsBootWentOn_AfterAReportThatNamesNone(double heldMs, int bootThatDied)
     {
         const int node = 2;
-        var bed = new MasterBed();
-        bed.Joins(node, boot: 1);
-        bed.Does(10_000);
-        var word = bed.Word(node);
-        bed.Does(5_000);
-        bed.SaidLongAgo(node, boot: 2, heldMs);
-        bed.Hears(word);
-        bed.Incident.Life.ShouldBe(MasterBed.LifeOf(node, bootThatDied));
+        var fixture = new MasterFixture();
+        fixture.Joins(node, boot: 1);
+        fixture.Does(10_000);
+        var report = fixture.Report(node);
+        fixture.Does(5_000);
+        fixture.ReportedLongAgo(node, boot: 2, heldMs);
+        fixture.Hears(report);
+        fixture.Incident.Boot.ShouldBe(MasterFixture.BootOf(node, bootThatDied));
     }
 
     // A peer has held it for some of the time and says so, and the last hop for the rest.
@@ -215,13 +225,13 @@ public class LatePresenceTests
     {
         const int node = 4;
         var cluster = Joined();
-        var (master, before) = (cluster.Master, cluster.LifeOf(node));
-        var word = cluster.Panic(node, 1);
-        word = word with { Words = word.Words with { Tag = 0, VictimBoot = default } };
+        var (master, before) = (cluster.Master, cluster.BootOf(node));
+        var report = cluster.Panic(node, 1);
+        report = report with { Event = report.Event with { BootCounter = 0, VictimBoot = default } };
         cluster.Stop(node);
         cluster.Run(5);
         cluster.Boot[node]++;
-        var presence = new Message.Presence(cluster.LifeOf(node), cluster.Disks[node].State.Disk, 77, [])
+        var presence = new Message.Presence(cluster.BootOf(node), cluster.Disks[node].State.Disk, 77, [])
         {
             Held = TimeSpan.FromMilliseconds(beforeMs),
         };
@@ -229,11 +239,11 @@ public class LatePresenceTests
         var rail = new LinkId(new NodeId(3), new Die(0), TransportKind.Grpc);
         Comes(new Message.LinkAck(), 0);
         Comes(new Message.Relayed(new NodeId(node), new NodeId(master), 9_999, 0, presence), lastMs);
-        Comes(new Message.Reporting(word), 0);
+        Comes(new Message.Reporting(report), 0);
         cluster.Run(0.2);
 
-        var book = cluster.Status(master).Book;
-        book.FindByReport(word.Id).ShouldNotBeNull().Life.ShouldBe(isOldDeath ? before : cluster.LifeOf(node));
+        var state = cluster.Status(master).State;
+        state.FindByReport(report.Id).ShouldNotBeNull().Boot.ShouldBe(isOldDeath ? before : cluster.BootOf(node));
 
         void Comes(Message message, double heldMs) =>
             cluster.Give(
@@ -247,49 +257,49 @@ public class LatePresenceTests
 
     // Its data folder is another for a while, in which tags begin anew.
     [Fact]
-    public void Presence_WithTheTagOfBefore_InTheSameBoot_CountsByItsTime()
+    public void Presence_WithTheBootCounterOfBefore_InTheSameBoot_CountsByItsTime()
     {
         const int node = 2;
-        var boot = MasterBed.LifeOf(node).Boot;
-        var (first, second) = (new Life(boot, 37), new Life(boot, 1));
-        var bed = new MasterBed();
-        bed.Joins(node, first);
-        bed.Does(1_000);
-        bed.Joins(node, second);
-        bed.Does(1_000);
-        bed.Joins(node, first, heldMs: 1_001);
+        var boot = MasterFixture.BootOf(node).Id;
+        var (first, second) = (new BootIdentity(boot, 37), new BootIdentity(boot, 1));
+        var fixture = new MasterFixture();
+        fixture.Joins(node, first);
+        fixture.Does(1_000);
+        fixture.Joins(node, second);
+        fixture.Does(1_000);
+        fixture.Joins(node, first, heldMs: 1_001);
         Current().ShouldBe(second);
-        bed.Joins(node, first);
+        fixture.Joins(node, first);
         Current().ShouldBe(first);
 
-        Life Current() => bed.Appended.Lives[new NodeId(node)].Current;
+        BootIdentity Current() => fixture.Appended.NodeBoots[new NodeId(node)].Current;
     }
 
     // The next life is there and dies already, and would pass for one that was followed by another.
     [Fact]
-    public void Presence_OfAShortLife_IsOver_WhenTheNodeHasToldTheNext()
+    public void Presence_OfAShortBoot_IsOver_WhenTheNodeHasToldTheNext()
     {
         const int node = 2;
-        var bed = new MasterBed();
-        bed.Joins(node, boot: 1);
-        bed.Told = MasterBed.LifeOf(node, 3);
-        bed.Joins(node, boot: 2);
-        bed.Appended.Lives[new NodeId(node)].Current.ShouldBe(MasterBed.LifeOf(node, 1));
+        var fixture = new MasterFixture();
+        fixture.Joins(node, boot: 1);
+        fixture.Reported = MasterFixture.BootOf(node, 3);
+        fixture.Joins(node, boot: 2);
+        fixture.Appended.NodeBoots[new NodeId(node)].Current.ShouldBe(MasterFixture.BootOf(node, 1));
     }
 
     // The master has heard that life last, over a link that is cut now, and another master has registered the next one.
     [Fact]
-    public void Presence_ThatTheNetworkHeld_DoesNotTakeThePlaceOfALifeThatWasRegisteredMeanwhile()
+    public void Presence_ThatTheNetworkHeld_DoesNotTakeThePlaceOfABootThatWasRegisteredMeanwhile()
     {
         const int node = 2;
-        var bed = new MasterBed { Told = MasterBed.LifeOf(node, 1) };
-        bed.Joins(node, boot: 2);
-        bed.Does(5_000);
-        bed.SaidLongAgo(node, boot: 1, ms: 5_001);
-        Current().ShouldBe(MasterBed.LifeOf(node, 2));
-        bed.SaidLongAgo(node, boot: 3, ms: 10);
-        Current().ShouldBe(MasterBed.LifeOf(node, 3));
+        var fixture = new MasterFixture { Reported = MasterFixture.BootOf(node, 1) };
+        fixture.Joins(node, boot: 2);
+        fixture.Does(5_000);
+        fixture.ReportedLongAgo(node, boot: 1, ms: 5_001);
+        Current().ShouldBe(MasterFixture.BootOf(node, 2));
+        fixture.ReportedLongAgo(node, boot: 3, ms: 10);
+        Current().ShouldBe(MasterFixture.BootOf(node, 3));
 
-        Life Current() => bed.Appended.Lives[new NodeId(node)].Current;
+        BootIdentity Current() => fixture.Appended.NodeBoots[new NodeId(node)].Current;
     }
 }

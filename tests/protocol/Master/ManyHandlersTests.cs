@@ -11,19 +11,19 @@ public class ManyHandlersTests
     [Fact]
     public void Declaration_OfOneTooMany_IsRefusedUntilAnotherIsDropped()
     {
-        var bed = new MasterBed(Declared(Most));
+        var fixture = new MasterFixture(Declared(Most));
         var another = new EntryPayload.HandlerDeclared(Handler(Most));
 
         Asks(another).ShouldContain("rasctl handlers drop NAME");
         Asks(new EntryPayload.HandlerDeclared(Handler(7) with { Required = true })).ShouldBeEmpty("its name is there");
         Asks(new EntryPayload.HandlerDropped(Handler(7).Name)).ShouldBeEmpty();
         Asks(another).ShouldBeEmpty();
-        bed.Book.Handlers.Count.ShouldBe(Most);
+        fixture.State.Handlers.Count.ShouldBe(Most);
 
-        string Asks(EntryPayload wish)
+        string Asks(EntryPayload proposal)
         {
             var refusal = "?";
-            bed.Does(1, () => refusal = bed.Master.OnWish(wish).Refusal);
+            fixture.Does(1, () => refusal = fixture.Master.OnProposal(proposal).Refusal);
             return refusal;
         }
     }
@@ -33,28 +33,30 @@ public class ManyHandlersTests
     public void Incident_WhereTheLogHasTooManyHandlers_HasTheRequiredOnesFirst()
     {
         var last = new EntryPayload.HandlerDeclared(Handler(Most + 9) with { Required = true });
-        var bed = new MasterBed([.. Declared(Most + 9), last]);
-        bed.Joins(2);
+        var fixture = new MasterFixture([.. Declared(Most + 9), last]);
+        fixture.Joins(2);
 
-        bed.Hears(bed.Word(victim: 2));
+        fixture.Hears(fixture.Report(victim: 2));
 
         string[] expected = [last.Handler.Name, .. Enumerable.Range(0, Most - 1).Select(at => Handler(at).Name)];
-        bed.Incident.Handlers.Select(handler => handler.Name).ShouldBe(expected);
+        fixture.Incident.Handlers.Select(handler => handler.Name).ShouldBe(expected);
     }
 
     [Fact]
     public void Node_WithTooManyHandlers_TellsTheFirstAndSaysSo()
     {
-        var bed = new NodeBed();
-        bed.Follows(1);
+        var fixture = new NodeFixture();
+        fixture.Follows(1);
         string[] names = [.. Enumerable.Range(0, Most + 2).Select(at => Handler(at).Name)];
 
-        bed.Does(new Input.HandlersPresent([.. names[..Most]]));
-        bed.Facts<Fact.HandlersUntold>().ShouldBeEmpty();
-        bed.Does(new Input.HandlersPresent([.. names]));
+        fixture.Does(new Input.HandlersPresent([.. names[..Most]]));
+        fixture.Facts<DiagnosticEvent.HandlersUnannounced>().ShouldBeEmpty();
+        fixture.Does(new Input.HandlersPresent([.. names]));
 
-        bed.Said<Message.Presence>().ShouldHaveSingleItem().Handlers.ShouldBe(names[..Most]);
-        bed.Facts<Fact.HandlersUntold>().ShouldBe([new Fact.HandlersUntold(Most, 2)]);
+        fixture.Sent<Message.Presence>().ShouldHaveSingleItem().Handlers.ShouldBe(names[..Most]);
+        fixture
+            .Facts<DiagnosticEvent.HandlersUnannounced>()
+            .ShouldBe([new DiagnosticEvent.HandlersUnannounced(Most, 2)]);
     }
 
     private static EntryPayload[] Declared(int count) =>

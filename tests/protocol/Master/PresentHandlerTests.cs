@@ -85,10 +85,12 @@ public class PresentHandlerTests
     private static MiniCluster WithHandler()
     {
         var cluster = new MiniCluster(7, 5);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 7)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 7))
+            .ShouldBeTrue();
         cluster.Give(Other, new Input.Asked(1, new EntryPayload.HandlerDeclared(Fence)));
         cluster.Give(Other, new Input.HandlersPresent([Fence.Name]));
-        cluster.RunUntil(() => cluster.Status(Victim).Book.Handlers.Count == 1).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(Victim).State.Handlers.Count == 1).ShouldBeTrue();
         return cluster;
     }
 }

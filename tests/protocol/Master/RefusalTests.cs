@@ -4,18 +4,19 @@ using static ClusterRas.Protocol.Tests.GroupTests;
 namespace ClusterRas.Protocol.Tests;
 
 /// <summary>A wish travels in copies. Once its operator is told that it is refused, none of them does it after all (S10).</summary>
-public class RefusalTests : MapChangeBed
+public class RefusalTests : TopologyChangeFixture
 {
     private const int Asker = 4;
 
     private readonly MiniCluster cluster = Joined(5, control: 3);
 
-    private EntryPayload.MapChanged OneMore => Wish(cluster.Topology, cluster.MapOf(Enumerable.Range(0, 6), [0, 1, 2]));
+    private EntryPayload.TopologyChanged OneMore =>
+        Proposal(cluster.Topology, cluster.TopologyOf(Enumerable.Range(0, 6), [0, 1, 2]));
 
-    private bool IsApplied => cluster.Running.Any(node => cluster.Status(node).Map.Version > 0);
+    private bool IsApplied => cluster.Running.Any(node => cluster.Status(node).TopologyStatus.Version > 0);
 
     [Fact]
-    public void Map_RefusedDuringAHandoverThatFails_IsNotAppliedByTheCopyOnTheOtherRail()
+    public void Topology_RefusedDuringAHandoverThatFails_IsNotAppliedByTheCopyOnTheOtherRail()
     {
         var master = cluster.Master;
         cluster.MoreDelay = static message =>
@@ -30,7 +31,7 @@ public class RefusalTests : MapChangeBed
     }
 
     [Fact]
-    public void Map_RefusedInOneTerm_IsNotAppliedByACopyThatFindsItsMasterElectedAgain()
+    public void Topology_RefusedInOneTerm_IsNotAppliedByACopyThatFindsItsMasterElectedAgain()
     {
         var master = cluster.Master;
         cluster.MoreDelay = static message => TimeSpan.FromSeconds(message is Message.TimeoutNow ? 0.2 : 0);
@@ -46,7 +47,7 @@ public class RefusalTests : MapChangeBed
     }
 
     [Fact]
-    public void Refusal_ThatComesWhenTheNextMasterHasTheWish_IsNotTold()
+    public void Refusal_ThatComesWhenTheNextMasterHasTheProposal_IsNotReported()
     {
         cluster.MoreDelay = static message => TimeSpan.FromSeconds(message is Message.TimeoutNow ? 0.2 : 0);
         HandOver();
@@ -62,8 +63,8 @@ public class RefusalTests : MapChangeBed
 
     private void HandOver(int? to = null)
     {
-        var wish = new EntryPayload.HandoverAsked(new NodeId(to ?? (cluster.Master + 1) % 3), new("anna", "", 7));
-        _ = Ask(cluster, cluster.Master, wish);
+        var proposal = new EntryPayload.HandoverAsked(new NodeId(to ?? (cluster.Master + 1) % 3), new("anna", "", 7));
+        _ = Ask(cluster, cluster.Master, proposal);
     }
 
     private ulong AskWithOneLateCopy(double seconds)

@@ -7,10 +7,10 @@ public class RestartedMasterTests
 {
     private static readonly NodeId Node = new(2);
 
-    private static EntryPayload.Joined Joins(int boot) => new(Node, MasterBed.LifeOf(2, boot), new DiskId(2));
+    private static EntryPayload.Joined Joins(int boot) => new(Node, MasterFixture.BootOf(2, boot), new DiskId(2));
 
-    private static EntryPayload.Opened Opens(EventKind kind, Words? words = null) =>
-        new(Node, MasterBed.LifeOf(2), 0, kind, words, 0, null, []);
+    private static EntryPayload.Opened Opens(EventKind kind, EventReport? report = null) =>
+        new(Node, MasterFixture.BootOf(2), 0, kind, report, 0, null, []);
 
     // The entries of a master's bed begin behind its founding.
     private static EntryPayload.Closed Closes(int opened, CloseReason reason) =>
@@ -19,30 +19,32 @@ public class RestartedMasterTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Silence_ThatAnOperatorClosed_IsNewsInEveryLaterLife(bool hasComeBack)
+    public void Silence_ThatAnOperatorClosed_IsNewsInEveryLaterBoot(bool hasComeBack)
     {
         EntryPayload[] log = [Joins(1), Opens(EventKind.Silent), Closes(3, CloseReason.Operator), Joins(2)];
-        var bed = new MasterBed(hasComeBack ? log : log[..3]);
-        bed.Silent.Add(Node.Value);
-        bed.Does(300);
-        bed.Book.Incidents.Count.ShouldBe(hasComeBack ? 2 : 1);
+        var fixture = new MasterFixture(hasComeBack ? log : log[..3]);
+        fixture.Silent.Add(Node.Value);
+        fixture.Does(300);
+        fixture.State.Incidents.Count.ShouldBe(hasComeBack ? 2 : 1);
     }
 
     // It was cut off, and an operator knew. Much later the power fails, and it alone does not come back.
     [Fact]
-    public void Silence_OfWhoHasLivedOnSinceAnOperatorClosedOne_IsToldByAMasterThatHasJustStarted()
+    public void Silence_OfWhoHasLivedOnSinceAnOperatorClosedOne_IsReportedByAMasterThatHasJustStarted()
     {
         const int victim = 4;
         var cluster = new MiniCluster(5, 3);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 5)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 5))
+            .ShouldBeTrue();
         foreach (var other in cluster.Running.Where(node => node != victim))
         {
             cluster.Cut(victim, other);
         }
 
         cluster.RunUntil(() => Silences().Length == 1).ShouldBeTrue();
-        var wish = new EntryPayload.Closed(Silences()[0].Id, CloseReason.Operator, "anna");
-        cluster.Give(cluster.Master, new Input.Asked(1, wish));
+        var proposal = new EntryPayload.Closed(Silences()[0].Id, CloseReason.Operator, "anna");
+        cluster.Give(cluster.Master, new Input.Asked(1, proposal));
         cluster.RunUntil(() => !Silences()[0].IsOpen).ShouldBeTrue();
         cluster.Heal();
         cluster.Run(10);
@@ -62,38 +64,38 @@ public class RestartedMasterTests
             [
                 .. cluster
                     .Status(cluster.Master)
-                    .Book.Incidents.Values.Where(one => one.Victim.Value == victim && one.Kind == EventKind.Silent),
+                    .State.Incidents.Values.Where(one => one.Victim.Value == victim && one.Kind == EventKind.Silent),
             ];
     }
 
     // To a process that has just started, a dismissal of long ago is one of now.
     [Fact]
-    public void Word_OfWhoHasLivedOnSinceAnOperatorClosedAnother_OpensAnIncidentAtOnce()
+    public void Report_OfWhoHasLivedOnSinceAnOperatorClosedAnother_OpensAnIncidentAtOnce()
     {
-        var old = new MasterBed().Word(Node.Value, msgid: 3).Words;
-        var bed = new MasterBed(
+        var old = new MasterFixture().Report(Node.Value, msgid: 3).Event;
+        var fixture = new MasterFixture(
             Joins(1),
             Opens(EventKind.Panic, old),
             Closes(3, CloseReason.Operator),
             Closes(3, CloseReason.HeardAgain)
         );
-        bed.LivedAt = bed.Now;
-        bed.Hears(bed.Word(Node.Value));
-        bed.Book.OpenFatal(Node).ShouldNotBeNull().Claim.ShouldBe(1);
+        fixture.LivedAt = fixture.Now;
+        fixture.Hears(fixture.Report(Node.Value));
+        fixture.State.OpenFatal(Node).ShouldNotBeNull().SurvivedIncidents.ShouldBe(1);
     }
 
     [Theory]
     [InlineData(CloseReason.Contradicted)]
     [InlineData(CloseReason.Operator)]
-    public void Word_OfWhoHasSurvivedAnother_OpensAnIncident(CloseReason reason)
+    public void Report_OfWhoHasSurvivedAnother_OpensAnIncident(CloseReason reason)
     {
-        var old = new MasterBed().Word(Node.Value, msgid: 3).Words;
-        var bed = new MasterBed(Joins(1), Opens(EventKind.Panic, old), Closes(3, reason));
-        bed.LivedAt = bed.Now + TimeSpan.FromSeconds(20);
-        bed.Does(20_000);
-        bed.Hears(bed.Word(Node.Value));
-        bed.Book.OpenFatal(Node).ShouldNotBeNull().Claim.ShouldBe(1);
-        bed.Done<Effect.Alarm>().ShouldHaveSingleItem();
+        var old = new MasterFixture().Report(Node.Value, msgid: 3).Event;
+        var fixture = new MasterFixture(Joins(1), Opens(EventKind.Panic, old), Closes(3, reason));
+        fixture.LivedAt = fixture.Now + TimeSpan.FromSeconds(20);
+        fixture.Does(20_000);
+        fixture.Hears(fixture.Report(Node.Value));
+        fixture.State.OpenFatal(Node).ShouldNotBeNull().SurvivedIncidents.ShouldBe(1);
+        fixture.Done<Effect.Alarm>().ShouldHaveSingleItem();
     }
 
     // Its second boot could not register; what it said then comes when the third has.
@@ -101,23 +103,34 @@ public class RestartedMasterTests
     [InlineData(3, 2, CloseReason.Rebooted)]
     [InlineData(3, 0, CloseReason.Rebooted)]
     [InlineData(1, 2, null)]
-    public void Word_OfALifeThatNeverRegistered_IsOverWhereALaterOneIsHeard(int boot, int tag, CloseReason? closed)
+    public void Report_OfABootThatNeverRegistered_IsOverWhereALaterOneIsHeard(
+        int boot,
+        int bootCounter,
+        CloseReason? closed
+    )
     {
-        var bed = new MasterBed(Joins(boot)) { Told = MasterBed.LifeOf(2, boot) };
-        var word = bed.Word(Node.Value, kind: EventKind.KernelReboot);
-        bed.Hears(word with { Words = word.Words with { VictimBoot = MasterBed.LifeOf(2, 2).Boot, Tag = tag } });
-        bed.Does(300);
-        bed.Incident.IsOpen.ShouldBeTrue("nobody has heard of it since");
-        bed.LivedAt = bed.Now;
-        bed.Does(300);
-        bed.Incident.Closed.ShouldBe(closed);
+        var fixture = new MasterFixture(Joins(boot)) { Reported = MasterFixture.BootOf(2, boot) };
+        var report = fixture.Report(Node.Value, kind: EventKind.KernelReboot);
+        fixture.Hears(
+            report with
+            {
+                Event = report.Event with { VictimBoot = MasterFixture.BootOf(2, 2).Id, BootCounter = bootCounter },
+            }
+        );
+        fixture.Does(300);
+        fixture.Incident.IsOpen.ShouldBeTrue("nobody has heard of it since");
+        fixture.LivedAt = fixture.Now;
+        fixture.Does(300);
+        fixture.Incident.Closed.ShouldBe(closed);
     }
 
     [Fact]
-    public void Snapshot_LeavesNoWordOfAForgottenIncident_ToBeTakenForNews()
+    public void Snapshot_LeavesNoReportOfAForgottenIncident_ToBeTakenForNews()
     {
         var cluster = new MiniCluster(5, 3, options: new ProtocolOptions { LogEntriesMax = 8, ClosedIncidentsMax = 2 });
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 5)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 5))
+            .ShouldBeTrue();
         var away = (cluster.Master + 1) % 3;
         Faults(1, 2);
         foreach (var other in cluster.Running.Where(node => node != away).ToArray())
@@ -129,8 +142,8 @@ public class RestartedMasterTests
         cluster.Heal();
         cluster.Run(2);
         cluster.Of<Effect.Restored>(away).ShouldNotBeEmpty();
-        var wish = new EntryPayload.HandoverAsked(new NodeId(away), new Warrant("anna", "", 0));
-        cluster.Give(cluster.Master, new Input.Asked(1, wish));
+        var proposal = new EntryPayload.HandoverAsked(new NodeId(away), new AuditDetails("anna", "", 0));
+        cluster.Give(cluster.Master, new Input.Asked(1, proposal));
         cluster
             .RunUntil(() => cluster.Running.Any(node => node == away && cluster.Status(node).IsReady))
             .ShouldBeTrue();
@@ -139,15 +152,15 @@ public class RestartedMasterTests
             .Disks[away]
             .Entries.Select(entry => entry.Payload)
             .OfType<EntryPayload.Opened>()
-            .ShouldNotContain(one => one.Words != null && one.Words.Id.High <= 2);
+            .ShouldNotContain(one => one.Report != null && one.Report.Id.High <= 2);
 
         void Faults(ulong from, ulong to)
         {
             for (var msgid = from; msgid <= to; msgid++)
             {
-                var words = cluster.Panic(4, 4, msgid).Words with { Waiter = Waiter.Nobody, WindowMs = null };
-                words = words with { Id = words.Id with { Kind = EventKind.MemoryFault } };
-                cluster.Give(4, new Input.Raised(new Report(words, cluster.Now, null), null));
+                var report = cluster.Panic(4, 4, msgid).Event with { Waiter = Waiter.Nobody, WindowMs = null };
+                report = report with { Id = report.Id with { Kind = EventKind.MemoryFault } };
+                cluster.Give(4, new Input.Raised(new Report(report, cluster.Now, null), null));
                 cluster.Run(0.1);
             }
         }

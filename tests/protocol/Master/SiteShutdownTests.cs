@@ -10,7 +10,7 @@ public sealed class SiteShutdownTests
 
     public SiteShutdownTests() => agent = site.Join("cn1", "10.9.0.1");
 
-    private Incident Outage => site.Book.OutagesOf(agent).ShouldHaveSingleItem();
+    private Incident Outage => site.State.OutagesOf(agent).ShouldHaveSingleItem();
 
     [Fact]
     public void AgentThatStaysOff_IsOff_AndHasNotFailed()
@@ -24,11 +24,11 @@ public sealed class SiteShutdownTests
     [Fact]
     public void AgentThatBootsWithTheServers_HasItsOutageRecorded_AsNoFailure()
     {
-        var ended = site.Book.Lives[agent].Current;
+        var ended = site.State.NodeBoots[agent].Current;
         RestartServers(inOrder: true, reboots: true, AgentState.Late);
         site.Join("cn1", "10.9.0.1", boot: 2);
 
-        UncleanEnd.Find(site.Book, agent, ended).ShouldBe(Outage);
+        UncleanEnd.Find(site.State, agent, ended).ShouldBe(Outage);
         (Outage.Closed, Outage.IsFailure(inMaintenance: false)).ShouldBe((CloseReason.Rebooted, false));
     }
 

@@ -38,11 +38,11 @@ public sealed class SiteStormTests
         Cluster.Run(2);
         Cluster.Thaw(follower);
         Cluster.Run(1);
-        site.Book.Incidents.Values.ShouldNotContain(one => one.Victim == new NodeId(follower));
+        site.State.Incidents.Values.ShouldNotContain(one => one.Victim == new NodeId(follower));
 
         Cluster.Stop(follower);
         Cluster.Run(5);
-        site.Book.Incidents.Values.ShouldContain(one => one.Victim == new NodeId(follower));
+        site.State.Incidents.Values.ShouldContain(one => one.Victim == new NodeId(follower));
     }
 
     [Fact]
@@ -73,17 +73,17 @@ public sealed class SiteStormTests
             site.Run(0.1);
         }
 
-        foreach (var agents in site.Book.Agents.Active.Keys.Chunk(100))
+        foreach (var agents in site.State.Agents.Active.Keys.Chunk(100))
         {
             foreach (var agent in agents)
             {
-                var report = site.Report(agent, new(master), EventKind.Panic, ReportDoor.KernelModule, 35_000);
+                var report = site.Report(agent, new(master), EventKind.Panic, ReportOrigin.KernelModule, 35_000);
                 Cluster.Give(master, new Input.Raised(report, null));
             }
 
             site.Run(0.1);
         }
 
-        site.Book.Open.Count.ShouldBe(Agents);
+        site.State.Open.Count.ShouldBe(Agents);
     }
 }

@@ -9,21 +9,23 @@ public class ClusterTests
     [InlineData(1, 1)]
     [InlineData(3, 3)]
     [InlineData(16, 5)]
-    public void Cluster_FirstStart_FoundsElectsAndJoinsEverybody(int nodes, int control)
+    public void Cluster_FirstStart_BootstrapsElectsAndJoinsEverybody(int nodes, int control)
     {
         var cluster = new MiniCluster(nodes, control);
         cluster
-            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == nodes), 5)
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == nodes), 5)
             .ShouldBeTrue();
         cluster.Running.Count(node => cluster.Status(node).IsReady).ShouldBe(1);
-        cluster.Of<Effect.Note>().Count(note => note.Fact is Fact.ClusterFounded).ShouldBe(1);
+        cluster.Of<Effect.Note>().Count(note => note.Diagnostic is DiagnosticEvent.ClusterBootstrapped).ShouldBe(1);
     }
 
     [Fact]
     public void Panic_TwoWitnesses_BothAckedOneIncidentEverywhere()
     {
         var cluster = new MiniCluster(5, 3);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 5)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 5))
+            .ShouldBeTrue();
         cluster.Stop(4);
         cluster.Give(1, new Input.Raised(cluster.Panic(4, 1), new DeviceRef(0, 1)));
         cluster.Give(3, new Input.Raised(cluster.Panic(4, 3), new DeviceRef(0, 1)));
@@ -31,11 +33,11 @@ public class ClusterTests
         cluster
             .RunUntil(() =>
                 cluster.Running.All(node =>
-                    cluster.Status(node).Book.Incidents.Values.SingleOrDefault() is { Releases.Count: 2 }
+                    cluster.Status(node).State.Incidents.Values.SingleOrDefault() is { Releases.Count: 2 }
                 )
             )
             .ShouldBeTrue();
-        var incident = cluster.Status(0).Book.Incidents.Values.Single();
+        var incident = cluster.Status(0).State.Incidents.Values.Single();
         incident.Victim.ShouldBe(new NodeId(4));
         incident.Kind.ShouldBe(EventKind.Panic);
         incident.Reports.Count.ShouldBe(2);
@@ -44,10 +46,12 @@ public class ClusterTests
     }
 
     [Fact]
-    public void Frames_ThatBroughtAWord_AreCountedByRailAndRelay()
+    public void Frames_ThatBroughtAReport_AreCountedByRailAndRelay()
     {
         var cluster = new MiniCluster(5, 3);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 5)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 5))
+            .ShouldBeTrue();
         var there = cluster.Master;
         cluster.Stop(4);
         var direct = cluster.Panic(4, 3, msgid: 1);
@@ -77,7 +81,9 @@ public class ClusterTests
     public void Panic_OfTheMaster_IsAckedByItsSuccessor()
     {
         var cluster = new MiniCluster(5, 5);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 5)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 5))
+            .ShouldBeTrue();
         var old = cluster.Master;
         var witnesses = cluster.Running.Where(node => node != old).Take(2).ToArray();
         cluster.Stop(old);
@@ -89,14 +95,16 @@ public class ClusterTests
 
         cluster.RunUntil(() => cluster.Of<Effect.Release>().Count() == 2, 3).ShouldBeTrue();
         (cluster.Now - died).ShouldBeLessThan(TimeSpan.FromMilliseconds(500));
-        cluster.Status(cluster.Master).Book.Incidents.Values.Single().Victim.ShouldBe(new NodeId(old));
+        cluster.Status(cluster.Master).State.Incidents.Values.Single().Victim.ShouldBe(new NodeId(old));
     }
 
     [Fact]
     public void Panic_WithoutAMajority_IsNeverAckedAndDeliveredLater()
     {
         var cluster = new MiniCluster(5, 5);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 5)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 5))
+            .ShouldBeTrue();
         cluster.Stop(0);
         cluster.Stop(1);
         cluster.Stop(2);
@@ -109,11 +117,11 @@ public class ClusterTests
         cluster.RunUntil(() => cluster.Of<Effect.Delivered>().Any(), 15).ShouldBeTrue();
         cluster.Of<Effect.Release>().ShouldBeEmpty();
         cluster
-            .RunUntil(() => cluster.Status(4).Book.Incidents.Values.Any(incident => incident.Releases.Count == 1))
+            .RunUntil(() => cluster.Status(4).State.Incidents.Values.Any(incident => incident.Releases.Count == 1))
             .ShouldBeTrue();
         cluster
             .Status(4)
-            .Book.Incidents.Values.Single(incident => incident.Releases.Count == 1)
+            .State.Incidents.Values.Single(incident => incident.Releases.Count == 1)
             .Releases[0]
             .Outcome.ShouldBe(ReleaseOutcome.Late);
     }
@@ -122,10 +130,15 @@ public class ClusterTests
     public void Reboot_AnnouncedThenBack_ClosesItsIncident()
     {
         var cluster = new MiniCluster(3, 3);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 3)).ShouldBeTrue();
-        var said = cluster.Panic(2, 0);
-        said = said with { Words = said.Words with { Id = said.Id with { Kind = EventKind.KernelReboot } } };
-        cluster.Give(0, new Input.Raised(said, new DeviceRef(0, 1)));
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 3))
+            .ShouldBeTrue();
+        var reported = cluster.Panic(2, 0);
+        reported = reported with
+        {
+            Event = reported.Event with { Id = reported.Id with { Kind = EventKind.KernelReboot } },
+        };
+        cluster.Give(0, new Input.Raised(reported, new DeviceRef(0, 1)));
         cluster.RunUntil(() => cluster.Of<Effect.Release>().Any()).ShouldBeTrue();
         cluster.Stop(2);
         cluster.Boot[2]++;
@@ -133,38 +146,42 @@ public class ClusterTests
         cluster.Start(2);
         cluster
             .RunUntil(() =>
-                cluster.Status(1).Book.Incidents.Values.Any(incident => incident.Closed == CloseReason.Rebooted)
+                cluster.Status(1).State.Incidents.Values.Any(incident => incident.Closed == CloseReason.Rebooted)
             )
             .ShouldBeTrue();
-        cluster.Status(1).Book.Incidents.Count.ShouldBe(1);
+        cluster.Status(1).State.Incidents.Count.ShouldBe(1);
         cluster
             .Of<Effect.Note>(1)
-            .Select(note => note.Fact)
-            .OfType<Fact.IncidentClosed>()
-            .Where(fact => fact.Reason == CloseReason.Rebooted)
+            .Select(note => note.Diagnostic)
+            .OfType<DiagnosticEvent.IncidentClosed>()
+            .Where(diagnostic => diagnostic.Reason == CloseReason.Rebooted)
             .ShouldHaveSingleItem("it follows from a registration, and is told all the same");
     }
 
     [Fact]
-    public void Silence_WithoutWords_IsDeclaredOnceByTheMaster()
+    public void Silence_WithoutReports_IsDeclaredOnceByTheMaster()
     {
         var cluster = new MiniCluster(5, 3);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 5)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 5))
+            .ShouldBeTrue();
         cluster.Stop(4);
         cluster
-            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Incidents.Count == 1), 3)
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.Incidents.Count == 1), 3)
             .ShouldBeTrue();
         cluster.Run(5);
-        var incident = cluster.Status(0).Book.Incidents.Values.Single();
+        var incident = cluster.Status(0).State.Incidents.Values.Single();
         incident.Kind.ShouldBe(EventKind.Silent);
-        incident.IsTold.ShouldBeFalse();
+        incident.IsFailureReported.ShouldBeFalse();
     }
 
     [Fact]
     public void Agent_ThatIsKilledOnALiveMachine_IsKnownAsSoonAsItsMachineSaysSo()
     {
         var cluster = new MiniCluster(3, 3);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 3)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 3))
+            .ShouldBeTrue();
         cluster.Run(1);
         var killed = cluster.Running.First(node => node != cluster.Master);
         cluster.Status(cluster.Master).Health[killed].ShouldBe(NodeHealth.Up);
@@ -175,16 +192,20 @@ public class ClusterTests
         cluster.Status(cluster.Master).Health[killed].ShouldBe(NodeHealth.AgentDown);
         cluster
             .Of<Effect.Note>(cluster.Master)
-            .ShouldContain(note => note.Fact == new Fact.HealthChanged(new NodeId(killed), NodeHealth.AgentDown));
+            .ShouldContain(note =>
+                note.Diagnostic == new DiagnosticEvent.HealthChanged(new NodeId(killed), NodeHealth.AgentDown)
+            );
         cluster.Run(5);
-        cluster.Status(cluster.Master).Book.Incidents.ShouldBeEmpty();
+        cluster.Status(cluster.Master).State.Incidents.ShouldBeEmpty();
     }
 
     [Fact]
     public void Machine_ThatDiesWhileItsAgentStarts_IsCalledSilent()
     {
         var cluster = new MiniCluster(3, 3);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 3)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 3))
+            .ShouldBeTrue();
         cluster.Run(1);
         var dead = cluster.Running.First(node => node != cluster.Master);
         cluster.Stop(dead, LinkLoss.Refused);
@@ -200,14 +221,16 @@ public class ClusterTests
         }
 
         cluster.Run(4);
-        cluster.Status(cluster.Master).Book.Incidents.Values.Single().Kind.ShouldBe(EventKind.Silent);
+        cluster.Status(cluster.Master).State.Incidents.Values.Single().Kind.ShouldBe(EventKind.Silent);
     }
 
     [Fact]
     public void Restart_OfAnAgentThatWasAway_IsNoSilence()
     {
         var cluster = new MiniCluster(3, 3);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 3)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 3))
+            .ShouldBeTrue();
         var away = cluster.Running.First(node => node != cluster.Master);
         cluster.Stop(away, LinkLoss.Refused);
         cluster.Run(2);
@@ -218,14 +241,16 @@ public class ClusterTests
         }
 
         cluster.Run(2);
-        cluster.Status(cluster.Master).Book.Incidents.ShouldBeEmpty();
+        cluster.Status(cluster.Master).State.Incidents.ShouldBeEmpty();
     }
 
     [Fact]
     public void Voter_WithoutAMajority_KnowsNoMaster()
     {
         var cluster = new MiniCluster(5, 5);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 5)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 5))
+            .ShouldBeTrue();
         var old = cluster.Master;
         var left = cluster.Running.Where(node => node != old).Take(2).ToArray();
         foreach (var node in cluster.Running.Except(left).ToArray())

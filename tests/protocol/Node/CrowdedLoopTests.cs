@@ -7,20 +7,20 @@ public class CrowdedLoopTests
     [Fact]
     public void Inputs_LessThanAMillisecondApart_KeepNoHeartbeatAndNoElectionBack()
     {
-        var bed = new NodeBed();
-        bed.Follows(1);
-        var said = new List<Message>();
+        var fixture = new NodeFixture();
+        fixture.Follows(1);
+        var reported = new List<Message>();
         for (var input = 0; input < 4_000; input++)
         {
-            bed.Does(new Input.Withdrawn(1), afterMs: 0.25);
-            if (bed.NextWake <= bed.Now + TimeSpan.FromMilliseconds(0.05))
+            fixture.Does(new Input.Withdrawn(1), afterMs: 0.25);
+            if (fixture.NextWake <= fixture.Now + TimeSpan.FromMilliseconds(0.05))
             {
-                bed.Does(new Input.Woke(), afterMs: 0.05);
-                said.AddRange(bed.Said<Message>());
+                fixture.Does(new Input.Woke(), afterMs: 0.05);
+                reported.AddRange(fixture.Sent<Message>());
             }
         }
 
-        said.OfType<Message.Heartbeat>().ShouldNotBeEmpty();
-        said.OfType<Message.PreVote>().ShouldNotBeEmpty();
+        reported.OfType<Message.Heartbeat>().ShouldNotBeEmpty();
+        reported.OfType<Message.PreVote>().ShouldNotBeEmpty();
     }
 }

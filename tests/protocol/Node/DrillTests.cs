@@ -7,16 +7,16 @@ public class DrillTests
 {
     private static readonly NodeId Victim = new(2);
 
-    private readonly MasterBed bed = new();
+    private readonly MasterFixture fixture = new();
 
-    public DrillTests() => bed.Joins(Victim.Value);
+    public DrillTests() => fixture.Joins(Victim.Value);
 
-    private Incident[] Open => [.. bed.Book.Incidents.Values.Where(incident => incident.IsOpen)];
+    private Incident[] Open => [.. fixture.State.Incidents.Values.Where(incident => incident.IsOpen)];
 
     private Report Drill(int victim = 2, EventKind kind = EventKind.Panic)
     {
-        var word = bed.Word(victim, msgid: 99, kind: kind);
-        return word with { Words = word.Words with { Id = word.Id with { Door = ReportDoor.Drill } } };
+        var report = fixture.Report(victim, msgid: 99, kind: kind);
+        return report with { Event = report.Event with { Id = report.Id with { Origin = ReportOrigin.Drill } } };
     }
 
     [Theory]
@@ -24,64 +24,67 @@ public class DrillTests
     [InlineData(false)]
     public void Panic_BesideADrill_IsAnIncidentOfItsOwn(bool isDrillFirst)
     {
-        Report[] words = isDrillFirst ? [Drill(), bed.Word(2)] : [bed.Word(2), Drill()];
-        foreach (var word in words)
+        Report[] reports = isDrillFirst ? [Drill(), fixture.Report(2)] : [fixture.Report(2), Drill()];
+        foreach (var report in reports)
         {
-            bed.Hears(word, afterMs: 1_000);
-            bed.Done<Effect.Alarm>().ShouldHaveSingleItem().Incident.ShouldBe(Open[^1].Id);
-            bed.Said<Message.Answering>().ShouldHaveSingleItem().Incident.ShouldBe(Open[^1].Id);
+            fixture.Hears(report, afterMs: 1_000);
+            fixture.Done<Effect.Alarm>().ShouldHaveSingleItem().Incident.ShouldBe(Open[^1].Id);
+            fixture.Sent<Message.Answering>().ShouldHaveSingleItem().Incident.ShouldBe(Open[^1].Id);
         }
 
-        Open.Select(incident => (incident.IsDrill, incident.Claim)).ShouldBe([(isDrillFirst, 0), (!isDrillFirst, 1)]);
-        bed.Book.OpenFatal(Victim).ShouldNotBeNull().IsDrill.ShouldBeFalse();
+        Open.Select(incident => (incident.IsDrill, incident.SurvivedIncidents))
+            .ShouldBe([(isDrillFirst, 0), (!isDrillFirst, 1)]);
+        fixture.State.OpenFatal(Victim).ShouldNotBeNull().IsDrill.ShouldBeFalse();
     }
 
     [Fact]
     public void EachDrill_IsAnIncidentOfItsOwn_ButARepeatedReportIsNot()
     {
         var drill = Drill();
-        bed.Hears(drill);
-        bed.Hears(drill);
-        bed.Hears(drill with { Words = drill.Words with { Id = drill.Id with { High = 100 } } });
-        Open.Select(incident => (incident.Claim, incident.Reports.Count)).ShouldBe([(0, 1), (1, 1)]);
+        fixture.Hears(drill);
+        fixture.Hears(drill);
+        fixture.Hears(drill with { Event = drill.Event with { Id = drill.Id with { High = 100 } } });
+        Open.Select(incident => (incident.SurvivedIncidents, incident.Reports.Count)).ShouldBe([(0, 1), (1, 1)]);
     }
 
     [Theory]
     [InlineData(EventKind.Panic)]
     [InlineData(EventKind.PowerOff)]
-    public void Silence_DuringADrill_IsToldAsWhatItIs(EventKind kind)
+    public void Silence_DuringADrill_IsReportedAsWhatItIs(EventKind kind)
     {
         var drill = Drill(kind: kind);
-        bed.Hears(drill);
-        var taken = new Message.Releasing(bed.Incident.Id, drill.Id, Verdict.Recorded, ReleaseOutcome.Acked, 9_000);
-        bed.Does(0, () => bed.Master.OnReleasing(taken));
-        bed.Does(300);
-        bed.Incident.IsOpen.ShouldBeTrue();
+        fixture.Hears(drill);
+        var taken = new Message.Releasing(fixture.Incident.Id, drill.Id, Verdict.Recorded, ReleaseOutcome.Acked, 9_000);
+        fixture.Does(0, () => fixture.Master.OnReleasing(taken));
+        fixture.Does(300);
+        fixture.Incident.IsOpen.ShouldBeTrue();
 
-        bed.Silent.Add(Victim.Value);
-        bed.Does(300);
+        fixture.Silent.Add(Victim.Value);
+        fixture.Does(300);
         Open.Select(incident => (incident.Kind, incident.FellSilent))
             .ShouldBe([(kind, false), (EventKind.Silent, true)]);
-        bed.Done<Effect.Alarm>().ShouldHaveSingleItem().Incident.ShouldBe(Open[1].Id);
+        fixture.Done<Effect.Alarm>().ShouldHaveSingleItem().Incident.ShouldBe(Open[1].Id);
     }
 
     [Fact]
     public void Drill_IsNoReasonToElectAnother()
     {
-        bed.Hears(Drill());
-        bed.Master.ReportOn(Victim).ShouldBeNull();
-        bed.Hears(bed.Word(2));
-        bed.Master.ReportOn(Victim).ShouldNotBeNull().Words.IsDrill.ShouldBeFalse();
+        fixture.Hears(Drill());
+        fixture.Master.ReportOn(Victim).ShouldBeNull();
+        fixture.Hears(fixture.Report(2));
+        fixture.Master.ReportOn(Victim).ShouldNotBeNull().Event.IsDrill.ShouldBeFalse();
     }
 
     // The masters of older versions did so, and their logs are read as they are.
     [Fact]
-    public void Drill_ToWhichARealWordWasPut_IsNoneAnyMore()
+    public void Drill_ToWhichARealReportWasPut_IsNoneAnyMore()
     {
-        bed.Hears(Drill());
-        bed.Incident.IsDrill.ShouldBeTrue();
-        bed.Does(0, () => bed.Raft.Propose(new EntryPayload.Reported(bed.Incident.Id, bed.Word(2).Words, 0, null)));
-        bed.Incident.IsDrill.ShouldBeFalse();
-        bed.Book.OpenFatal(Victim).ShouldBe(bed.Incident);
+        fixture.Hears(Drill());
+        fixture.Incident.IsDrill.ShouldBeTrue();
+        fixture.Does(0, () =>
+            fixture.Raft.Propose(new EntryPayload.Reported(fixture.Incident.Id, fixture.Report(2).Event, 0, null))
+        );
+        fixture.Incident.IsDrill.ShouldBeFalse();
+        fixture.State.OpenFatal(Victim).ShouldBe(fixture.Incident);
     }
 }

@@ -9,7 +9,7 @@ public class FoundBySeedsTests
     {
         var cluster = new MiniCluster(nodes, control);
         cluster
-            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == nodes))
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == nodes))
             .ShouldBeTrue();
         return cluster;
     }
@@ -23,7 +23,7 @@ public class FoundBySeedsTests
     }
 
     [Fact]
-    public void Founding_ToldToWhoStoodStillSinceItsStart_IsNotSaidWithEachOldHello()
+    public void Bootstrap_ToldToWhoStoodStillSinceItsStart_IsNotSaidWithEachOldHello()
     {
         var cluster = new MiniCluster(4);
         cluster.Freeze(3);
@@ -36,11 +36,11 @@ public class FoundBySeedsTests
             .Of<Effect.Send>(0)
             .Count(send => send.Link.Peer == new NodeId(3) && send.Frame.Message is Message.Adopt)
             .ShouldBeInRange(1, 2);
-        cluster.RunUntil(() => cluster.Status(0).Book.Lives.ContainsKey(new NodeId(3)), 1).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(0).State.NodeBoots.ContainsKey(new NodeId(3)), 1).ShouldBeTrue();
     }
 
     [Fact]
-    public void HandlerStart_RepeatedOnAnotherRoad_StartsOnce()
+    public void HandlerStart_RepeatedOnAnotherRoute_StartsOnce()
     {
         var cluster = Joined();
         Declare(
@@ -84,7 +84,7 @@ public class FoundBySeedsTests
     }
 
     [Fact]
-    public void Memory_MasterDiesBeforeItsHandlerAnswers_WordIsDeliveredAllTheSame()
+    public void Memory_MasterDiesBeforeItsHandlerAnswers_ReportIsDeliveredAllTheSame()
     {
         var cluster = Joined(5, 5);
         var old = cluster.Master;
@@ -94,9 +94,9 @@ public class FoundBySeedsTests
             new HandlerDeclaration("drain", [EventKind.OutOfMemory], TimeSpan.FromSeconds(60), true, false, false),
             witness
         );
-        var words = cluster.Panic(witness, witness).Words with { Waiter = Waiter.Nobody, WindowMs = null };
-        words = words with { Id = words.Id with { Kind = EventKind.OutOfMemory } };
-        cluster.Give(witness, new Input.Raised(new Report(words, cluster.Now, null), null));
+        var report = cluster.Panic(witness, witness).Event with { Waiter = Waiter.Nobody, WindowMs = null };
+        report = report with { Id = report.Id with { Kind = EventKind.OutOfMemory } };
+        cluster.Give(witness, new Input.Raised(new Report(report, cluster.Now, null), null));
         cluster.RunUntil(() => cluster.Of<Effect.StartHandler>(witness).Any()).ShouldBeTrue();
         cluster.Stop(old);
         cluster.RunUntil(() => cluster.Of<Effect.Delivered>(witness).Any(), 5).ShouldBeTrue();
@@ -104,29 +104,31 @@ public class FoundBySeedsTests
     }
 
     [Fact]
-    public void Panic_ToldOnlyAfterItsVictimIsBack_OpensClosed()
+    public void Panic_ReportedOnlyAfterItsVictimIsBack_OpensClosed()
     {
         var cluster = Joined();
-        var said = cluster.Panic(4, 1);
+        var reported = cluster.Panic(4, 1);
         cluster.Stop(4);
         cluster.Boot[4]++;
         cluster.Start(4);
-        cluster.RunUntil(() => cluster.Status(0).Book.Lives[new NodeId(4)].Current == cluster.LifeOf(4)).ShouldBeTrue();
-        cluster.Give(1, new Input.Raised(said, new DeviceRef(0, 1)));
-        cluster.RunUntil(() => cluster.Status(0).Book.Incidents.Count == 1).ShouldBeTrue();
-        cluster.Status(0).Book.Incidents.Values.Single().Closed.ShouldBe(CloseReason.Rebooted);
+        cluster
+            .RunUntil(() => cluster.Status(0).State.NodeBoots[new NodeId(4)].Current == cluster.BootOf(4))
+            .ShouldBeTrue();
+        cluster.Give(1, new Input.Raised(reported, new DeviceRef(0, 1)));
+        cluster.RunUntil(() => cluster.Status(0).State.Incidents.Count == 1).ShouldBeTrue();
+        cluster.Status(0).State.Incidents.Values.Single().Closed.ShouldBe(CloseReason.Rebooted);
     }
 
     [Fact]
-    public void Panic_UntaggedWithAShorterWindow_FoldsByTheClaimsOwn()
+    public void Panic_UntaggedWithAShorterWindow_FoldsByTheIncidentsOwn()
     {
         var cluster = Joined();
-        cluster.Give(1, new Input.Raised(cluster.Panic(4, 1, windowMs: 10_100, tag: 0), new DeviceRef(0, 1)));
+        cluster.Give(1, new Input.Raised(cluster.Panic(4, 1, windowMs: 10_100, bootCounter: 0), new DeviceRef(0, 1)));
         cluster.RunUntil(() => cluster.Of<Effect.Release>(1).Any()).ShouldBeTrue();
         cluster.Run(5.8);
-        cluster.Give(3, new Input.Raised(cluster.Panic(4, 3, windowMs: 2000, tag: 0), new DeviceRef(0, 1)));
+        cluster.Give(3, new Input.Raised(cluster.Panic(4, 3, windowMs: 2000, bootCounter: 0), new DeviceRef(0, 1)));
         cluster.RunUntil(() => cluster.Of<Effect.Release>(3).Any()).ShouldBeTrue();
-        cluster.Status(3).Book.Incidents.Count.ShouldBe(1);
+        cluster.Status(3).State.Incidents.Count.ShouldBe(1);
     }
 
     [Fact]
@@ -149,20 +151,20 @@ public class FoundBySeedsTests
     public void Copy_LeftBehindInTheKernel_IsNotAckedByARestartedReporter()
     {
         var cluster = Joined();
-        var said = cluster.Panic(4, 1);
-        cluster.Give(1, new Input.Raised(said, new DeviceRef(0, 1)));
+        var reported = cluster.Panic(4, 1);
+        cluster.Give(1, new Input.Raised(reported, new DeviceRef(0, 1)));
         cluster.RunUntil(() => cluster.Of<Effect.Release>(1).Any()).ShouldBeTrue();
         cluster.Run(0.2);
         cluster.Stop(1);
         cluster.Start(1);
         cluster.Run(0.5);
         var before = cluster.Of<Effect.Release>(1).Count();
-        cluster.Give(1, new Input.Raised(said, new DeviceRef(0, 1)));
+        cluster.Give(1, new Input.Raised(reported, new DeviceRef(0, 1)));
         cluster.Run(2);
         cluster.Of<Effect.Release>(1).Count().ShouldBe(before);
 
         // A kernel that does wait shows it again.
-        cluster.Give(1, new Input.Raised(said, new DeviceRef(0, 1)));
+        cluster.Give(1, new Input.Raised(reported, new DeviceRef(0, 1)));
         cluster.RunUntil(() => cluster.Of<Effect.Release>(1).Count() == before + 1, 2).ShouldBeTrue();
     }
 
@@ -175,22 +177,25 @@ public class FoundBySeedsTests
         var old = cluster.Master;
         var witness = (old + 1) % 5;
         var from = new LinkId(new NodeId(witness), new Die(0), TransportKind.Grpc);
-        cluster.Give(witness, new Input.Raised(cluster.Panic(4, witness, windowMs: 3000, tag: 0), new DeviceRef(0, 1)));
-        cluster.RunUntil(() => cluster.Status(old).Book.Incidents.Count == 1).ShouldBeTrue();
+        cluster.Give(
+            witness,
+            new Input.Raised(cluster.Panic(4, witness, windowMs: 3000, bootCounter: 0), new DeviceRef(0, 1))
+        );
+        cluster.RunUntil(() => cluster.Status(old).State.Incidents.Count == 1).ShouldBeTrue();
 
         // The quickest frame of the connection tells what a held one was held for.
         var beat = new Frame(0, 0, 0, new Message.LinkAck());
         cluster.Give(old, new Input.Arrived(from, beat with { SentAt = new Instant(5_000_000_000) }));
         cluster.Run(7);
-        var words = cluster.Panic(4, witness, 8, tag: 0).Words;
-        words = words with { Id = words.Id with { Kind = EventKind.KernelReboot } };
+        var report = cluster.Panic(4, witness, 8, bootCounter: 0).Event;
+        report = report with { Id = report.Id with { Kind = EventKind.KernelReboot } };
         var held = TimeSpan.FromSeconds(heldSeconds);
         var sentAt = new Instant(5_000_000_000) + TimeSpan.FromSeconds(7) - held;
-        var said = new Report(words, cluster.Now, cluster.Now + TimeSpan.FromSeconds(30));
-        var frame = new Frame(0, 0, 0, new Message.Reporting(said)) { SentAt = sentAt };
+        var reported = new Report(report, cluster.Now, cluster.Now + TimeSpan.FromSeconds(30));
+        var frame = new Frame(0, 0, 0, new Message.Reporting(reported)) { SentAt = sentAt };
         cluster.Give(old, new Input.Arrived(from, frame));
         cluster.Run(1);
-        cluster.Status(old).Book.Incidents.Values.Count(incident => incident.Kind.IsFatal()).ShouldBe(incidents);
+        cluster.Status(old).State.Incidents.Values.Count(incident => incident.Kind.IsFatal()).ShouldBe(incidents);
     }
 
     [Fact]
@@ -200,8 +205,8 @@ public class FoundBySeedsTests
         cluster.Stop(0);
         cluster.Stop(1);
         cluster.Stop(2);
-        cluster.Give(3, new Input.Raised(cluster.Panic(4, 3, windowMs: 6000, tag: 0), new DeviceRef(0, 1)));
-        cluster.Give(4, new Input.Raised(cluster.Panic(4, 4, windowMs: 6000, tag: 0), new DeviceRef(0, 1)));
+        cluster.Give(3, new Input.Raised(cluster.Panic(4, 3, windowMs: 6000, bootCounter: 0), new DeviceRef(0, 1)));
+        cluster.Give(4, new Input.Raised(cluster.Panic(4, 4, windowMs: 6000, bootCounter: 0), new DeviceRef(0, 1)));
         foreach (var witness in new[] { 3, 4 })
         {
             cluster.Run(10);
@@ -216,37 +221,39 @@ public class FoundBySeedsTests
         }
 
         cluster
-            .RunUntil(() => cluster.Status(0).Book.Incidents.Values.Sum(one => one.Reports.Count) == 2)
+            .RunUntil(() => cluster.Status(0).State.Incidents.Values.Sum(one => one.Reports.Count) == 2)
             .ShouldBeTrue();
-        cluster.Status(0).Book.Incidents.Values.Count(one => one.Kind == EventKind.Panic).ShouldBe(1);
+        cluster.Status(0).State.Incidents.Values.Count(one => one.Kind == EventKind.Panic).ShouldBe(1);
     }
 
     [Fact]
-    public void Panic_UntaggedAndKeptThroughAReboot_GoesToTheClaimOnTheLifeBefore()
+    public void Panic_UntaggedAndKeptThroughAReboot_GoesToTheIncidentOnThePreviousBoot()
     {
         var cluster = Joined();
-        cluster.Give(1, new Input.Raised(cluster.Panic(4, 1, windowMs: 6000, tag: 0), new DeviceRef(0, 1)));
-        cluster.RunUntil(() => cluster.Status(0).Book.Incidents.Count == 1).ShouldBeTrue();
+        cluster.Give(1, new Input.Raised(cluster.Panic(4, 1, windowMs: 6000, bootCounter: 0), new DeviceRef(0, 1)));
+        cluster.RunUntil(() => cluster.Status(0).State.Incidents.Count == 1).ShouldBeTrue();
         for (var other = 0; other < 3; other++)
         {
             cluster.Cut(3, other);
         }
 
         cluster.Cut(3, 4);
-        cluster.Give(3, new Input.Raised(cluster.Panic(4, 3, windowMs: 6000, tag: 0), new DeviceRef(0, 1)));
+        cluster.Give(3, new Input.Raised(cluster.Panic(4, 3, windowMs: 6000, bootCounter: 0), new DeviceRef(0, 1)));
         cluster.Run(0.5);
         cluster.Stop(4);
         cluster.Boot[4]++;
         cluster.Start(4);
-        cluster.RunUntil(() => cluster.Status(0).Book.Lives[new NodeId(4)].Current == cluster.LifeOf(4)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Status(0).State.NodeBoots[new NodeId(4)].Current == cluster.BootOf(4))
+            .ShouldBeTrue();
         cluster.Stop(3);
         cluster.Boot[3]++;
         cluster.Heal();
         cluster.Start(3);
         cluster
-            .RunUntil(() => cluster.Status(0).Book.Incidents.Values.Sum(one => one.Reports.Count) == 2)
+            .RunUntil(() => cluster.Status(0).State.Incidents.Values.Sum(one => one.Reports.Count) == 2)
             .ShouldBeTrue();
-        cluster.Status(0).Book.Incidents.Values.Count(one => one.Kind == EventKind.Panic).ShouldBe(1);
+        cluster.Status(0).State.Incidents.Values.Count(one => one.Kind == EventKind.Panic).ShouldBe(1);
     }
 
     [Fact]
@@ -257,12 +264,12 @@ public class FoundBySeedsTests
         cluster.RunUntil(() => cluster.Of<Effect.Release>(3).Any()).ShouldBeTrue();
         cluster.Stop(3);
         cluster.Run(1);
-        cluster.Status(0).Book.Incidents.Values.Single().Releases.ShouldBeEmpty();
+        cluster.Status(0).State.Incidents.Values.Single().Releases.ShouldBeEmpty();
         cluster.Start(3);
         cluster.RunUntil(() => cluster.Disks[3].State.Outbox.Count == 0).ShouldBeTrue();
         cluster
             .Status(3)
-            .Book.Incidents.Values.Single()
+            .State.Incidents.Values.Single()
             .Releases.ShouldHaveSingleItem()
             .Outcome.ShouldBe(ReleaseOutcome.Overtaken);
     }
@@ -273,17 +280,17 @@ public class FoundBySeedsTests
         var cluster = Joined();
         cluster.Give(3, new Input.Raised(cluster.Panic(4, 3), new DeviceRef(0, 1)));
         cluster.RunUntil(() => cluster.Of<Effect.Release>(3).Any()).ShouldBeTrue();
-        cluster.RunUntil(() => cluster.Status(0).Book.Incidents.Values.Single().IsAcked).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(0).State.Incidents.Values.Single().IsAcked).ShouldBeTrue();
         cluster.Disks[3].State.Outbox.Count.ShouldBe(1);
         cluster.Stop(3);
         cluster.Start(3);
         cluster.RunUntil(() => cluster.Disks[3].State.Outbox.Count == 0).ShouldBeTrue();
         cluster.Run(2);
-        cluster.Status(3).Book.Incidents.Values.Single().Releases.Count.ShouldBe(1);
+        cluster.Status(3).State.Incidents.Values.Single().Releases.Count.ShouldBe(1);
     }
 
     [Fact]
-    public void Word_OfAWitnessThatRebootedWhileItsConnectionSeemedOpen_IsAsOldAsItSays()
+    public void Report_OfAWitnessThatRebootedWhileItsConnectionSeemedOpen_IsAsOldAsItSays()
     {
         var cluster = Joined();
         var old = cluster.Master;
@@ -297,29 +304,29 @@ public class FoundBySeedsTests
         cluster.Run(7);
         var again = Hello(cluster, witness) with
         {
-            Life = new Life(new BootId(77), 8),
+            Boot = new BootIdentity(new BootId(77), 8),
             Nonce = 77,
             Answers = Hello(cluster, old).Nonce,
         };
-        var words = new Message.Reporting(cluster.Panic(4, witness, tag: 0));
+        var reports = new Message.Reporting(cluster.Panic(4, witness, bootCounter: 0));
         cluster.Give(old, new Input.Arrived(from, ack with { Message = again, SentAt = new Instant(5_000_000_000) }));
-        cluster.Give(old, new Input.Arrived(from, ack with { Message = words, SentAt = new Instant(5_001_000_000) }));
+        cluster.Give(old, new Input.Arrived(from, ack with { Message = reports, SentAt = new Instant(5_001_000_000) }));
         cluster
-            .RunUntil(() => cluster.Status(old).Book.Incidents.Values.Any(one => one.Kind == EventKind.Panic))
+            .RunUntil(() => cluster.Status(old).State.Incidents.Values.Any(one => one.Kind == EventKind.Panic))
             .ShouldBeTrue();
-        var incident = cluster.Status(old).Book.Incidents.Values.Single(one => one.Kind == EventKind.Panic);
+        var incident = cluster.Status(old).State.Incidents.Values.Single(one => one.Kind == EventKind.Panic);
         incident.Reports[0].AgeMs.ShouldBeLessThan(1_000);
     }
 
     [Fact]
-    public void Word_WithoutAWindowSaidAgain_IsAnsweredAgain()
+    public void Report_WithoutAWindowSaidAgain_IsAnsweredAgain()
     {
         var cluster = Joined();
-        var words = cluster.Panic(3, 3).Words with { Waiter = Waiter.Nobody, WindowMs = null };
-        words = words with { Id = words.Id with { Kind = EventKind.MemoryFault } };
-        cluster.Give(3, new Input.Raised(new Report(words, cluster.Now, null), null));
+        var report = cluster.Panic(3, 3).Event with { Waiter = Waiter.Nobody, WindowMs = null };
+        report = report with { Id = report.Id with { Kind = EventKind.MemoryFault } };
+        cluster.Give(3, new Input.Raised(new Report(report, cluster.Now, null), null));
         cluster.RunUntil(() => cluster.Of<Effect.Delivered>(3).Any()).ShouldBeTrue();
-        cluster.Give(3, new Input.Raised(new Report(words, cluster.Now, null), null));
+        cluster.Give(3, new Input.Raised(new Report(report, cluster.Now, null), null));
         cluster.RunUntil(() => cluster.Of<Effect.Delivered>(3).Count() == 2, 1).ShouldBeTrue();
         cluster.Of<Effect.Delivered>(3).ShouldAllBe(delivered => !delivered.IsLate && delivered.Incident != null);
     }
@@ -331,7 +338,7 @@ public class FoundBySeedsTests
         cluster.Stop(0);
         cluster.Stop(1);
         cluster.Stop(2);
-        cluster.Give(3, new Input.Raised(cluster.Panic(4, 3, tag: 0), new DeviceRef(0, 1)));
+        cluster.Give(3, new Input.Raised(cluster.Panic(4, 3, bootCounter: 0), new DeviceRef(0, 1)));
         cluster.Run(0.5);
         cluster.Stop(3);
         cluster.Boot[3]++;
@@ -342,10 +349,10 @@ public class FoundBySeedsTests
 
         cluster.RunUntil(() => cluster.Of<Effect.Delivered>(3).Any(), 10).ShouldBeTrue();
         cluster
-            .RunUntil(() => cluster.Status(3).Book.Incidents.Values.Any(one => one.Reports.Count > 0))
+            .RunUntil(() => cluster.Status(3).State.Incidents.Values.Any(one => one.Reports.Count > 0))
             .ShouldBeTrue();
-        var evidence = cluster.Status(3).Book.Incidents.Values.SelectMany(incident => incident.Reports).Single();
-        evidence.AgeMs.ShouldBeGreaterThan(500_000);
+        var recorded = cluster.Status(3).State.Incidents.Values.SelectMany(incident => incident.Reports).Single();
+        recorded.AgeMs.ShouldBeGreaterThan(500_000);
     }
 
     private static Message.Hello Hello(MiniCluster cluster, int node) =>
@@ -353,7 +360,7 @@ public class FoundBySeedsTests
 
     // Simulated lives of 5 nodes, seeds 504 and 843: two voters of one rank stood at once, again and again.
     [Fact]
-    public void ToldMaster_WhoseVotersWereNamedByMistake_IsFollowedInOneElection()
+    public void ReportedMaster_WhoseVotersWereNamedByMistake_IsFollowedInOneElection()
     {
         var cluster = Joined(5, 5);
         var master = cluster.Master;
@@ -364,7 +371,7 @@ public class FoundBySeedsTests
             cluster.Give(master, new Input.Raised(cluster.Panic(named, master, (ulong)(20 + named)), null));
         }
 
-        cluster.RunUntil(() => cluster.Status(others[0]).Book.Incidents.Count == 4, 5).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(others[0]).State.Incidents.Count == 4, 5).ShouldBeTrue();
         cluster.Run(0.2);
         var term = cluster.Status(others[0]).Term;
         foreach (var witness in others)
@@ -380,7 +387,7 @@ public class FoundBySeedsTests
 
     // Found by a simulated life (5 nodes, seed 253246115270): each had the first rank, and they split the votes seven times.
     [Fact]
-    public void ToldMaster_WhoseFirstTwoSuccessorsDoNotHearEachOther_IsFollowedAtTheSecondTry()
+    public void ReportedMaster_WhoseFirstTwoSuccessorsDoNotHearEachOther_IsFollowedAtTheSecondTry()
     {
         var cluster = Joined(5, 5);
         var master = cluster.Master;
@@ -405,7 +412,7 @@ public class FoundBySeedsTests
     }
 
     [Fact]
-    public void CandidateBecauseOfLastWords_WhoseVotesAreLost_StandsAgainBeforeTheElectionTimeout()
+    public void CandidateBecauseOfFailureReports_WhoseVotesAreLost_StandsAgainBeforeTheElectionTimeout()
     {
         var cluster = Joined(3, 3);
         var master = cluster.Master;
@@ -433,12 +440,12 @@ public class FoundBySeedsTests
     }
 
     [Fact]
-    public void WordOnNobody_ReadByAMasterThatSleptThroughItsEnd_IsNotAnsweredByItsOldMap()
+    public void ReportOnNobody_ReadByAMasterThatSleptThroughItsEnd_IsNotAnsweredByItsOldTopology()
     {
         var cluster = Joined();
         var old = cluster.Master;
         cluster.Freeze(old);
-        var report = cluster.Panic(9, 4, tag: 9);
+        var report = cluster.Panic(9, 4, bootCounter: 9);
         cluster.Give(4, new Input.Raised(report, new DeviceRef(0, 1)));
         cluster.RunUntil(() => cluster.Of<Effect.Release>(4).Any()).ShouldBeTrue();
         Answers().ShouldAllBe(answer => answer.Verdict == Verdict.UnknownVictim && answer.Report == report.Id);

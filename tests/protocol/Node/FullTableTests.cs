@@ -12,20 +12,22 @@ public class FullTableTests
     private static MiniCluster Joined(ProtocolOptions options)
     {
         var cluster = new MiniCluster(5, 3, options: options);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 5)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 5))
+            .ShouldBeTrue();
         return cluster;
     }
 
     private static Report Fault(MiniCluster cluster, int node, ulong msgid)
     {
-        var words = cluster.Panic(node, node, msgid).Words with { Waiter = Waiter.Nobody, WindowMs = null };
-        words = words with { Id = words.Id with { Kind = EventKind.MemoryFault } };
-        return new Report(words, cluster.Now, null);
+        var report = cluster.Panic(node, node, msgid).Event with { Waiter = Waiter.Nobody, WindowMs = null };
+        report = report with { Id = report.Id with { Kind = EventKind.MemoryFault } };
+        return new Report(report, cluster.Now, null);
     }
 
     // The copy that the kernel leaves behind an ack would be taken for a new word, and its ack let a later event go (D3).
     [Fact]
-    public void Word_ThatWasAckedAndShed_IsKnownWhenItsCopyIsRead()
+    public void Report_ThatWasAckedAndShed_IsKnownWhenItsCopyIsRead()
     {
         var cluster = Joined(new ProtocolOptions { OutboxMax = 1 });
         var panic = cluster.Panic(Victim, Witness);
@@ -80,7 +82,7 @@ public class FullTableTests
 
     // It would be told each second for ever, and its place in the outbox be lost for good.
     [Fact]
-    public void Ending_OfAnIncidentThatIsKeptNoMore_IsToldNoMore()
+    public void Ending_OfAnIncidentThatIsKeptNoMore_IsReportedNoMore()
     {
         var cluster = Joined(new ProtocolOptions { LogEntriesMax = 8, ClosedIncidentsMax = 0 });
         var panic = cluster.Panic(Victim, Witness);
@@ -91,7 +93,7 @@ public class FullTableTests
         cluster.Stop(Victim);
         cluster.Boot[Victim]++;
         cluster.Start(Victim);
-        for (ulong msgid = 20; cluster.Status(cluster.Master).Book.FindByReport(panic.Id) is not null; msgid++)
+        for (ulong msgid = 20; cluster.Status(cluster.Master).State.FindByReport(panic.Id) is not null; msgid++)
         {
             msgid.ShouldBeLessThan(60ul);
             cluster.Give(1, new Input.Raised(Fault(cluster, 1, msgid), null));
@@ -104,7 +106,7 @@ public class FullTableTests
 
     // Its witness may be dead by then, and say it never again.
     [Fact]
-    public void Word_ThatTheLogHadNoRoomFor_IsAppendedOnceTheDiskHasWritten()
+    public void Report_ThatTheLogHadNoRoomFor_IsAppendedOnceTheDiskHasWritten()
     {
         var cluster = Joined(new ProtocolOptions { UnpersistedMax = 1 });
         var master = cluster.Master;
@@ -120,7 +122,7 @@ public class FullTableTests
         cluster.Unstall(master);
         cluster
             .RunUntil(
-                () => faults.All(fault => cluster.Status(cluster.Master).Book.FindByReport(fault.Id) is not null),
+                () => faults.All(fault => cluster.Status(cluster.Master).State.FindByReport(fault.Id) is not null),
                 0.5
             )
             .ShouldBeTrue("its window may be short, and each entry that is written makes room for the next");
@@ -130,11 +132,11 @@ public class FullTableTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Word_ToldAnewAfterItsIncidentWasForgotten_IsInTheSameBookEverywhere(bool asEvidence)
+    public void Report_ReportedAgainAfterItsIncidentWasForgotten_IsInTheSameStateEverywhere(bool asEvidence)
     {
-        var words = new MiniCluster(5, 3).Panic(Victim, Witness).Words;
-        var other = words with { Id = words.Id with { High = 99 } };
-        var first = Opened(1, words);
+        var report = new MiniCluster(5, 3).Panic(Victim, Witness).Event;
+        var other = report with { Id = report.Id with { High = 99 } };
+        var first = Opened(1, report);
         var closed = new Entry(
             new LogIndex(2),
             new Term(1),
@@ -147,43 +149,43 @@ public class FullTableTests
                 new Entry(
                     new LogIndex(4),
                     new Term(1),
-                    new EntryPayload.Reported(new IncidentId(new LogIndex(3)), words, 0, 9)
+                    new EntryPayload.Reported(new IncidentId(new LogIndex(3)), report, 0, 9)
                 ),
             ]
-            : [Opened(3, words)];
-        var before = Of(IncidentBook.Empty, first, closed);
-        var early = Of(before.Retain(0).Book, later).FindByReport(words.Id);
+            : [Opened(3, report)];
+        var before = Of(ClusterState.Empty, first, closed);
+        var early = Of(before.Retain(0).State, later).FindByReport(report.Id);
         early.ShouldNotBeNull().Id.ShouldBe(new IncidentId(new LogIndex(3)));
         Of(before, later)
             .Retain(0)
-            .Book.FindByReport(words.Id)
+            .State.FindByReport(report.Id)
             .ShouldNotBeNull()
             .Reports.Count.ShouldBe(early.Reports.Count);
 
-        static IncidentBook Of(IncidentBook book, params Entry[] entries) =>
-            entries.Aggregate(book, static (known, entry) => known.Apply(entry, Instant.Zero));
+        static ClusterState Of(ClusterState state, params Entry[] entries) =>
+            entries.Aggregate(state, static (known, entry) => known.Apply(entry, Instant.Zero));
 
-        static Entry Opened(long index, Words said) =>
+        static Entry Opened(long index, EventReport eventReport) =>
             new(
                 new LogIndex(index),
                 new Term(1),
-                new EntryPayload.Opened(new NodeId(Victim), default, 0, EventKind.Panic, said, 0, 9, [])
+                new EntryPayload.Opened(new NodeId(Victim), default, 0, EventKind.Panic, eventReport, 0, 9, [])
             );
     }
 
     [Fact]
-    public void Claim_AfterOneThatIsForgotten_HasANumberOfItsOwn()
+    public void Incident_AfterOneThatIsForgotten_HasANumberOfItsOwn()
     {
         var cluster = Joined(new ProtocolOptions { LogEntriesMax = 8, ClosedIncidentsMax = 1 });
-        for (var claim = 0; claim < 4; claim++)
+        for (var survivedIncidents = 0; survivedIncidents < 4; survivedIncidents++)
         {
             cluster.Freeze(Victim);
             cluster.RunUntil(() => Newest()?.IsOpen == true, 5).ShouldBeTrue();
-            Newest()!.Claim.ShouldBe(claim);
+            Newest()!.SurvivedIncidents.ShouldBe(survivedIncidents);
             cluster.Thaw(Victim);
             cluster.RunUntil(() => Newest()!.Closed == CloseReason.HeardAgain, 5).ShouldBeTrue();
         }
 
-        Incident? Newest() => cluster.Status(cluster.Master).Book.Incidents.Values.LastOrDefault();
+        Incident? Newest() => cluster.Status(cluster.Master).State.Incidents.Values.LastOrDefault();
     }
 }

@@ -55,7 +55,7 @@ public class QuietTests
     }
 
     [Fact]
-    public void Node_ThatIsToldToDieAndDoesNot()
+    public void Node_ThatIsReportedFailingAndDoesNot()
     {
         var cluster = AtRest();
         var atRest = StepsInFiveSeconds(cluster);
@@ -65,7 +65,7 @@ public class QuietTests
     }
 
     [Fact]
-    public void Road_ThatSwallowsAll()
+    public void Route_ThatSwallowsAll()
     {
         var cluster = AtRest();
         var atRest = StepsInFiveSeconds(cluster);
@@ -99,7 +99,7 @@ public class QuietTests
 
     // Only what is not answered in time is said again.
     [Fact]
-    public void Message_WhereAllRoadsAreSound_IsSaidOnceOnEach()
+    public void Message_WhereAllRoutesAreSound_IsSaidOnceOnEach()
     {
         var cluster = AtRest();
         var handler = new HandlerDeclaration("drain", [EventKind.Panic], TimeSpan.FromSeconds(20), true, false, false);
@@ -116,15 +116,15 @@ public class QuietTests
         cluster.Give(here, new Input.HandlerAnswered(call.Incident, done));
         cluster.Run(5);
 
-        var said = cluster
-            .Effects.Where(seen => seen.Effect is Effect.Send { Frame.Message: var message } && !IsRhythm(message))
+        var reported = cluster
+            .Effects.Where(seen => seen.Effect is Effect.Send { Frame.Message: var message } && !IsTiming(message))
             .Select(seen => (seen.Node, Send: (Effect.Send)seen.Effect))
             .Select(sent => (sent.Node, sent.Send.Link, Undated(sent.Send.Frame.Message)))
             .ToArray();
-        said.Select(sent => sent.Item3.GetType()).Distinct().Count().ShouldBe(6);
-        said.ShouldBeUnique();
+        reported.Select(sent => sent.Item3.GetType()).Distinct().Count().ShouldBe(6);
+        reported.ShouldBeUnique();
 
-        static bool IsRhythm(Message message) =>
+        static bool IsTiming(Message message) =>
             message
                 is Message.Heartbeat
                     or Message.AppendEntries
@@ -137,7 +137,7 @@ public class QuietTests
     }
 
     [Fact]
-    public void WordsAndWishes_WhereNobodyLeads()
+    public void ReportsAndProposals_WhereNobodyLeads()
     {
         var cluster = AtRest();
         var atRest = StepsInFiveSeconds(cluster);
@@ -148,7 +148,7 @@ public class QuietTests
 
         var left = cluster.Running.First();
         cluster.Give(left, new Input.Raised(cluster.Panic(0, left), new DeviceRef(0, 1)));
-        cluster.Give(left, new Input.Asked(1, new EntryPayload.HandoverAsked(null, new Warrant("anna", "", 0))));
+        cluster.Give(left, new Input.Asked(1, new EntryPayload.HandoverAsked(null, new AuditDetails("anna", "", 0))));
         IsQuiet(cluster, atRest);
         cluster.Of<Effect.Granted>().ShouldBeEmpty();
     }

@@ -41,14 +41,14 @@ public sealed class ChannelDeclarationTests
     [Fact]
     public void Declaration_WhileTheLogIsFull_IsNotRefused()
     {
-        var bed = new MasterBed { IsDiskSlow = true };
-        bed.Does(0, () =>
+        var fixture = new MasterFixture { IsDiskSlow = true };
+        fixture.Does(0, () =>
         {
-            while (bed.Raft.Propose(new EntryPayload.NoOp())) { }
+            while (fixture.Raft.Propose(new EntryPayload.NoOp())) { }
 
-            bed.Master.OnWish(new EntryPayload.ChannelDeclared("pager")).ShouldBe("");
+            fixture.Master.OnProposal(new EntryPayload.ChannelDeclared("pager")).ShouldBe("");
         });
-        bed.Appended.NoticeRules.Channels.ShouldBeEmpty();
+        fixture.Appended.NotificationRules.Channels.ShouldBeEmpty();
     }
 
     private static void Configure(MiniCluster cluster)

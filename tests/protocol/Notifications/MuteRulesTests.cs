@@ -8,15 +8,15 @@ public sealed class MuteRulesTests
     private const long Hour = 3_600_000;
 
     private readonly List<Entry> log = [];
-    private IncidentBook book = IncidentBook.Empty with { FeatureLevel = FeatureLevels.Supported };
+    private ClusterState state = ClusterState.Empty with { FeatureLevel = FeatureLevels.Supported };
     private long index;
 
-    private NoticeRules Rules => book.NoticeRules;
+    private NotificationRules Rules => state.NotificationRules;
 
     [Fact]
     public void EveryNodeOfTheLargestSite_HasAWindowOfItsOwn_AndAtTheLimitNoneEnds()
     {
-        var nodes = Enumerable.Range(0, NoticeRules.MutesMax).Select(number => new NodeId(number)).ToList();
+        var nodes = Enumerable.Range(0, NotificationRules.MutesMax).Select(number => new NodeId(number)).ToList();
         nodes.ForEach(node => Ask(Window(node.Value, Hour + node.Value)).ShouldBe(""));
 
         Ask(Window(0, 2 * Hour, by: "ben")).ShouldStartWith("at most 25,000");
@@ -70,16 +70,16 @@ public sealed class MuteRulesTests
         var cluster = GroupTests.Joined(3, 3);
         var (master, behind) = (cluster.Master, (cluster.Master + 1) % 3);
         Request(behind, 1, Window(1, Hour));
-        var first = cluster.Status(master).Book.NoticeRules.Mutes.Keys.ShouldHaveSingleItem();
+        var first = cluster.Status(master).State.NotificationRules.Mutes.Keys.ShouldHaveSingleItem();
         Request(behind, 2, Window(1, Hour, at: Now + 1));
-        cluster.Status(master).Book.Audit.Acts.Count.ShouldBe(1);
+        cluster.Status(master).State.Audit.Entries.Count.ShouldBe(1);
 
         cluster.Stop(behind);
         Request(master, 3, new EntryPayload.Unmuted(first, new("ana", "", Now + 2)));
         cluster.Start(behind);
         Request(behind, 4, Window(1, Hour, at: Now + 3));
 
-        cluster.Status(cluster.Master).Book.NoticeRules.IsInMaintenance(new(1), Now).ShouldBeTrue();
+        cluster.Status(cluster.Master).State.NotificationRules.IsInMaintenance(new(1), Now).ShouldBeTrue();
 
         void Request(int node, ulong nonce, EntryPayload request)
         {
@@ -98,8 +98,9 @@ public sealed class MuteRulesTests
         End(1, 1, 2, 9).ShouldBe("");
         End(1, 2).ShouldBe("");
 
-        book.Audit.Acts.Skip(1)
-            .Select(act => ((EntryPayload.Unmuted)act.Payload).Nodes.Single().Value)
+        state
+            .Audit.Entries.Skip(1)
+            .Select(entry => ((EntryPayload.Unmuted)entry.Payload).Nodes.Single().Value)
             .ShouldBe([1, 2]);
         Rules.Mutes[new(1)].ShouldBe(Window(3, Hour));
         Rules.IsInMaintenance(new(1), Now).ShouldBeFalse();
@@ -124,17 +125,17 @@ public sealed class MuteRulesTests
     {
         Ask(Window(1, Hour) with { MoreNodes = [new(2), new(3)] });
         End(1, 2);
-        for (var count = 0; count < AuditRecord.ActsMax; count++)
+        for (var count = 0; count < AuditRecord.EntriesMax; count++)
         {
             Ask(Window(5, Hour));
             End(index);
         }
 
-        var retained = book.Retain(10).Retained;
-        var replayed = IncidentStory.Replay(log.Where(entry => retained.Contains(entry.Index)));
+        var retained = state.Retain(10).Retained;
+        var replayed = ReplayableIncident.Replay(log.Where(entry => retained.Contains(entry.Index)));
 
-        replayed.NoticeRules.Mutes.ShouldHaveSingleItem().Value.AllNodes.ShouldBe([new(1), new(3)]);
-        replayed.NoticeRules.Retained.ShouldBe(Rules.Retained);
+        replayed.NotificationRules.Mutes.ShouldHaveSingleItem().Value.AllNodes.ShouldBe([new(1), new(3)]);
+        replayed.NotificationRules.Retained.ShouldBe(Rules.Retained);
     }
 
     [Fact]
@@ -179,7 +180,7 @@ public sealed class MuteRulesTests
             Append(
                 random.Next(4) switch
                 {
-                    0 => new EntryPayload.Unmuted(new(random.Next(step + 1)), mute.Warrant),
+                    0 => new EntryPayload.Unmuted(new(random.Next(step + 1)), mute.Audit),
                     1 => mute with { Node = null, MoreNodes = [] },
                     _ => mute,
                 }
@@ -199,7 +200,7 @@ public sealed class MuteRulesTests
         long at = Now
     ) => new(new NodeId(node), [], at + length, true, new(by, why, at));
 
-    private string Ask(EntryPayload.Muted request) => MuteRules.Decide(book, request, entry => Append(entry)).Refusal;
+    private string Ask(EntryPayload.Muted request) => MuteRules.Decide(state, request, entry => Append(entry)).Refusal;
 
     private string End(long mute, params int[] nodes)
     {
@@ -207,13 +208,13 @@ public sealed class MuteRulesTests
         {
             Nodes = [.. nodes.Select(number => new NodeId(number))],
         };
-        return MuteRules.Decide(book, request, entry => Append(entry)).Refusal;
+        return MuteRules.Decide(state, request, entry => Append(entry)).Refusal;
     }
 
     private string Append(EntryPayload payload)
     {
         log.Add(new Entry(new(++index), new(1), payload));
-        book = book.Apply(log[^1], default);
+        state = state.Apply(log[^1], default);
         return "";
     }
 }

@@ -16,7 +16,7 @@ public sealed class OperatorActionTests
 
     // What was committed anywhere when a request was sent, and what its server had when it was granted.
     private readonly Dictionary<ulong, long> committedBefore = [];
-    private readonly Dictionary<ulong, (long Commit, IncidentBook Book)> granted = [];
+    private readonly Dictionary<ulong, (long Commit, ClusterState State)> granted = [];
     private int effectsSeen;
 
     public OperatorActionTests()
@@ -25,7 +25,7 @@ public sealed class OperatorActionTests
         var movers = Enumerable.Range(1, 4).Select(number => $"moved{number}=10.9.0.{number}");
         var declared = InventoryFile.Read(string.Join('\n', names.Concat(movers)));
         site.Ask(new EntryPayload.NodesDeclared(default, [.. declared], new("ana", "", 1))).ShouldBe("");
-        agents = [.. names.Select(name => site.Book.Agents.IdOf(name)!.Value)];
+        agents = [.. names.Select(name => site.State.Agents.IdOf(name)!.Value)];
         foreach (var number in Enumerable.Range(1, 4))
         {
             var join = site.Request($"moved{number}", $"10.9.1.{number}", number);
@@ -35,7 +35,7 @@ public sealed class OperatorActionTests
         }
 
         site.Run(30);
-        incidents = [.. site.Book.Open.Values.SelectMany(open => open)];
+        incidents = [.. site.State.Open.Values.SelectMany(open => open)];
         incidents.Count.ShouldBe(4);
     }
 
@@ -43,7 +43,7 @@ public sealed class OperatorActionTests
 
     private MiniCluster Cluster => site.Cluster;
 
-    private IEnumerable<EntryPayload> Acts => site.Book.Audit.Acts.Select(act => act.Payload);
+    private IEnumerable<EntryPayload> AuditEntries => site.State.Audit.Entries.Select(entry => entry.Payload);
 
     [Theory]
     [MemberData(nameof(Seeds))]
@@ -76,13 +76,13 @@ public sealed class OperatorActionTests
     /// <summary>Made from the server's own copy, however old that is.</summary>
     private EntryPayload Request(Random random, ulong id, int server)
     {
-        var (book, warrant) = (Cluster.Machines[server].Book, new Warrant($"op{id % 2}", "", (long)id));
+        var (state, audit) = (Cluster.Machines[server].State, new AuditDetails($"op{id % 2}", "", (long)id));
         var chosen = agents.GetRange(random.Next(20), random.Next(4) == 0 ? 280 : random.Next(1, 5));
         var order = new Order(
             id,
             OrderKind.None,
-            [.. chosen.Where(node => book.Agents.Listed(node) is not null)],
-            warrant
+            [.. chosen.Where(node => state.Agents.Listed(node) is not null)],
+            audit
         );
         return random.Next(13) switch
         {
@@ -105,19 +105,19 @@ public sealed class OperatorActionTests
                     Joins = [.. waiting.GetRange(random.Next(3), 2)],
                 }
             ),
-            5 => new EntryPayload.Closed(incidents[random.Next(4)], CloseReason.Operator, warrant.By) { Request = id },
-            6 when !book.NoticeRules.Mutes.IsEmpty => new EntryPayload.Unmuted(
-                book.NoticeRules.Mutes.Keys.First(),
-                warrant
+            5 => new EntryPayload.Closed(incidents[random.Next(4)], CloseReason.Operator, audit.By) { Request = id },
+            6 when !state.NotificationRules.Mutes.IsEmpty => new EntryPayload.Unmuted(
+                state.NotificationRules.Mutes.Keys.First(),
+                audit
             ),
-            9 or 10 or 11 when !book.NoticeRules.Mutes.IsEmpty => new EntryPayload.Unmuted(
-                book.NoticeRules.Mutes.Keys.First(),
-                warrant
+            9 or 10 or 11 when !state.NotificationRules.Mutes.IsEmpty => new EntryPayload.Unmuted(
+                state.NotificationRules.Mutes.Keys.First(),
+                audit
             )
             {
                 Nodes = [.. agents.GetRange(agents.Count - random.Next(2, 7), random.Next(1, 3))],
             },
-            >= 6 and <= 11 => new EntryPayload.Muted(agents[^random.Next(5, 7)], [], Far, true, warrant)
+            >= 6 and <= 11 => new EntryPayload.Muted(agents[^random.Next(5, 7)], [], Far, true, audit)
             {
                 MoreNodes = [.. agents[^3..]],
             },
@@ -137,12 +137,12 @@ public sealed class OperatorActionTests
         var labels = agents.ToDictionary(node => node, _ => (EquatableArray<NodeLabel>)[]);
         var orders = sent.Values.OfType<EntryPayload.OrderRequested>().Select(request => request.Order).ToList();
         var changes = new List<EntryPayload>();
-        foreach (var order in orders.OrderBy(order => site.Book.Orders.Find(order.Id)?.Index.Value))
+        foreach (var order in orders.OrderBy(order => site.State.Orders.Find(order.Id)?.Index.Value))
         {
-            var decision = site.Book.Orders.Find(order.Id)?.Payload as EntryPayload.Ordered;
+            var decision = site.State.Orders.Find(order.Id)?.Payload as EntryPayload.Ordered;
             if (granted.TryGetValue(order.Id, out var seen))
             {
-                seen.Book.Orders.Find(order.Id).ShouldNotBeNull().Payload.ShouldBe(decision);
+                seen.State.Orders.Find(order.Id).ShouldNotBeNull().Payload.ShouldBe(decision);
             }
 
             if (decision is not null)
@@ -152,8 +152,9 @@ public sealed class OperatorActionTests
             }
         }
 
-        Acts.Where(act =>
-                act
+        AuditEntries
+            .Where(auditEntry =>
+                auditEntry
                     is not (
                         EntryPayload.NodesDeclared
                         or EntryPayload.Closed
@@ -162,12 +163,13 @@ public sealed class OperatorActionTests
                     )
             )
             .ShouldBe(changes);
-        foreach (var book in Cluster.Machines.Select(machine => machine.Book))
+        foreach (var state in Cluster.Machines.Select(machine => machine.State))
         {
-            book.Conditions.Active.Select(record => record.Node).ShouldBe(quarantined.Except(removed).Order());
-            book.Agents.Former.Keys.ShouldBe(removed.Order());
-            agents.Except(removed).ShouldAllBe(node => book.Agents.LabelsOf(node) == labels[node]);
-            book.RefusedJoins.All.Where(join => join.Request.IsApproved)
+            state.Conditions.Active.Select(record => record.Node).ShouldBe(quarantined.Except(removed).Order());
+            state.Agents.Former.Keys.ShouldBe(removed.Order());
+            agents.Except(removed).ShouldAllBe(node => state.Agents.LabelsOf(node) == labels[node]);
+            state
+                .RefusedJoins.All.Where(join => join.Request.IsApproved)
                 .Select(join => join.Request.Name)
                 .ShouldBe(approved.Select(join => join.Name), ignoreOrder: true);
         }
@@ -205,12 +207,12 @@ public sealed class OperatorActionTests
 
     private void CheckCloses()
     {
-        var closes = Acts.OfType<EntryPayload.Closed>().ToList();
+        var closes = AuditEntries.OfType<EntryPayload.Closed>().ToList();
         foreach (var id in incidents)
         {
             var by = closes.SingleOrDefault(close => close.Incident == id)?.By;
             Cluster.Machines.ShouldAllBe(one =>
-                (one.Book.Incidents[id].IsOpen ? null : one.Book.Incidents[id].ClosedBy) == by
+                (one.State.Incidents[id].IsOpen ? null : one.State.Incidents[id].ClosedBy) == by
             );
         }
 
@@ -218,8 +220,8 @@ public sealed class OperatorActionTests
         {
             if (sent[id] is EntryPayload.Closed close)
             {
-                seen.Book.Incidents[close.Incident].IsOpen.ShouldBeFalse();
-                (seen.Book.Audit.Find(close) is not null).ShouldBe(closes.Contains(close));
+                seen.State.Incidents[close.Incident].IsOpen.ShouldBeFalse();
+                (seen.State.Audit.Find(close) is not null).ShouldBe(closes.Contains(close));
             }
         }
     }
@@ -228,19 +230,19 @@ public sealed class OperatorActionTests
     {
         var windows = new Dictionary<LogIndex, EntryPayload.Muted>();
         var changedAt = new Dictionary<LogIndex, long>();
-        foreach (var act in site.Book.Audit.Acts)
+        foreach (var entry in site.State.Audit.Entries)
         {
-            if (act.Payload is EntryPayload.Muted muted)
+            if (entry.Payload is EntryPayload.Muted muted)
             {
                 windows.Values.Select(Key).ShouldNotContain(Key(muted), "a repeated request makes one window");
                 sent.Values.ShouldContain(muted, "an operator started every window");
-                windows[act.Index] = muted;
+                windows[entry.Index] = muted;
             }
-            else if (act.Payload is EntryPayload.Unmuted end)
+            else if (entry.Payload is EntryPayload.Unmuted end)
             {
                 windows.Remove(end.Mute, out var window).ShouldBeTrue("a window ends once");
                 end.Nodes.All(window!.Includes).ShouldBeTrue("it ends once for each node");
-                changedAt.TryAdd(end.Mute, act.Index.Value);
+                changedAt.TryAdd(end.Mute, entry.Index.Value);
                 if (end.Nodes.Count > 0 && window.AllNodes.Except(end.Nodes).ToList() is [var first, .. var more])
                 {
                     windows[end.Mute] = window with { Node = first, MoreNodes = [.. more] };
@@ -248,29 +250,33 @@ public sealed class OperatorActionTests
             }
         }
 
-        Cluster.Machines.ForEach(one => one.Book.NoticeRules.Mutes.ShouldBe(windows, ignoreOrder: true));
+        Cluster.Machines.ForEach(one => one.State.NotificationRules.Mutes.ShouldBe(windows, ignoreOrder: true));
         foreach (var (id, seen) in granted)
         {
             if (sent[id] is EntryPayload.Muted muted)
             {
                 // The window that answers the request was not one that had ended before, for any of its nodes.
-                site.Book.Audit.Acts.Where(act => act.Payload is EntryPayload.Muted known && Key(known) == Key(muted))
-                    .ShouldContain(act => changedAt.GetValueOrDefault(act.Index, long.MaxValue) > committedBefore[id]);
+                site.State.Audit.Entries.Where(entry =>
+                        entry.Payload is EntryPayload.Muted known && Key(known) == Key(muted)
+                    )
+                    .ShouldContain(entry =>
+                        changedAt.GetValueOrDefault(entry.Index, long.MaxValue) > committedBefore[id]
+                    );
             }
             else if (sent[id] is EntryPayload.Unmuted end)
             {
                 (windows.GetValueOrDefault(end.Mute)?.AllNodes ?? []).Where(end.Includes).ShouldBeEmpty();
-                MuteRules.EntryOf(seen.Book, end).ShouldBe(MuteRules.EntryOf(site.Book, end));
+                MuteRules.EntryOf(seen.State, end).ShouldBe(MuteRules.EntryOf(site.State, end));
             }
         }
 
-        foreach (var end in Acts.OfType<EntryPayload.Unmuted>())
+        foreach (var end in AuditEntries.OfType<EntryPayload.Unmuted>())
         {
-            var request = (EntryPayload.Unmuted)sent[(ulong)end.Warrant.UnixMs];
-            MuteRules.EntryOf(site.Book, request).ShouldBe(end, "a request makes one entry, for its own nodes");
+            var request = (EntryPayload.Unmuted)sent[(ulong)end.Audit.UnixMs];
+            MuteRules.EntryOf(site.State, request).ShouldBe(end, "a request makes one entry, for its own nodes");
         }
 
-        static (EquatableArray<NodeId>, string) Key(EntryPayload.Muted muted) => (muted.AllNodes, muted.Warrant.By);
+        static (EquatableArray<NodeId>, string) Key(EntryPayload.Muted muted) => (muted.AllNodes, muted.Audit.By);
     }
 
     private void Run(double seconds) =>
@@ -286,7 +292,7 @@ public sealed class OperatorActionTests
                     {
                         granted.TryAdd(
                             answer.Nonce,
-                            (Cluster.Status(server).CommitIndex.Value, Cluster.Machines[server].Book)
+                            (Cluster.Status(server).CommitIndex.Value, Cluster.Machines[server].State)
                         );
                     }
                 }

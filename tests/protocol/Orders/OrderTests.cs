@@ -12,7 +12,7 @@ public sealed class OrderTests
     {
         var declared = InventoryFile.Read(string.Join('\n', Enumerable.Range(1, 300).Select(number => $"cn{number}")));
         site.Ask(new EntryPayload.NodesDeclared(default, [.. declared], new("ana", "", 1))).ShouldBe("");
-        agents = [.. site.Book.Agents.Expected.Keys.Order()];
+        agents = [.. site.State.Agents.Expected.Keys.Order()];
     }
 
     private MiniCluster Cluster => site.Cluster;
@@ -20,7 +20,7 @@ public sealed class OrderTests
     [Fact]
     public void TwoOperators_WhoOrderTheSame_GiveOneAuditEntry_AndTheSecondChangesNothing()
     {
-        var acts = site.Book.Audit.Acts.Count;
+        var acts = site.State.Audit.Entries.Count;
         Order[] both = [New(OrderKind.Quarantine, 0, 2), New(OrderKind.Quarantine, 0, 2)];
 
         Send(0, both[0]);
@@ -28,7 +28,7 @@ public sealed class OrderTests
         Cluster.Run(2);
 
         both.Select(order => Decision(order).Order.Nodes.Count).Order().ShouldBe([0, 2]);
-        site.Book.Audit.Acts.Count.ShouldBe(acts + 1);
+        site.State.Audit.Entries.Count.ShouldBe(acts + 1);
     }
 
     [Fact]
@@ -40,8 +40,8 @@ public sealed class OrderTests
         Send(1, New(OrderKind.Label, 0, 2) with { SetLabels = [new("row", "3")] });
         Cluster.Run(2);
 
-        site.Book.Agents.LabelsOf(agents[0]).ShouldBe([new("gpu", "a"), new("rack", "r1"), new("row", "3")]);
-        site.Book.Agents.LabelsOf(agents[1]).ShouldBe([new("rack", "r1"), new("row", "3")]);
+        site.State.Agents.LabelsOf(agents[0]).ShouldBe([new("gpu", "a"), new("rack", "r1"), new("row", "3")]);
+        site.State.Agents.LabelsOf(agents[1]).ShouldBe([new("rack", "r1"), new("row", "3")]);
     }
 
     [Fact]
@@ -60,24 +60,24 @@ public sealed class OrderTests
 
         (full.Refusal, full.Order.Nodes.Single()).ShouldBe((OrderRefusal.TooManyLabels, agents[1]));
         (removed.Refusal, removed.Order.Nodes.Single()).ShouldBe((OrderRefusal.Removed, agents[3]));
-        site.Book.Agents.LabelsOf(agents[0]).ShouldBeEmpty();
-        site.Book.Conditions.ActiveCount.ShouldBe(0);
+        site.State.Agents.LabelsOf(agents[0]).ShouldBeEmpty();
+        site.State.Conditions.ActiveCount.ShouldBe(0);
     }
 
     [Fact]
     public void Release_ThatNamesAnOrder_IsRefusedOnceANewerOneHasReplacedIt()
     {
         var first = Ask(New(OrderKind.Quarantine, 0, 2));
-        var release = New(OrderKind.Release, 0, 2) with { Only = site.Book.Orders.Find(first.Order.Id)!.Index };
+        var release = New(OrderKind.Release, 0, 2) with { Only = site.State.Orders.Find(first.Order.Id)!.Index };
         Ask(New(OrderKind.Release, 1, 1));
         Ask(New(OrderKind.Quarantine, 1, 1));
 
         var refused = Ask(release);
 
         (refused.Refusal, refused.Order.Nodes.Single()).ShouldBe((OrderRefusal.Replaced, agents[1]));
-        site.Book.Conditions.ActiveCount.ShouldBe(2);
+        site.State.Conditions.ActiveCount.ShouldBe(2);
         Ask(release with { Id = ++id, Nodes = [agents[0]] }).IsChange.ShouldBeTrue();
-        var incident = site.Book.Conditions.Active.ShouldHaveSingleItem().Incident;
+        var incident = site.State.Conditions.Active.ShouldHaveSingleItem().Incident;
         Ask(release with { Id = ++id, Only = incident.Index }).Order.Nodes.ShouldBe([agents[1]]);
     }
 
@@ -94,9 +94,9 @@ public sealed class OrderTests
         Ask(New(OrderKind.Quarantine, 0, 1));
 
         Ask(New(OrderKind.Clear, 0, 2) with { Type = "disk-error", Subject = "sda" }).Order.Nodes.ShouldBe([agents[0]]);
-        site.Book.Conditions.Active.Select(one => one.Condition.Subject).ShouldBe(["sdb", ""]);
+        site.State.Conditions.Active.Select(one => one.Condition.Subject).ShouldBe(["sdb", ""]);
         Ask(New(OrderKind.Clear, 0, 2));
-        site.Book.Conditions.Active.ShouldHaveSingleItem().Condition.Type.ShouldBe(Condition.Quarantine);
+        site.State.Conditions.Active.ShouldHaveSingleItem().Condition.Type.ShouldBe(Condition.Quarantine);
     }
 
     [Fact]
@@ -104,14 +104,14 @@ public sealed class OrderTests
     {
         var master = Cluster.Master;
         Send(master, New(OrderKind.Quarantine, 0, 300));
-        Cluster.RunUntil(() => Cluster.Machines[master].Book.Orders.Unfinished is not null).ShouldBeTrue();
+        Cluster.RunUntil(() => Cluster.Machines[master].State.Orders.Unfinished is not null).ShouldBeTrue();
         Cluster.Stop(master);
         Cluster.Disks.ShouldAllBe(disk => !disk.Entries.Any(entry => entry.Payload is EntryPayload.OrderDone));
 
         Cluster.Run(5);
 
-        site.Book.Conditions.ActiveCount.ShouldBe(300);
-        site.Book.Orders.Unfinished.ShouldBeNull();
+        site.State.Conditions.ActiveCount.ShouldBe(300);
+        site.State.Orders.Unfinished.ShouldBeNull();
     }
 
     [Fact]
@@ -125,18 +125,18 @@ public sealed class OrderTests
         }
 
         site.Ask(late).ShouldContain("too many other orders");
-        site.Book.Conditions.ActiveCount.ShouldBe(0);
+        site.State.Conditions.ActiveCount.ShouldBe(0);
     }
 
     [Fact]
     public void LabelChange_IsOneAuditEntry_HoweverManySetsResult()
     {
         Ask(New(OrderKind.Label, 0, 1) with { SetLabels = [new("a", "1")] });
-        var acts = site.Book.Audit.Acts.Count;
+        var acts = site.State.Audit.Entries.Count;
 
         var decision = Ask(New(OrderKind.Label, 0, 2) with { SetLabels = [new("b", "2")] });
 
-        site.Book.Audit.Acts.Skip(acts).ShouldHaveSingleItem().Payload.ShouldBe(decision);
+        site.State.Audit.Entries.Skip(acts).ShouldHaveSingleItem().Payload.ShouldBe(decision);
     }
 
     [Fact]
@@ -150,15 +150,15 @@ public sealed class OrderTests
         Send(behind, removal);
         Cluster.Run(0.1);
 
-        Cluster.Machines[behind].Book.Conditions.ActiveCount.ShouldBe(0);
+        Cluster.Machines[behind].State.Conditions.ActiveCount.ShouldBe(0);
         (Decision(removal).Refusal, Decision(removal).Order.Nodes.Single()).ShouldBe(
             (OrderRefusal.Quarantined, agents[1])
         );
-        site.Book.Agents.Former.ShouldBeEmpty();
+        site.State.Agents.Former.ShouldBeEmpty();
 
         site.Lag(null);
         Ask(New(OrderKind.Remove, 0, 2) with { IsForced = true }).Quarantined.ShouldBe([agents[1]]);
-        site.Book.Agents.Former.Keys.ShouldBe(agents[..2]);
+        site.State.Agents.Former.Keys.ShouldBe(agents[..2]);
     }
 
     [Fact]
@@ -168,7 +168,7 @@ public sealed class OrderTests
             .ShouldContain("not a supported request");
         site.Ask(site.Request("cn1", "10.9.0.1") with { IsApproved = true }).ShouldContain("only an order");
 
-        site.Book.Agents.Expected.Count.ShouldBe(300);
+        site.State.Agents.Expected.Count.ShouldBe(300);
     }
 
     [Fact]
@@ -185,7 +185,7 @@ public sealed class OrderTests
         site.Lag(null);
         Cluster.RunUntil(IsGranted).ShouldBeTrue();
 
-        Cluster.Machines[behind].Book.Conditions.ActiveCount.ShouldBe(1);
+        Cluster.Machines[behind].State.Conditions.ActiveCount.ShouldBe(1);
         Cluster.Status(master).CommitIndex.ShouldBe(commit);
 
         bool IsGranted() => Cluster.Of<Effect.Granted>(behind).Contains(new(777, ""));
@@ -207,5 +207,5 @@ public sealed class OrderTests
     }
 
     private EntryPayload.Ordered Decision(Order order) =>
-        (EntryPayload.Ordered)site.Book.Orders.Find(order.Id)!.Payload;
+        (EntryPayload.Ordered)site.State.Orders.Find(order.Id)!.Payload;
 }

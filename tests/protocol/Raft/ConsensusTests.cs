@@ -8,7 +8,9 @@ public class ConsensusTests
     private static MiniCluster Joined()
     {
         var cluster = new MiniCluster(3);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 3)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 3))
+            .ShouldBeTrue();
         cluster.Run(0.5);
         return cluster;
     }
@@ -25,29 +27,32 @@ public class ConsensusTests
     [Fact]
     public void LeaderAgain_WhatWasAnsweredInAnEarlierTerm_CommitsNothing()
     {
-        var bed = new VoterBed();
-        bed.Leads(bed.Master, bed.Term, bed.Last.Index, bed.More(3, bed.Term));
-        bed.IsElected();
-        bed.Comes(
-            bed.Other,
-            new Message.AppendEntriesReply(bed.Later(), bed.DiskOf(bed.Other), true, bed.Beyond(3), 1)
+        var fixture = new VoterFixture();
+        fixture.Leads(fixture.Master, fixture.Term, fixture.Last.Index, fixture.More(3, fixture.Term));
+        fixture.IsElected();
+        fixture.Comes(
+            fixture.Other,
+            new Message.AppendEntriesReply(fixture.Later(), fixture.DiskOf(fixture.Other), true, fixture.Beyond(3), 1)
         );
-        bed.Now.CommitIndex.ShouldBe(bed.Last.Index, "of an older term nothing is committed by counting");
+        fixture.Now.CommitIndex.ShouldBe(fixture.Last.Index, "of an older term nothing is committed by counting");
 
-        bed.Leads(bed.Master, bed.Later(2), bed.Last.Index, bed.More(1, bed.Later(2)));
-        bed.Disk.Entries[^1].Index.ShouldBe(bed.Beyond(1));
-        bed.Cluster.RunUntil(() => bed.Now.Role == RaftRole.PreCandidate, 2).ShouldBeTrue();
-        bed.Comes(bed.Other, new Message.PreVoteReply(bed.Later(3), bed.DiskOf(bed.Other), true));
-        bed.Comes(bed.Other, new Message.RequestVoteReply(bed.Later(3), bed.DiskOf(bed.Other), true));
-        bed.Now.Role.ShouldBe(RaftRole.Leader);
-        bed.Disk.Entries[^1].Index.ShouldBe(bed.Beyond(2));
-        bed.Now.CommitIndex.ShouldBe(bed.Last.Index);
-
-        bed.Comes(
-            bed.Other,
-            new Message.AppendEntriesReply(bed.Later(3), bed.DiskOf(bed.Other), true, bed.Beyond(2), 2)
+        fixture.Leads(fixture.Master, fixture.Later(2), fixture.Last.Index, fixture.More(1, fixture.Later(2)));
+        fixture.Disk.Entries[^1].Index.ShouldBe(fixture.Beyond(1));
+        fixture.Cluster.RunUntil(() => fixture.Now.Role == RaftRole.PreCandidate, 2).ShouldBeTrue();
+        fixture.Comes(fixture.Other, new Message.PreVoteReply(fixture.Later(3), fixture.DiskOf(fixture.Other), true));
+        fixture.Comes(
+            fixture.Other,
+            new Message.RequestVoteReply(fixture.Later(3), fixture.DiskOf(fixture.Other), true)
         );
-        bed.Now.CommitIndex.ShouldBe(bed.Beyond(2));
+        fixture.Now.Role.ShouldBe(RaftRole.Leader);
+        fixture.Disk.Entries[^1].Index.ShouldBe(fixture.Beyond(2));
+        fixture.Now.CommitIndex.ShouldBe(fixture.Last.Index);
+
+        fixture.Comes(
+            fixture.Other,
+            new Message.AppendEntriesReply(fixture.Later(3), fixture.DiskOf(fixture.Other), true, fixture.Beyond(2), 2)
+        );
+        fixture.Now.CommitIndex.ShouldBe(fixture.Beyond(2));
     }
 
     [Fact]
@@ -79,14 +84,14 @@ public class ConsensusTests
         var snapshot = new Snapshot(more[0].Index, term, [.. log, more[0]]);
         Arrives(cluster, master, follower, new Message.InstallSnapshot(term, disk, snapshot, 1_000_002));
         cluster.Run(0.05);
-        var told = cluster
+        var reported = cluster
             .Of<Effect.Send>(follower)
             .Select(send => send.Frame.Message)
             .OfType<Message.AppendEntriesReply>()
             .Select(reply => reply.Matched)
             .ToArray();
-        told.ShouldContain(more[^1].Index);
-        told[^1].ShouldBe(more[^1].Index);
+        reported.ShouldContain(more[^1].Index);
+        reported[^1].ShouldBe(more[^1].Index);
     }
 
     // S1: it cannot be, and if it is, nothing that this process believes may be built upon.
@@ -118,7 +123,9 @@ public class ConsensusTests
     public void Master_OfAGroupOfTwoThatStoodStill_LeadsOnInItsTerm()
     {
         var cluster = new MiniCluster(2, 1);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 2)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 2))
+            .ShouldBeTrue();
         cluster.Run(1);
         var (master, term) = (cluster.Master, cluster.Status(cluster.Master).Term);
         cluster.Status(master).Voters.Count.ShouldBe(2);

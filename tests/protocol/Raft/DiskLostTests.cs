@@ -10,7 +10,7 @@ public class DiskLostTests
         [.. cluster.Disks[cluster.Master].Entries.Select(entry => entry.Payload).OfType<EntryPayload.DiskLost>()];
 
     [Fact]
-    public void B4_VoterWithAnotherDisk_LosesItsOldSeatAndIsSeatedAnew()
+    public void B4_VoterWithAnotherDisk_LosesItsOldVoteAndIsPromotedAgain()
     {
         var cluster = Joined();
         var wiped = cluster.Running.First(node => node != cluster.Master);
@@ -31,7 +31,7 @@ public class DiskLostTests
     }
 
     [Fact]
-    public void B4_LostDiskWithoutAMajorityBesideIt_KeepsItsSeat()
+    public void B4_LostDiskWithoutAMajorityBesideIt_KeepsItsVote()
     {
         var cluster = Joined(4, 3);
         var master = cluster.Master;
@@ -54,13 +54,13 @@ public class DiskLostTests
         var cluster = Joined();
         var master = cluster.Master;
         var liar = cluster.Running.First(node => node != master);
-        var seat = new Voter(new NodeId(liar), cluster.Disks[liar].State.Disk);
+        var voter = new Voter(new NodeId(liar), cluster.Disks[liar].State.Disk);
         cluster.Stop(liar);
         cluster.Disks[liar].Forget(2);
         cluster.Start(liar);
-        cluster.RunUntil(() => !cluster.Status(master).Voters.Contains(seat), 5).ShouldBeTrue();
-        cluster.Of<Effect.Note>(master).Count(note => note.Fact is Fact.DiskWentBack).ShouldBe(1);
-        Losses(cluster).ShouldBe([new EntryPayload.DiskLost(seat.Node, seat.Disk, seat.Disk)]);
+        cluster.RunUntil(() => !cluster.Status(master).Voters.Contains(voter), 5).ShouldBeTrue();
+        cluster.Of<Effect.Note>(master).Count(note => note.Diagnostic is DiagnosticEvent.DiskWentBack).ShouldBe(1);
+        Losses(cluster).ShouldBe([new EntryPayload.DiskLost(voter.Node, voter.Disk, voter.Disk)]);
 
         // It follows, but is not seated again before it has another disk.
         cluster.Run(5);
@@ -89,7 +89,7 @@ public class DiskLostTests
             cluster.Disks[liar].Entries.Count.ShouldBe(cluster.Disks[master].Entries.Count);
         }
 
-        cluster.Of<Effect.Note>(master).Count(note => note.Fact is Fact.DiskWentBack).ShouldBe(1);
+        cluster.Of<Effect.Note>(master).Count(note => note.Diagnostic is DiagnosticEvent.DiskWentBack).ShouldBe(1);
     }
 
     [Fact]
@@ -101,13 +101,13 @@ public class DiskLostTests
             message is Message.AppendEntries or Message.AppendEntriesReply
                 ? TimeSpan.FromMilliseconds(late++ * 37 % 60)
                 : TimeSpan.Zero;
-        for (var word = 0; word < 40; word++)
+        for (var report = 0; report < 40; report++)
         {
-            cluster.Give(1, new Input.Raised(cluster.Panic(4, 1, (ulong)word), new DeviceRef(0, 1)));
+            cluster.Give(1, new Input.Raised(cluster.Panic(4, 1, (ulong)report), new DeviceRef(0, 1)));
             cluster.Run(0.1);
         }
 
-        cluster.Of<Effect.Note>().ShouldNotContain(note => note.Fact is Fact.DiskWentBack);
+        cluster.Of<Effect.Note>().ShouldNotContain(note => note.Diagnostic is DiagnosticEvent.DiskWentBack);
         Losses(cluster).ShouldBeEmpty();
     }
 
@@ -136,13 +136,13 @@ public class DiskLostTests
             cluster.Give(voter, new Input.Arrived(link, new Frame(0, 0, 0, former)));
         }
 
-        for (var word = 0; word < 10; word++)
+        for (var report = 0; report < 10; report++)
         {
-            cluster.Give(master, new Input.Raised(cluster.Panic(4, master, (ulong)word), new DeviceRef(0, 1)));
+            cluster.Give(master, new Input.Raised(cluster.Panic(4, master, (ulong)report), new DeviceRef(0, 1)));
             cluster.Run(0.05);
         }
 
-        cluster.Of<Effect.Note>().ShouldNotContain(note => note.Fact is Fact.DiskWentBack);
+        cluster.Of<Effect.Note>().ShouldNotContain(note => note.Diagnostic is DiagnosticEvent.DiskWentBack);
     }
 
     [Fact]
@@ -153,9 +153,9 @@ public class DiskLostTests
         var voter = (master + 1) % 5;
         var others = cluster.Running.Where(node => node != voter).ToArray();
         cluster.Stall(voter);
-        for (var word = 0; word < 10; word++)
+        for (var report = 0; report < 10; report++)
         {
-            cluster.Give(master, new Input.Raised(cluster.Panic(4, master, (ulong)word), new DeviceRef(0, 1)));
+            cluster.Give(master, new Input.Raised(cluster.Panic(4, master, (ulong)report), new DeviceRef(0, 1)));
             cluster.Run(0.2);
             Array.ForEach(others, other => cluster.Cut(voter, other));
         }
@@ -173,7 +173,7 @@ public class DiskLostTests
             .ShouldBeTrue();
         cluster.Unstall(voter);
         cluster.Run(2);
-        cluster.Of<Effect.Note>().ShouldNotContain(note => note.Fact is Fact.DiskWentBack);
+        cluster.Of<Effect.Note>().ShouldNotContain(note => note.Diagnostic is DiagnosticEvent.DiskWentBack);
         Losses(cluster).ShouldBeEmpty();
     }
 
@@ -182,11 +182,11 @@ public class DiskLostTests
     {
         var cluster = Joined();
         var restarted = cluster.Running.First(node => node != cluster.Master);
-        for (var word = 0; word < 5; word++)
+        for (var report = 0; report < 5; report++)
         {
             cluster.Give(
                 cluster.Master,
-                new Input.Raised(cluster.Panic(restarted, cluster.Master, (ulong)word), new DeviceRef(0, 1))
+                new Input.Raised(cluster.Panic(restarted, cluster.Master, (ulong)report), new DeviceRef(0, 1))
             );
             cluster.Stop(restarted);
             cluster.Run(0.05);
@@ -194,7 +194,7 @@ public class DiskLostTests
             cluster.Run(0.5);
         }
 
-        cluster.Of<Effect.Note>().ShouldNotContain(note => note.Fact is Fact.DiskWentBack);
+        cluster.Of<Effect.Note>().ShouldNotContain(note => note.Diagnostic is DiagnosticEvent.DiskWentBack);
         Group(cluster).ShouldBe([0, 1, 2, 3, 4]);
     }
 }

@@ -3,18 +3,18 @@ namespace ClusterRas.Protocol.Tests;
 /// <summary>What a new master needs for its first commit takes every rail, and nothing else of its log does (protocol.md 5, ADR 63).</summary>
 public class FirstCommitTests
 {
-    private readonly RaftBed bed = new(nodes: 4, log: 39, dies: 2);
+    private readonly RaftFixture fixture = new(nodes: 4, log: 39, dies: 2);
 
     [Fact]
     public void Master_UntilItsFirstCommit_SendsToVotersOnBothRails()
     {
-        bed.IsElected();
-        bed.Asked<Message.AppendEntries>().ShouldBe([1, 1, 2, 2]);
-        bed.Wakes(100, isHeartbeat: true);
-        bed.Asked<Message.AppendEntries>().ShouldBe([1, 1, 2, 2, 3]);
-        bed.Has(1, upTo: 41);
-        bed.Wakes(100, isHeartbeat: true);
-        bed.Asked<Message.AppendEntries>().ShouldBe([1, 2, 3]);
+        fixture.IsElected();
+        fixture.Asked<Message.AppendEntries>().ShouldBe([1, 1, 2, 2]);
+        fixture.Wakes(100, isHeartbeat: true);
+        fixture.Asked<Message.AppendEntries>().ShouldBe([1, 1, 2, 2, 3]);
+        fixture.Has(1, upTo: 41);
+        fixture.Wakes(100, isHeartbeat: true);
+        fixture.Asked<Message.AppendEntries>().ShouldBe([1, 2, 3]);
     }
 
     [Theory]
@@ -22,9 +22,9 @@ public class FirstCommitTests
     [InlineData(8, 1)]
     public void Voter_ThatLacksMuch_IsSentItOnOneRail(int has, int rails)
     {
-        bed.IsElected();
-        bed.Has(1, has, isAccepted: false);
-        bed.Said<Message.AppendEntries>(1).Length.ShouldBe(rails);
+        fixture.IsElected();
+        fixture.Has(1, has, isAccepted: false);
+        fixture.Sent<Message.AppendEntries>(1).Length.ShouldBe(rails);
     }
 
     [Theory]
@@ -32,10 +32,10 @@ public class FirstCommitTests
     [InlineData(3, 1)]
     public void Voter_UntilItKnowsOfThatCommit_TellsOfItsDiskOnBothRails(int node, int rails)
     {
-        var follower = new RaftBed(self: node, dies: 2);
-        follower.Leads(from: 1, term: 2, committed: 5, entries: RaftBed.NoOp(6, 2));
-        follower.Said<Message.AppendEntriesReply>().Length.ShouldBe(rails);
-        follower.Leads(from: 1, term: 2, committed: 6, entries: RaftBed.NoOp(7, 2));
-        follower.Said<Message.AppendEntriesReply>().Length.ShouldBe(1);
+        var follower = new RaftFixture(self: node, dies: 2);
+        follower.Leads(from: 1, term: 2, committed: 5, entries: RaftFixture.NoOp(6, 2));
+        follower.Sent<Message.AppendEntriesReply>().Length.ShouldBe(rails);
+        follower.Leads(from: 1, term: 2, committed: 6, entries: RaftFixture.NoOp(7, 2));
+        follower.Sent<Message.AppendEntriesReply>().Length.ShouldBe(1);
     }
 }

@@ -1,5 +1,5 @@
 using ClusterRas.Fabric;
-using static ClusterRas.Protocol.Tests.RecoveryStory;
+using static ClusterRas.Protocol.Tests.RecoveryScenario;
 
 namespace ClusterRas.Protocol.Tests;
 
@@ -12,7 +12,9 @@ public class LedgerOrderTests
     public void Committed_OfEntriesThatComeWithIt_StandsBehindTheirWrite()
     {
         var cluster = new MiniCluster(3);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 3)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 3))
+            .ShouldBeTrue();
         var follower = (cluster.Master + 1) % 3;
         cluster.Stop(follower);
         cluster.Give(cluster.Master, new Input.Raised(cluster.Panic(follower, cluster.Master), null));
@@ -41,7 +43,9 @@ public class LedgerOrderTests
     public void Follower_ThatTakesNothing_IsTriedWithTheBeats()
     {
         var cluster = new MiniCluster(3, options: new ProtocolOptions { UnpersistedMax = 2 });
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 3)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 3))
+            .ShouldBeTrue();
         var (master, follower, witness) = (cluster.Master, (cluster.Master + 1) % 3, (cluster.Master + 2) % 3);
         cluster.Stall(follower);
         for (var word = 1ul; word <= 5; word++)
@@ -73,7 +77,9 @@ public class LedgerOrderTests
     public void Snapshot_ForADiskThatStandsStill_IsNotSentWithEachAnswer()
     {
         var cluster = new MiniCluster(3, options: new ProtocolOptions { LogEntriesMax = 4 });
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 3)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 3))
+            .ShouldBeTrue();
         var (master, follower, healthy) = (cluster.Master, (cluster.Master + 1) % 3, (cluster.Master + 2) % 3);
         cluster.Stop(follower);
         for (var word = 1ul; word <= 20; word++)
@@ -98,7 +104,9 @@ public class LedgerOrderTests
     public void Answers_ThatWaitForTheVoteOnDisk_GoOnce()
     {
         var cluster = new MiniCluster(3);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 3)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 3))
+            .ShouldBeTrue();
         var (master, slow) = (cluster.Master, (cluster.Master + 1) % 3);
         cluster.Stall(slow);
         cluster.Give(master, new Input.Asked(1, new EntryPayload.HandoverAsked(new NodeId((master + 2) % 3), Anna)));

@@ -5,17 +5,17 @@ namespace ClusterRas.Protocol.Tests;
 /// <summary>The log in memory, at its edges: where a snapshot ends, where entries are dropped, and which group counts from where (G1).</summary>
 public class RaftLogTests
 {
-    private static readonly Voter One = Seat(1);
-    private static readonly Voter Two = Seat(2);
-    private static readonly Voter Three = Seat(3);
+    private static readonly Voter One = Voter(1);
+    private static readonly Voter Two = Voter(2);
+    private static readonly Voter Three = Voter(3);
 
-    private static Voter Seat(int node) => new(new NodeId(node), new DiskId((UInt128)node));
+    private static Voter Voter(int node) => new(new NodeId(node), new DiskId((UInt128)node));
 
     private static Entry At(int index, int term, EntryPayload? payload = null) =>
         new(new LogIndex(index), new Term(term), payload ?? new EntryPayload.NoOp());
 
-    private static Entry Founded(int index = 1, int term = 1) =>
-        At(index, term, new EntryPayload.Founded(new ClusterId(7), [One, Two]));
+    private static Entry Bootstrapped(int index = 1, int term = 1) =>
+        At(index, term, new EntryPayload.Bootstrapped(new ClusterId(7), [One, Two]));
 
     private static Entry Group(int index, int term, Voter changed, params Voter[] voters) =>
         At(index, term, new EntryPayload.GroupChanged([.. voters], changed, GroupCause.Seated, null));
@@ -24,7 +24,7 @@ public class RaftLogTests
         At(
             index,
             term,
-            new EntryPayload.Recovered(epoch, new Term(baseTerm), One, [Two], new Warrant("anna", "fire", 1))
+            new EntryPayload.Recovered(epoch, new Term(baseTerm), One, [Two], new AuditDetails("anna", "fire", 1))
         );
 
     private static RaftLog Log(params Entry[] entries) => Log(null, entries);
@@ -43,7 +43,7 @@ public class RaftLogTests
 
     /// <summary>A snapshot up to 5 of term 2, and 6 of term 2 and 7 of term 3.</summary>
     private static RaftLog Compacted() =>
-        Log(new Snapshot(new LogIndex(5), new Term(2), [Founded()]), At(6, 2), At(7, 3));
+        Log(new Snapshot(new LogIndex(5), new Term(2), [Bootstrapped()]), At(6, 2), At(7, 3));
 
     private static string Indexes(IEnumerable<Entry> entries) => string.Join(' ', entries.Select(entry => entry.Index));
 
@@ -71,7 +71,7 @@ public class RaftLogTests
     [Fact]
     public void Log_OfASnapshotAlone_EndsWithIt()
     {
-        var log = Log(new Snapshot(new LogIndex(5), new Term(2), [Founded()]));
+        var log = Log(new Snapshot(new LogIndex(5), new Term(2), [Bootstrapped()]));
         (log.IsEmpty, log.LastIndex, log.LastTerm, log.Count).ShouldBe((false, new LogIndex(5), new Term(2), 0));
         (log.Voters, log.GroupFrom).ShouldBe(([One, Two], new LogIndex(1)));
         log.Append(At(6, 3));
@@ -96,9 +96,9 @@ public class RaftLogTests
         Indexes(Compacted().UpTo(new LogIndex(last))).ShouldBe(indexes);
 
     [Fact]
-    public void Entry_OutOfItsPlace_OrOfMoreThanOneSeat_IsNotTaken()
+    public void Entry_OutOfItsPlace_OrOfMoreThanOneVoter_IsNotTaken()
     {
-        var log = Log(Founded());
+        var log = Log(Bootstrapped());
         Should.Throw<InvalidOperationException>(() => log.Append(At(3, 1)));
         Should.Throw<InvalidOperationException>(() => log.Append(At(1, 1)));
         Should.Throw<InvalidOperationException>(() => log.Append(Group(2, 1, Three, One, Three)));
@@ -110,7 +110,7 @@ public class RaftLogTests
     [Fact]
     public void Recovery_ThatIsNotBasedOnThisLog_IsNotTaken()
     {
-        var log = Log(Founded(), At(2, 4));
+        var log = Log(Bootstrapped(), At(2, 4));
         Should.Throw<InvalidOperationException>(() => log.Append(Recovered(3, 9, epoch: 2, baseTerm: 4)));
         Should.Throw<InvalidOperationException>(() => log.Append(Recovered(3, 9, epoch: 1, baseTerm: 3)));
         log.Append(Recovered(3, 9, epoch: 1, baseTerm: 4));
@@ -128,7 +128,13 @@ public class RaftLogTests
     [InlineData(9, 2)]
     public void Group_CountsFromItsEntryOn(int index, int voters)
     {
-        var log = Log(Founded(), At(2, 1), Group(3, 1, Three, One, Two, Three), At(4, 1), Group(5, 1, Two, One, Three));
+        var log = Log(
+            Bootstrapped(),
+            At(2, 1),
+            Group(3, 1, Three, One, Two, Three),
+            At(4, 1),
+            Group(5, 1, Two, One, Three)
+        );
         log.VotersAt(new LogIndex(index)).Count.ShouldBe(voters);
         log.GroupFrom.ShouldBe(new LogIndex(5));
     }
@@ -139,7 +145,7 @@ public class RaftLogTests
     [InlineData(3, 2, 2, 0)]
     public void Entries_ThatAreDropped_TakeTheirGroupsAndRecoveriesAlong(int from, int last, int voters, int recoveries)
     {
-        var log = Log(Founded(), At(2, 1), Group(3, 1, Three, One, Two, Three), Recovered(4, 9, 1, 1), At(5, 9));
+        var log = Log(Bootstrapped(), At(2, 1), Group(3, 1, Three, One, Two, Three), Recovered(4, 9, 1, 1), At(5, 9));
         log.TruncateFrom(new LogIndex(from));
         log.LastIndex.ShouldBe(new LogIndex(last));
         log.Recoveries.Count.ShouldBe(recoveries);
@@ -147,9 +153,9 @@ public class RaftLogTests
     }
 
     [Fact]
-    public void Entry_ThatFoundsTheCluster_TakesTheGroupAlongWhereItIsDropped()
+    public void Entry_ThatBootstrapsTheCluster_TakesTheGroupAlongWhereItIsDropped()
     {
-        var log = Log(Founded(), At(2, 1));
+        var log = Log(Bootstrapped(), At(2, 1));
         log.TruncateFrom(new LogIndex(1));
         (log.IsEmpty, log.Voters.Count).ShouldBe((true, 0));
     }
@@ -170,7 +176,9 @@ public class RaftLogTests
     public void Snapshot_LeavesTheEntriesBehindItThatFitOnIt(int upTo, int term, int last, int lastTerm)
     {
         var log = Compacted();
-        log.Install(new Snapshot(new LogIndex(upTo), new Term(term), [Founded(), Group(4, 1, Three, One, Two, Three)]));
+        log.Install(
+            new Snapshot(new LogIndex(upTo), new Term(term), [Bootstrapped(), Group(4, 1, Three, One, Two, Three)])
+        );
         (log.SnapshotIndex, log.LastIndex, log.LastTerm).ShouldBe(
             (new LogIndex(upTo), new LogIndex(last), new Term(lastTerm))
         );
@@ -182,10 +190,10 @@ public class RaftLogTests
     [Fact]
     public void Snapshot_HasTheRecoveriesThatItTells_AndNoOther()
     {
-        var log = Log(Founded(), Recovered(2, 9, 1, 1), At(3, 9));
-        log.Install(new Snapshot(new LogIndex(2), new Term(9), [Founded(), Recovered(2, 9, 1, 1)]));
+        var log = Log(Bootstrapped(), Recovered(2, 9, 1, 1), At(3, 9));
+        log.Install(new Snapshot(new LogIndex(2), new Term(9), [Bootstrapped(), Recovered(2, 9, 1, 1)]));
         log.Recoveries.Count.ShouldBe(1);
-        log.Install(new Snapshot(new LogIndex(8), new Term(12), [Founded()]));
+        log.Install(new Snapshot(new LogIndex(8), new Term(12), [Bootstrapped()]));
         log.Recoveries.ShouldBeEmpty();
     }
 }

@@ -11,119 +11,137 @@ public class RefusedTryTests
     // 60 ms for each of five voters, and for two seats.
     private const int TryMs = 420;
 
-    private readonly RaftBed bed = new(voters: 5, self: 2);
+    private readonly RaftFixture fixture = new(voters: 5, self: 2);
 
-    public RefusedTryTests() => bed.Leads(from: 4, term: 1, committed: 5);
+    public RefusedTryTests() => fixture.Leads(from: 4, term: 1, committed: 5);
 
     [Fact]
     public void PreCandidate_ThatIsRefused_AsksAgainAfterItsTurn()
     {
-        AsksByWord();
+        AsksByReport();
         Answers(0, isGranted: false);
         Answers(1, isGranted: false, afterMs: 20);
-        bed.WakesIn.ShouldBe(TurnMs - 20);
-        bed.Wakes(bed.WakesIn);
-        bed.Asked<Message.PreVote>().ShouldBe([0, 1, 3, 4]);
+        fixture.WakesIn.ShouldBe(TurnMs - 20);
+        fixture.Wakes(fixture.WakesIn);
+        fixture.Asked<Message.PreVote>().ShouldBe([0, 1, 3, 4]);
     }
 
     [Fact]
     public void Candidate_ThatIsRefused_AsksAgainAfterItsTurn()
     {
-        AsksByWord();
-        Stands();
+        AsksByReport();
+        Campaigns();
         IsRefusedAVote(term: 2);
-        bed.StandsOn().ShouldBe(TurnMs);
-        bed.Raft.Role.ShouldBe(RaftRole.PreCandidate);
+        fixture.StandsOn().ShouldBe(TurnMs);
+        fixture.Raft.Role.ShouldBe(RaftRole.PreCandidate);
     }
 
     [Fact]
     public void Candidate_RefusedInAnEarlierTermOrBeforeItStood_HasAllItsTime()
     {
-        AsksByWord();
+        AsksByReport();
         Answers(3, isGranted: false, afterMs: 30);
-        Stands();
+        Campaigns();
         Answers(3, isGranted: false);
         IsRefusedAVote(term: 1);
-        bed.StandsOn().ShouldBe(TryMs);
+        fixture.StandsOn().ShouldBe(TryMs);
     }
 
     [Fact]
-    public void Candidate_WithAWord_AsksWithEachBeatForTheVotesThatItLacks()
+    public void Candidate_WithAReport_AsksWithEachBeatForTheVotesThatItLacks()
     {
-        AsksByWord();
-        Stands();
-        var request = bed.Said<Message.RequestVote>(0).ShouldHaveSingleItem();
-        bed.Comes(1, new Message.RequestVoteReply(new Term(2), RaftBed.Seat(1).Disk, true));
+        AsksByReport();
+        Campaigns();
+        var request = fixture.Sent<Message.RequestVote>(0).ShouldHaveSingleItem();
+        fixture.Comes(1, new Message.RequestVoteReply(new Term(2), RaftFixture.Voter(1).Disk, true));
         for (var beat = 0; beat < 2; beat++)
         {
-            bed.WakesIn.ShouldBe(100);
-            bed.Wakes(100);
-            bed.Asked<Message.RequestVote>().ShouldBe([0, 3, 4]);
-            bed.Said<Message.RequestVote>().ShouldAllBe(again => again == request);
+            fixture.WakesIn.ShouldBe(100);
+            fixture.Wakes(100);
+            fixture.Asked<Message.RequestVote>().ShouldBe([0, 3, 4]);
+            fixture.Sent<Message.RequestVote>().ShouldAllBe(again => again == request);
         }
 
-        bed.Leads(from: 0, term: 2, committed: 5);
-        bed.Wakes(100);
-        bed.Asked<Message.RequestVote>().ShouldBeEmpty();
+        fixture.Leads(from: 0, term: 2, committed: 5);
+        fixture.Wakes(100);
+        fixture.Asked<Message.RequestVote>().ShouldBeEmpty();
     }
 
     [Theory]
     [InlineData(-1, false, true)]
     [InlineData(0, false, false)]
     [InlineData(-1, true, false)]
-    public void Voter_ThatRefusesACandidateForItsLog_StillStandsInItsTurn(int longerBy, bool isTransfer, bool stands)
+    public void Voter_ThatRefusesACandidateForItsLog_StillCampaignsInItsTurn(int longerBy, bool isTransfer, bool stands)
     {
-        bed.Told[4] = RaftBed.Word(4);
-        bed.Does(0, bed.Raft.ConsiderLastWords);
-        var (turn, last) = (bed.WakesIn, new LogIndex(bed.Last.Value + longerBy));
-        bed.Comes(
+        fixture.Reported[4] = RaftFixture.Report(4);
+        fixture.Does(0, fixture.Raft.ConsiderFailureReports);
+        var (turn, last) = (fixture.WakesIn, new LogIndex(fixture.Last.Value + longerBy));
+        fixture.Comes(
             0,
-            new Message.RequestVote(new Term(2), RaftBed.Seat(0).Disk, last, new Term(1), bed.Told[4], isTransfer),
+            new Message.RequestVote(
+                new Term(2),
+                RaftFixture.Voter(0).Disk,
+                last,
+                new Term(1),
+                fixture.Reported[4],
+                isTransfer
+            ),
             150
         );
-        bed.Does(0, bed.Raft.ConsiderLastWords);
-        bed.Wakes(turn - 150);
-        bed.Said<Message.PreVote>(1).Any(ask => ask.Because == bed.Told[4]).ShouldBe(stands);
+        fixture.Does(0, fixture.Raft.ConsiderFailureReports);
+        fixture.Wakes(turn - 150);
+        fixture.Sent<Message.PreVote>(1).Any(ask => ask.Because == fixture.Reported[4]).ShouldBe(stands);
     }
 
     [Fact]
-    public void Witness_ThatRefusesACandidateBeforeAnyTimerHasRun_StandsByItsWord()
+    public void Witness_ThatRefusesACandidateBeforeAnyTimerHasRun_CampaignsByItsReport()
     {
-        bed.Told[4] = RaftBed.Word(4);
-        var last = new LogIndex(bed.Last.Value - 1);
-        bed.Comes(
+        fixture.Reported[4] = RaftFixture.Report(4);
+        var last = new LogIndex(fixture.Last.Value - 1);
+        fixture.Comes(
             0,
-            new Message.RequestVote(new Term(2), RaftBed.Seat(0).Disk, last, new Term(1), bed.Told[4], false),
+            new Message.RequestVote(
+                new Term(2),
+                RaftFixture.Voter(0).Disk,
+                last,
+                new Term(1),
+                fixture.Reported[4],
+                false
+            ),
             150
         );
-        bed.Does(0, bed.Raft.ConsiderLastWords);
-        bed.Wakes(bed.WakesIn);
-        bed.Said<Message.PreVote>(1).ShouldContain(ask => ask.Because == bed.Told[4]);
+        fixture.Does(0, fixture.Raft.ConsiderFailureReports);
+        fixture.Wakes(fixture.WakesIn);
+        fixture.Sent<Message.PreVote>(1).ShouldContain(ask => ask.Because == fixture.Reported[4]);
     }
 
     [Fact]
-    public void Candidate_WithoutAWord_AsksOnce()
+    public void Candidate_WithoutAReport_AsksOnce()
     {
-        bed.Wakes(bed.WakesIn);
-        Stands();
-        bed.WakesIn.ShouldBeGreaterThanOrEqualTo(500);
+        fixture.Wakes(fixture.WakesIn);
+        Campaigns();
+        fixture.WakesIn.ShouldBeGreaterThanOrEqualTo(500);
     }
 
     [Theory]
     [InlineData(0, 90, TurnMs)]
     [InlineData(0, 210, TryMs - 210)]
     [InlineData(-1, 90, TurnMs - 90)]
-    public void PreCandidate_ThatIsRefusedAndWouldVoteForALaterSeat_LeavesItATurn_WithinItsTry(
+    public void PreCandidate_ThatIsRefusedAndWouldVoteForALaterVoter_LeavesItATurn_WithinItsTry(
         int longerBy,
         int afterMs,
         int waitsMs
     )
     {
-        AsksByWord();
+        AsksByReport();
         Answers(0, isGranted: false);
-        var last = new LogIndex(bed.Last.Value + longerBy);
-        bed.Comes(3, new Message.PreVote(new Term(2), RaftBed.Seat(3).Disk, last, new Term(1), bed.Told[4]), afterMs);
-        bed.WakesIn.ShouldBe(waitsMs);
+        var last = new LogIndex(fixture.Last.Value + longerBy);
+        fixture.Comes(
+            3,
+            new Message.PreVote(new Term(2), RaftFixture.Voter(3).Disk, last, new Term(1), fixture.Reported[4]),
+            afterMs
+        );
+        fixture.WakesIn.ShouldBe(waitsMs);
     }
 
     [Theory]
@@ -131,86 +149,96 @@ public class RefusedTryTests
     [InlineData(2, 149, true, false)]
     [InlineData(1, 150, true, false)]
     [InlineData(2, 150, false, false)]
-    public void Voter_ThatHasMissedAWholeMaster_TakesTheWordOnThatOne(
+    public void Voter_ThatHasMissedAWholeMaster_TakesTheReportOnThatOne(
         int lastTerm,
         int afterMs,
-        bool hasWord,
+        bool hasReport,
         bool votes
     )
     {
-        var (disk, word) = (RaftBed.Seat(0).Disk, hasWord ? RaftBed.Word(3) : null);
-        bed.Comes(0, new Message.PreVote(new Term(3), disk, bed.Last.Next, new Term(lastTerm), word), afterMs);
-        bed.Said<Message.PreVoteReply>(0).ShouldHaveSingleItem().Granted.ShouldBe(votes);
-        bed.Comes(0, new Message.RequestVote(new Term(3), disk, bed.Last.Next, new Term(lastTerm), word, false));
-        bed.Said<Message.RequestVoteReply>(0).Any(static reply => reply.Granted).ShouldBe(votes);
+        var (disk, report) = (RaftFixture.Voter(0).Disk, hasReport ? RaftFixture.Report(3) : null);
+        fixture.Comes(
+            0,
+            new Message.PreVote(new Term(3), disk, fixture.Last.Next, new Term(lastTerm), report),
+            afterMs
+        );
+        fixture.Sent<Message.PreVoteReply>(0).ShouldHaveSingleItem().Granted.ShouldBe(votes);
+        fixture.Comes(
+            0,
+            new Message.RequestVote(new Term(3), disk, fixture.Last.Next, new Term(lastTerm), report, false)
+        );
+        fixture.Sent<Message.RequestVoteReply>(0).Any(static reply => reply.Granted).ShouldBe(votes);
     }
 
     // Slow disks need one try in full, and a short one is no reason for a longer one.
     [Fact]
     public void Voter_ThatHasAskedAgain_HasTheTimeOfAFirstTry_AndIsNotHurriedAgain()
     {
-        AsksByWord();
+        AsksByReport();
         Answers(0, isGranted: false);
-        bed.Wakes(TurnMs);
+        fixture.Wakes(TurnMs);
         Answers(0, isGranted: false);
-        bed.WakesIn.ShouldBe(TryMs);
-        bed.Wakes(TryMs);
+        fixture.WakesIn.ShouldBe(TryMs);
+        fixture.Wakes(TryMs);
         Answers(0, isGranted: false);
-        bed.WakesIn.ShouldBeGreaterThanOrEqualTo(500);
+        fixture.WakesIn.ShouldBeGreaterThanOrEqualTo(500);
     }
 
     [Fact]
     public void Voter_ThatIsRefusedAndThenVotesForAnother_LeavesThatOneItsTime()
     {
-        AsksByWord();
+        AsksByReport();
         Answers(0, isGranted: false);
-        var other = RaftBed.Seat(0).Disk;
-        bed.Comes(0, new Message.RequestVote(new Term(2), other, bed.Last, new Term(1), bed.Told[4], false));
-        bed.WakesIn.ShouldBe(TryMs);
+        var other = RaftFixture.Voter(0).Disk;
+        fixture.Comes(
+            0,
+            new Message.RequestVote(new Term(2), other, fixture.Last, new Term(1), fixture.Reported[4], false)
+        );
+        fixture.WakesIn.ShouldBe(TryMs);
     }
 
     [Fact]
-    public void PreCandidate_WithoutAWord_IsNotHurried()
+    public void PreCandidate_WithoutAReport_IsNotHurried()
     {
-        bed.Wakes(bed.WakesIn);
-        var due = bed.WakesIn;
+        fixture.Wakes(fixture.WakesIn);
+        var due = fixture.WakesIn;
         Answers(0, isGranted: false);
-        bed.WakesIn.ShouldBe(due);
+        fixture.WakesIn.ShouldBe(due);
     }
 
     [Fact]
-    public void PreCandidate_WhoseWordIsVoidByThen_DoesNotAskAgain()
+    public void PreCandidate_WhoseReportIsVoidByThen_DoesNotAskAgain()
     {
-        AsksByWord();
+        AsksByReport();
         Answers(0, isGranted: false);
-        bed.Told.Clear();
-        bed.Wakes(TurnMs);
-        bed.Asked<Message.PreVote>().ShouldBeEmpty();
-        bed.WakesIn.ShouldBeGreaterThan(0);
+        fixture.Reported.Clear();
+        fixture.Wakes(TurnMs);
+        fixture.Asked<Message.PreVote>().ShouldBeEmpty();
+        fixture.WakesIn.ShouldBeGreaterThan(0);
     }
 
-    private void AsksByWord()
+    private void AsksByReport()
     {
-        bed.Told[4] = RaftBed.Word(4);
-        bed.Does(0, bed.Raft.ConsiderLastWords);
-        bed.Wakes(bed.WakesIn);
-        bed.WakesIn.ShouldBe(TryMs);
+        fixture.Reported[4] = RaftFixture.Report(4);
+        fixture.Does(0, fixture.Raft.ConsiderFailureReports);
+        fixture.Wakes(fixture.WakesIn);
+        fixture.WakesIn.ShouldBe(TryMs);
     }
 
     private void Answers(int voter, bool isGranted, double afterMs = 0) =>
-        bed.Comes(
+        fixture.Comes(
             voter,
-            new Message.PreVoteReply(new Term(isGranted ? 2 : 1), RaftBed.Seat(voter).Disk, isGranted),
+            new Message.PreVoteReply(new Term(isGranted ? 2 : 1), RaftFixture.Voter(voter).Disk, isGranted),
             afterMs
         );
 
-    private void Stands()
+    private void Campaigns()
     {
         Answers(0, isGranted: true);
         Answers(1, isGranted: true);
-        bed.Raft.Role.ShouldBe(RaftRole.Candidate);
+        fixture.Raft.Role.ShouldBe(RaftRole.Candidate);
     }
 
     private void IsRefusedAVote(int term) =>
-        bed.Comes(3, new Message.RequestVoteReply(new Term(term), RaftBed.Seat(3).Disk, false));
+        fixture.Comes(3, new Message.RequestVoteReply(new Term(term), RaftFixture.Voter(3).Disk, false));
 }

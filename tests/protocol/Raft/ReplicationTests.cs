@@ -10,7 +10,9 @@ public class ReplicationTests
     private static MiniCluster Joined()
     {
         var cluster = new MiniCluster(4, 3);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 4)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 4))
+            .ShouldBeTrue();
         cluster.Run(0.5);
         return cluster;
     }
@@ -24,24 +26,24 @@ public class ReplicationTests
     [InlineData(EntrySize.BatchBytesMax, 1)]
     public void Entries_ThatAreLarge_GoFewAtATime(int bytes, int atOnce)
     {
-        var bed = new RaftBed();
-        bed.IsElected();
-        bed.Writes();
-        bed.Has(1, bed.Last.Value);
+        var fixture = new RaftFixture();
+        fixture.IsElected();
+        fixture.Writes();
+        fixture.Has(1, fixture.Last.Value);
         var large = new EntryPayload.Unknown([.. new byte[bytes]]);
 
-        bed.Does(0, () =>
+        fixture.Does(0, () =>
         {
             for (var count = 0; count < 12; count++)
             {
-                bed.Raft.Propose(large);
+                fixture.Raft.Propose(large);
             }
         });
 
-        var first = bed.Said<Message.AppendEntries>(1)[^1].Entries;
+        var first = fixture.Sent<Message.AppendEntries>(1)[^1].Entries;
         first.Count.ShouldBe(atOnce);
-        bed.Has(1, first[^1].Index.Value);
-        var second = bed.Said<Message.AppendEntries>(1)[^1].Entries;
+        fixture.Has(1, first[^1].Index.Value);
+        var second = fixture.Sent<Message.AppendEntries>(1)[^1].Entries;
         (second[0].Index, second.Count).ShouldBe((first[^1].Index.Next, atOnce));
     }
 
@@ -67,22 +69,22 @@ public class ReplicationTests
         var cluster = Joined();
         cluster.Give(1, new Input.Raised(cluster.Panic(3, 1), new DeviceRef(0, 1)));
         cluster.RunUntil(() => cluster.Of<Effect.Release>(1).Any(), 1).ShouldBeTrue();
-        cluster.RunUntil(() => cluster.Status(WithoutVote).Book.Incidents.Count == 1, 0.11).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(WithoutVote).State.Incidents.Count == 1, 0.11).ShouldBeTrue();
     }
 
     // Nobody waits for its copy: it is followed in the rhythm of heartbeats, and a voter in that of the election timeout.
     [Fact]
-    public void Follower_WithoutAVote_IsToldNothingMoreOftenThanHeartbeats_WhenNothingIsNew()
+    public void Follower_WithoutAVote_IsReportedNothingMoreOftenThanHeartbeats_WhenNothingIsNew()
     {
         var cluster = Joined();
         var (master, voter) = (cluster.Master, (cluster.Master + 1) % 3);
         cluster.Run(3);
         cluster.Effects.Clear();
         cluster.Run(6);
-        Told(WithoutVote).ShouldBeInRange(19, 21);
-        Told(voter).ShouldBeInRange(59, 61);
+        Reported(WithoutVote).ShouldBeInRange(19, 21);
+        Reported(voter).ShouldBeInRange(59, 61);
 
-        int Told(int node) => Appends(cluster.Of<Effect.Send>(master), node).Count();
+        int Reported(int node) => Appends(cluster.Of<Effect.Send>(master), node).Count();
     }
 
     // Its answers say the same each time and are not acknowledged, so it does not find out by itself.
@@ -100,7 +102,7 @@ public class ReplicationTests
 
         cluster.Effects.Clear();
         cluster.Run(5);
-        cluster.Of<Effect.Note>().ShouldNotContain(note => note.Fact is Fact.RoleChanged);
+        cluster.Of<Effect.Note>().ShouldNotContain(note => note.Diagnostic is DiagnosticEvent.RoleChanged);
         cluster.Master.ShouldBe(master);
     }
 
@@ -143,16 +145,16 @@ public class ReplicationTests
     {
         var cluster = Joined();
         cluster.Stop(WithoutVote);
-        const int Words = 400;
-        for (var word = 0; word < Words; word++)
+        const int Reports = 400;
+        for (var report = 0; report < Reports; report++)
         {
-            cluster.Give(1, new Input.Raised(LinkChange(cluster, (ulong)word + 1), null));
+            cluster.Give(1, new Input.Raised(LinkChange(cluster, (ulong)report + 1), null));
         }
 
-        cluster.RunUntil(() => cluster.Status(1).Book.Incidents.Count == Words, 5).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(1).State.Incidents.Count == Reports, 5).ShouldBeTrue();
         cluster.Boot[WithoutVote]++;
         cluster.Start(WithoutVote);
-        cluster.RunUntil(() => cluster.Status(WithoutVote).Book.Incidents.Count == Words, 1).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(WithoutVote).State.Incidents.Count == Reports, 1).ShouldBeTrue();
     }
 
     [Fact]
@@ -178,7 +180,7 @@ public class ReplicationTests
     }
 
     [Fact]
-    public void Words_ThatComeTogether_TravelInOneFrame()
+    public void Reports_ThatComeTogether_TravelInOneFrame()
     {
         var cluster = Joined();
         var master = cluster.Machines[cluster.Master];
@@ -198,20 +200,20 @@ public class ReplicationTests
             .OfType<Message.AppendEntries>();
 
     [Fact]
-    public void Outcomes_OfWordsSaidTogether_AreAppendedTogether()
+    public void Outcomes_OfReportsSaidTogether_AreAppendedTogether()
     {
         var cluster = Joined();
         var voter = Enumerable.Range(0, 3).First(node => node != cluster.Master);
         cluster.Effects.Clear();
-        const int Words = 8;
-        for (var word = 0; word < Words; word++)
+        const int Reports = 8;
+        for (var report = 0; report < Reports; report++)
         {
-            cluster.Give(WithoutVote, new Input.Raised(PowerOff(cluster, (ulong)word + 1), new DeviceRef(0, 1)));
+            cluster.Give(WithoutVote, new Input.Raised(PowerOff(cluster, (ulong)report + 1), new DeviceRef(0, 1)));
         }
 
         cluster
             .RunUntil(
-                () => cluster.Status(WithoutVote).Book.Incidents.Values.Count(incident => incident.IsAcked) == Words,
+                () => cluster.Status(WithoutVote).State.Incidents.Values.Count(incident => incident.IsAcked) == Reports,
                 1
             )
             .ShouldBeTrue();
@@ -221,7 +223,7 @@ public class ReplicationTests
     }
 
     [Fact]
-    public void NewMaster_WordsThatWereReleased_AreNotAnsweredAgain()
+    public void NewMaster_ReportsThatWereReleased_AreNotAnsweredAgain()
     {
         var cluster = Joined();
         cluster.Give(WithoutVote, new Input.Raised(PowerOff(cluster, 1), new DeviceRef(0, 1)));
@@ -235,14 +237,14 @@ public class ReplicationTests
     }
 
     private static bool IsAcked(MiniCluster cluster, int node) =>
-        cluster.Status(node).Book.Incidents.Values.Any(incident => incident.IsAcked);
+        cluster.Status(node).State.Incidents.Values.Any(incident => incident.IsAcked);
 
     private static Report PowerOff(MiniCluster cluster, ulong number)
     {
-        var words = new Words(
+        var report = new EventReport(
             ReportId.ForDevice(
                 new NodeId(WithoutVote),
-                cluster.LifeOf(WithoutVote).Boot,
+                cluster.BootOf(WithoutVote).Id,
                 EventKind.PowerOff,
                 number,
                 number
@@ -256,7 +258,7 @@ public class ReplicationTests
             30_000,
             null
         );
-        return new Report(words, cluster.Now, cluster.Now + TimeSpan.FromSeconds(30));
+        return new Report(report, cluster.Now, cluster.Now + TimeSpan.FromSeconds(30));
     }
 
     internal static Report LinkChange(MiniCluster cluster, ulong number) =>
@@ -264,8 +266,8 @@ public class ReplicationTests
 
     internal static Report Noted(MiniCluster cluster, EventKind kind, ulong number)
     {
-        var words = new Words(
-            ReportId.ForDevice(new NodeId(1), cluster.LifeOf(1).Boot, kind, number, number),
+        var report = new EventReport(
+            ReportId.ForDevice(new NodeId(1), cluster.BootOf(1).Id, kind, number, number),
             cluster.Topology[new NodeId(1)].Dies[0].Eid,
             null,
             null,
@@ -275,7 +277,7 @@ public class ReplicationTests
             null,
             null
         );
-        return new Report(words, cluster.Now, null);
+        return new Report(report, cluster.Now, null);
     }
 
     // Found by seed 40005500 of 3 nodes: it had stood alone once, and came back when the log had been compacted.
@@ -283,7 +285,9 @@ public class ReplicationTests
     public void Snapshot_ForANodeOfALaterTerm_MakesTheLeaderCatchUpWithThatTerm()
     {
         var cluster = new MiniCluster(3, options: new ProtocolOptions { LogEntriesMax = 4 });
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 3)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 3))
+            .ShouldBeTrue();
         var (master, away, healthy) = (cluster.Master, (cluster.Master + 1) % 3, (cluster.Master + 2) % 3);
         cluster.Stop(away);
         for (var word = 1ul; word <= 20; word++)

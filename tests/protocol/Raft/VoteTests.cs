@@ -5,22 +5,28 @@ namespace ClusterRas.Protocol.Tests;
 /// <summary>Whom a voter votes for, and whose votes a candidate counts (S1; protocol.md 5).</summary>
 public class VoteTests
 {
-    private static Message.RequestVote Stands(VoterBed bed, int node, Term term, int indexLess = 0, int termLess = 0) =>
+    private static Message.RequestVote Campaigns(
+        VoterFixture fixture,
+        int node,
+        Term term,
+        int indexLess = 0,
+        int termLess = 0
+    ) =>
         new(
             term,
-            bed.DiskOf(node),
-            new LogIndex(bed.Last.Index.Value - indexLess),
-            new Term(bed.Last.Term.Value - termLess),
+            fixture.DiskOf(node),
+            new LogIndex(fixture.Last.Index.Value - indexLess),
+            new Term(fixture.Last.Term.Value - termLess),
             null,
             Transfer: true
         );
 
-    private static Message.PreVote Asks(VoterBed bed, Term term, int indexLess = 0, int termLess = 0) =>
+    private static Message.PreVote Asks(VoterFixture fixture, Term term, int indexLess = 0, int termLess = 0) =>
         new(
             term,
-            bed.DiskOf(bed.Other),
-            new LogIndex(bed.Last.Index.Value - indexLess),
-            new Term(bed.Last.Term.Value - termLess),
+            fixture.DiskOf(fixture.Other),
+            new LogIndex(fixture.Last.Index.Value - indexLess),
+            new Term(fixture.Last.Term.Value - termLess),
             null
         );
 
@@ -33,78 +39,81 @@ public class VoteTests
     [InlineData(-5, 1, false)]
     public void Vote_ForALog_IsGivenIfThatIsNotTheOlderOne(int indexLess, int termLess, bool isGiven)
     {
-        var bed = new VoterBed();
-        bed.Comes(bed.Other, Stands(bed, bed.Other, bed.Later(), indexLess, termLess));
-        bed.Said<Message.RequestVoteReply>()
+        var fixture = new VoterFixture();
+        fixture.Comes(fixture.Other, Campaigns(fixture, fixture.Other, fixture.Later(), indexLess, termLess));
+        fixture
+            .Sent<Message.RequestVoteReply>()
             .ShouldHaveSingleItem()
-            .ShouldBe(new Message.RequestVoteReply(bed.Later(), bed.DiskOf(bed.Self), isGiven));
+            .ShouldBe(new Message.RequestVoteReply(fixture.Later(), fixture.DiskOf(fixture.Self), isGiven));
     }
 
     [Fact]
     public void Vote_InOneTerm_GoesToOneOnly()
     {
-        var bed = new VoterBed();
-        bed.Comes(bed.Other, Stands(bed, bed.Other, bed.Later()));
+        var fixture = new VoterFixture();
+        fixture.Comes(fixture.Other, Campaigns(fixture, fixture.Other, fixture.Later()));
         IsGiven().ShouldBeTrue();
-        bed.Comes(bed.Master, Stands(bed, bed.Master, bed.Later()));
+        fixture.Comes(fixture.Master, Campaigns(fixture, fixture.Master, fixture.Later()));
         IsGiven().ShouldBeFalse();
-        bed.Comes(bed.Other, Stands(bed, bed.Other, bed.Later()) with { Disk = new DiskId(77) });
+        fixture.Comes(fixture.Other, Campaigns(fixture, fixture.Other, fixture.Later()) with { Disk = new DiskId(77) });
         IsGiven().ShouldBeFalse("another disk is another voter");
-        bed.Comes(bed.Other, Stands(bed, bed.Other, bed.Later()));
+        fixture.Comes(fixture.Other, Campaigns(fixture, fixture.Other, fixture.Later()));
         IsGiven().ShouldBeTrue("its first answer may have been lost");
-        bed.Comes(bed.Master, Stands(bed, bed.Master, bed.Later(2)));
+        fixture.Comes(fixture.Master, Campaigns(fixture, fixture.Master, fixture.Later(2)));
         IsGiven().ShouldBeTrue("another term is another vote");
 
-        bool IsGiven() => bed.Said<Message.RequestVoteReply>().ShouldHaveSingleItem().Granted;
+        bool IsGiven() => fixture.Sent<Message.RequestVoteReply>().ShouldHaveSingleItem().Granted;
     }
 
     [Fact]
     public void Vote_InATermThatIsOver_IsNotGiven()
     {
-        var bed = new VoterBed();
-        bed.Leads(bed.Other, bed.Later(2), bed.Last.Index);
-        bed.Now.Term.ShouldBe(bed.Later(2));
-        bed.Comes(bed.Master, Stands(bed, bed.Master, bed.Later()));
-        bed.Said<Message.RequestVoteReply>()
+        var fixture = new VoterFixture();
+        fixture.Leads(fixture.Other, fixture.Later(2), fixture.Last.Index);
+        fixture.Now.Term.ShouldBe(fixture.Later(2));
+        fixture.Comes(fixture.Master, Campaigns(fixture, fixture.Master, fixture.Later()));
+        fixture
+            .Sent<Message.RequestVoteReply>()
             .ShouldHaveSingleItem()
-            .ShouldBe(new Message.RequestVoteReply(bed.Later(2), bed.DiskOf(bed.Self), false));
-        bed.Disk.State.HardState.Vote.ShouldBeNull();
+            .ShouldBe(new Message.RequestVoteReply(fixture.Later(2), fixture.DiskOf(fixture.Self), false));
+        fixture.Disk.State.HardState.Vote.ShouldBeNull();
     }
 
     [Fact]
     public void Vote_IsOnTheDiskBeforeItIsSaid()
     {
-        var bed = new VoterBed();
-        bed.Cluster.Stall(bed.Self);
-        bed.Comes(bed.Other, Stands(bed, bed.Other, bed.Later()));
-        bed.Said<Message.RequestVoteReply>().ShouldBeEmpty();
-        bed.Cluster.Unstall(bed.Self);
-        bed.Cluster.Run(0.01);
-        bed.Said<Message.RequestVoteReply>().ShouldHaveSingleItem().Granted.ShouldBeTrue();
-        bed.Disk.State.HardState.Vote.ShouldBe(new Voter(new NodeId(bed.Other), bed.DiskOf(bed.Other)));
+        var fixture = new VoterFixture();
+        fixture.Cluster.Stall(fixture.Self);
+        fixture.Comes(fixture.Other, Campaigns(fixture, fixture.Other, fixture.Later()));
+        fixture.Sent<Message.RequestVoteReply>().ShouldBeEmpty();
+        fixture.Cluster.Unstall(fixture.Self);
+        fixture.Cluster.Run(0.01);
+        fixture.Sent<Message.RequestVoteReply>().ShouldHaveSingleItem().Granted.ShouldBeTrue();
+        fixture.Disk.State.HardState.Vote.ShouldBe(new Voter(new NodeId(fixture.Other), fixture.DiskOf(fixture.Other)));
     }
 
     [Fact]
     public void Vote_ThatWaitsForTheDisk_IsSaidThoughAnOlderRequestComesMeanwhile()
     {
-        var bed = new VoterBed();
-        bed.Cluster.Stall(bed.Self);
-        bed.Comes(bed.Other, Stands(bed, bed.Other, bed.Later(2)));
-        bed.Comes(bed.Other, Stands(bed, bed.Other, bed.Later()));
-        bed.Cluster.Unstall(bed.Self);
-        bed.Cluster.Run(0.01);
-        bed.Said<Message.RequestVoteReply>()
+        var fixture = new VoterFixture();
+        fixture.Cluster.Stall(fixture.Self);
+        fixture.Comes(fixture.Other, Campaigns(fixture, fixture.Other, fixture.Later(2)));
+        fixture.Comes(fixture.Other, Campaigns(fixture, fixture.Other, fixture.Later()));
+        fixture.Cluster.Unstall(fixture.Self);
+        fixture.Cluster.Run(0.01);
+        fixture
+            .Sent<Message.RequestVoteReply>()
             .ShouldHaveSingleItem()
-            .ShouldBe(new Message.RequestVoteReply(bed.Later(2), bed.DiskOf(bed.Self), true));
+            .ShouldBe(new Message.RequestVoteReply(fixture.Later(2), fixture.DiskOf(fixture.Self), true));
     }
 
     [Fact]
     public void Vote_AskedForWhileTheLeaderIsHeard_IsNotEvenAnswered()
     {
-        var bed = new VoterBed();
-        bed.Comes(bed.Other, Stands(bed, bed.Other, bed.Later()) with { Transfer = false });
-        bed.Said<Message.RequestVoteReply>().ShouldBeEmpty();
-        bed.Now.Term.ShouldBe(bed.Term, "who was away must not end the term of those who were not");
+        var fixture = new VoterFixture();
+        fixture.Comes(fixture.Other, Campaigns(fixture, fixture.Other, fixture.Later()) with { Transfer = false });
+        fixture.Sent<Message.RequestVoteReply>().ShouldBeEmpty();
+        fixture.Now.Term.ShouldBe(fixture.Term, "who was away must not end the term of those who were not");
     }
 
     // Its own time stood still with everybody's: there is nothing to vote about.
@@ -112,7 +121,9 @@ public class VoteTests
     public void Cluster_ThatStoodStillAsAWhole_AsksForNoVote()
     {
         var cluster = new MiniCluster(3, 3);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 3)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 3))
+            .ShouldBeTrue();
         cluster.Run(5);
         var since = cluster.Now;
         foreach (var node in cluster.Running)
@@ -135,9 +146,9 @@ public class VoteTests
     [Fact]
     public void PreVote_WhileTheLeaderIsHeard_IsRefused()
     {
-        var bed = new VoterBed();
-        bed.Comes(bed.Other, Asks(bed, bed.Later()));
-        bed.Said<Message.PreVoteReply>().ShouldHaveSingleItem().Granted.ShouldBeFalse();
+        var fixture = new VoterFixture();
+        fixture.Comes(fixture.Other, Asks(fixture, fixture.Later()));
+        fixture.Sent<Message.PreVoteReply>().ShouldHaveSingleItem().Granted.ShouldBeFalse();
     }
 
     [Theory]
@@ -152,89 +163,101 @@ public class VoteTests
         bool isGiven
     )
     {
-        var bed = new VoterBed();
-        bed.MissesItsLeader();
-        bed.Comes(bed.Other, Asks(bed, bed.Later(later), indexLess, termLess));
-        bed.Said<Message.PreVoteReply>().ShouldHaveSingleItem().Granted.ShouldBe(isGiven);
-        bed.Now.Term.ShouldBe(bed.Term, "nothing is decided by it");
+        var fixture = new VoterFixture();
+        fixture.MissesItsLeader();
+        fixture.Comes(fixture.Other, Asks(fixture, fixture.Later(later), indexLess, termLess));
+        fixture.Sent<Message.PreVoteReply>().ShouldHaveSingleItem().Granted.ShouldBe(isGiven);
+        fixture.Now.Term.ShouldBe(fixture.Term, "nothing is decided by it");
     }
 
     [Fact]
     public void PreVotes_OfAnotherDiskOrTerm_CountNot()
     {
-        var bed = new VoterBed();
-        bed.MissesItsLeader();
-        bed.Comes(bed.Other, new Message.PreVoteReply(bed.Later(), new DiskId(77), true));
-        bed.Now.Role.ShouldBe(RaftRole.PreCandidate);
-        bed.Comes(bed.Other, new Message.PreVoteReply(bed.Term, bed.DiskOf(bed.Other), true));
-        bed.Now.Role.ShouldBe(RaftRole.PreCandidate);
-        bed.Comes(bed.Other, new Message.PreVoteReply(bed.Later(), bed.DiskOf(bed.Other), true));
-        bed.Now.Role.ShouldBe(RaftRole.Candidate);
-        bed.Now.Term.ShouldBe(bed.Later());
+        var fixture = new VoterFixture();
+        fixture.MissesItsLeader();
+        fixture.Comes(fixture.Other, new Message.PreVoteReply(fixture.Later(), new DiskId(77), true));
+        fixture.Now.Role.ShouldBe(RaftRole.PreCandidate);
+        fixture.Comes(fixture.Other, new Message.PreVoteReply(fixture.Term, fixture.DiskOf(fixture.Other), true));
+        fixture.Now.Role.ShouldBe(RaftRole.PreCandidate);
+        fixture.Comes(fixture.Other, new Message.PreVoteReply(fixture.Later(), fixture.DiskOf(fixture.Other), true));
+        fixture.Now.Role.ShouldBe(RaftRole.Candidate);
+        fixture.Now.Term.ShouldBe(fixture.Later());
     }
 
     [Fact]
     public void Votes_OfAnotherDiskOrTerm_CountNot()
     {
-        var bed = new VoterBed();
-        bed.MissesItsLeader();
-        bed.Comes(bed.Other, new Message.PreVoteReply(bed.Later(), bed.DiskOf(bed.Other), true));
-        bed.Comes(bed.Other, new Message.RequestVoteReply(bed.Later(), new DiskId(77), true));
-        bed.Now.Role.ShouldBe(RaftRole.Candidate);
-        bed.Comes(bed.Other, new Message.RequestVoteReply(bed.Term, bed.DiskOf(bed.Other), true));
-        bed.Now.Role.ShouldBe(RaftRole.Candidate);
-        bed.Comes(bed.Other, new Message.RequestVoteReply(bed.Later(), bed.DiskOf(bed.Other), false));
-        bed.Now.Role.ShouldBe(RaftRole.Candidate);
-        bed.Comes(bed.Other, new Message.RequestVoteReply(bed.Later(), bed.DiskOf(bed.Other), true));
-        bed.Now.Role.ShouldBe(RaftRole.Leader);
+        var fixture = new VoterFixture();
+        fixture.MissesItsLeader();
+        fixture.Comes(fixture.Other, new Message.PreVoteReply(fixture.Later(), fixture.DiskOf(fixture.Other), true));
+        fixture.Comes(fixture.Other, new Message.RequestVoteReply(fixture.Later(), new DiskId(77), true));
+        fixture.Now.Role.ShouldBe(RaftRole.Candidate);
+        fixture.Comes(fixture.Other, new Message.RequestVoteReply(fixture.Term, fixture.DiskOf(fixture.Other), true));
+        fixture.Now.Role.ShouldBe(RaftRole.Candidate);
+        fixture.Comes(
+            fixture.Other,
+            new Message.RequestVoteReply(fixture.Later(), fixture.DiskOf(fixture.Other), false)
+        );
+        fixture.Now.Role.ShouldBe(RaftRole.Candidate);
+        fixture.Comes(
+            fixture.Other,
+            new Message.RequestVoteReply(fixture.Later(), fixture.DiskOf(fixture.Other), true)
+        );
+        fixture.Now.Role.ShouldBe(RaftRole.Leader);
     }
 
     [Fact]
     public void Votes_ThatComeAfterAnotherIsFollowed_ElectNobody()
     {
-        var bed = new VoterBed();
-        bed.MissesItsLeader();
-        bed.Comes(bed.Other, new Message.PreVoteReply(bed.Later(), bed.DiskOf(bed.Other), true));
-        bed.Leads(bed.Master, bed.Later(), bed.Last.Index);
-        bed.Now.Role.ShouldBe(RaftRole.Follower);
-        bed.Comes(bed.Other, new Message.RequestVoteReply(bed.Later(), bed.DiskOf(bed.Other), true));
-        bed.Now.Role.ShouldBe(RaftRole.Follower);
-        bed.Now.Master.ShouldBe(new NodeId(bed.Master));
+        var fixture = new VoterFixture();
+        fixture.MissesItsLeader();
+        fixture.Comes(fixture.Other, new Message.PreVoteReply(fixture.Later(), fixture.DiskOf(fixture.Other), true));
+        fixture.Leads(fixture.Master, fixture.Later(), fixture.Last.Index);
+        fixture.Now.Role.ShouldBe(RaftRole.Follower);
+        fixture.Comes(
+            fixture.Other,
+            new Message.RequestVoteReply(fixture.Later(), fixture.DiskOf(fixture.Other), true)
+        );
+        fixture.Now.Role.ShouldBe(RaftRole.Follower);
+        fixture.Now.Master.ShouldBe(new NodeId(fixture.Master));
     }
 
     // Its vote of the first term is written, that of the second is not: until it is, it has not voted for itself.
     [Fact]
     public void OwnVote_OfACandidacyThatIsOver_CountsNotForTheNext()
     {
-        var bed = new VoterBed();
-        bed.MissesItsLeader();
-        bed.Cluster.Stall(bed.Self);
-        bed.Comes(bed.Other, new Message.PreVoteReply(bed.Later(), bed.DiskOf(bed.Other), true));
-        var first = bed.Writes()[^1];
-        bed.Comes(bed.Other, new Message.PreVoteReply(bed.Later(2), bed.DiskOf(bed.Other), false));
-        bed.Cluster.RunUntil(() => bed.Now.Role == RaftRole.PreCandidate, 5).ShouldBeTrue();
-        bed.Comes(bed.Other, new Message.PreVoteReply(bed.Later(3), bed.DiskOf(bed.Other), true));
-        bed.Now.Term.ShouldBe(bed.Later(3));
-        bed.Comes(bed.Other, new Message.RequestVoteReply(bed.Later(3), bed.DiskOf(bed.Other), true));
-        bed.Wrote(first);
-        bed.Now.Role.ShouldBe(RaftRole.Candidate);
-        bed.Cluster.Unstall(bed.Self);
-        bed.Cluster.Run(0.01);
-        bed.Now.Role.ShouldBe(RaftRole.Leader);
+        var fixture = new VoterFixture();
+        fixture.MissesItsLeader();
+        fixture.Cluster.Stall(fixture.Self);
+        fixture.Comes(fixture.Other, new Message.PreVoteReply(fixture.Later(), fixture.DiskOf(fixture.Other), true));
+        var first = fixture.Writes()[^1];
+        fixture.Comes(fixture.Other, new Message.PreVoteReply(fixture.Later(2), fixture.DiskOf(fixture.Other), false));
+        fixture.Cluster.RunUntil(() => fixture.Now.Role == RaftRole.PreCandidate, 5).ShouldBeTrue();
+        fixture.Comes(fixture.Other, new Message.PreVoteReply(fixture.Later(3), fixture.DiskOf(fixture.Other), true));
+        fixture.Now.Term.ShouldBe(fixture.Later(3));
+        fixture.Comes(
+            fixture.Other,
+            new Message.RequestVoteReply(fixture.Later(3), fixture.DiskOf(fixture.Other), true)
+        );
+        fixture.Wrote(first);
+        fixture.Now.Role.ShouldBe(RaftRole.Candidate);
+        fixture.Cluster.Unstall(fixture.Self);
+        fixture.Cluster.Run(0.01);
+        fixture.Now.Role.ShouldBe(RaftRole.Leader);
     }
 
     [Fact]
     public void TimeoutNow_OfAnotherTermOrOfWhoIsNotTheLeader_MovesNobody()
     {
-        var bed = new VoterBed();
-        bed.Leads(bed.Master, bed.Term, bed.Last.Index);
-        bed.Comes(bed.Master, new Message.TimeoutNow(new Term(bed.Term.Value - 1), default));
-        bed.Now.Role.ShouldBe(RaftRole.Follower);
-        bed.Comes(bed.Other, new Message.TimeoutNow(bed.Term, default));
-        bed.Now.Role.ShouldBe(RaftRole.Follower);
-        bed.Now.Term.ShouldBe(bed.Term);
-        bed.Comes(bed.Master, new Message.TimeoutNow(bed.Term, default));
-        bed.Now.Term.ShouldBe(bed.Later());
+        var fixture = new VoterFixture();
+        fixture.Leads(fixture.Master, fixture.Term, fixture.Last.Index);
+        fixture.Comes(fixture.Master, new Message.TimeoutNow(new Term(fixture.Term.Value - 1), default));
+        fixture.Now.Role.ShouldBe(RaftRole.Follower);
+        fixture.Comes(fixture.Other, new Message.TimeoutNow(fixture.Term, default));
+        fixture.Now.Role.ShouldBe(RaftRole.Follower);
+        fixture.Now.Term.ShouldBe(fixture.Term);
+        fixture.Comes(fixture.Master, new Message.TimeoutNow(fixture.Term, default));
+        fixture.Now.Term.ShouldBe(fixture.Later());
     }
 
     [Fact]
@@ -285,57 +308,78 @@ public class VoteTests
     [InlineData(0.05, true, false)]
     public void Vote_BecauseOfTheLeadersDeath_IsGivenOnceItsBeatsAreMissed(double silent, bool isOnLeader, bool isGiven)
     {
-        var bed = new VoterBed();
-        bed.Leads(bed.Master, bed.Term, bed.Last.Index);
-        bed.Cluster.Run(silent);
-        var because = bed.Cluster.Panic(isOnLeader ? bed.Master : bed.Self, bed.Other);
-        bed.Comes(bed.Other, Asks(bed, bed.Later()) with { Because = because });
-        bed.Said<Message.PreVoteReply>().ShouldHaveSingleItem().Granted.ShouldBe(isGiven);
-        bed.Comes(bed.Other, Stands(bed, bed.Other, bed.Later()) with { Because = because, Transfer = false });
-        bed.Said<Message.RequestVoteReply>().Any(reply => reply.Granted).ShouldBe(isGiven);
+        var fixture = new VoterFixture();
+        fixture.Leads(fixture.Master, fixture.Term, fixture.Last.Index);
+        fixture.Cluster.Run(silent);
+        var because = fixture.Cluster.Panic(isOnLeader ? fixture.Master : fixture.Self, fixture.Other);
+        fixture.Comes(fixture.Other, Asks(fixture, fixture.Later()) with { Because = because });
+        fixture.Sent<Message.PreVoteReply>().ShouldHaveSingleItem().Granted.ShouldBe(isGiven);
+        fixture.Comes(
+            fixture.Other,
+            Campaigns(fixture, fixture.Other, fixture.Later()) with
+            {
+                Because = because,
+                Transfer = false,
+            }
+        );
+        fixture.Sent<Message.RequestVoteReply>().Any(reply => reply.Granted).ShouldBe(isGiven);
     }
 
     [Fact]
     public void Vote_OnceTheLeaderIsMissedForTheLeastElectionTimeout_IsGiven()
     {
-        var bed = new VoterBed();
-        bed.Leads(bed.Master, bed.Term, bed.Last.Index);
-        bed.Cluster.RunUntil(() => false, bed.Cluster.Options.ElectionTimeoutMin.TotalSeconds);
-        bed.Now.Role.ShouldBe(RaftRole.Follower);
-        bed.Comes(bed.Other, Asks(bed, bed.Later()));
-        bed.Said<Message.PreVoteReply>().ShouldHaveSingleItem().Granted.ShouldBeTrue();
+        var fixture = new VoterFixture();
+        fixture.Leads(fixture.Master, fixture.Term, fixture.Last.Index);
+        fixture.Cluster.RunUntil(() => false, fixture.Cluster.Options.ElectionTimeoutMin.TotalSeconds);
+        fixture.Now.Role.ShouldBe(RaftRole.Follower);
+        fixture.Comes(fixture.Other, Asks(fixture, fixture.Later()));
+        fixture.Sent<Message.PreVoteReply>().ShouldHaveSingleItem().Granted.ShouldBeTrue();
     }
 
     // B5: what it forgot once it may forget again, its vote among it.
     [Fact]
     public void Vote_OfADiskThatIsLostByTheLog_IsNotGiven()
     {
-        var bed = new VoterBed();
-        var disk = bed.DiskOf(bed.Self);
-        var lost = new EntryPayload.DiskLost(new NodeId(bed.Self), disk, disk);
-        bed.Leads(bed.Master, bed.Term, bed.Beyond(1), new Entry(bed.Beyond(1), bed.Term, lost));
-        bed.Now.CommitIndex.ShouldBe(bed.Beyond(1));
-        bed.Comes(bed.Other, Stands(bed, bed.Other, bed.Later(), indexLess: -1));
-        bed.Said<Message.RequestVoteReply>().ShouldHaveSingleItem().Granted.ShouldBeFalse();
+        var fixture = new VoterFixture();
+        var disk = fixture.DiskOf(fixture.Self);
+        var lost = new EntryPayload.DiskLost(new NodeId(fixture.Self), disk, disk);
+        fixture.Leads(
+            fixture.Master,
+            fixture.Term,
+            fixture.Beyond(1),
+            new Entry(fixture.Beyond(1), fixture.Term, lost)
+        );
+        fixture.Now.CommitIndex.ShouldBe(fixture.Beyond(1));
+        fixture.Comes(fixture.Other, Campaigns(fixture, fixture.Other, fixture.Later(), indexLess: -1));
+        fixture.Sent<Message.RequestVoteReply>().ShouldHaveSingleItem().Granted.ShouldBeFalse();
     }
 
     // Somebody else may lead there: its own term is over, and whatever it was in it.
     [Fact]
-    public void LaterTerm_ToldByAnyAnswer_IsTakenByWhoeverStandsOrLeads()
+    public void LaterTerm_ReportedByAnyAnswer_IsTakenByWhoeverCampaignsOrLeads()
     {
-        var bed = new VoterBed();
-        bed.MissesItsLeader();
-        bed.Comes(bed.Other, new Message.PreVoteReply(bed.Later(), bed.DiskOf(bed.Other), true));
-        bed.Now.Role.ShouldBe(RaftRole.Candidate);
-        bed.Comes(bed.Other, new Message.RequestVoteReply(bed.Later(2), bed.DiskOf(bed.Other), false));
-        (bed.Now.Role, bed.Now.Term).ShouldBe((RaftRole.Follower, bed.Later(2)));
-
-        bed = new VoterBed();
-        bed.IsElected();
-        bed.Comes(
-            bed.Other,
-            new Message.AppendEntriesReply(bed.Later(2), bed.DiskOf(bed.Other), false, bed.Last.Index, 1)
+        var fixture = new VoterFixture();
+        fixture.MissesItsLeader();
+        fixture.Comes(fixture.Other, new Message.PreVoteReply(fixture.Later(), fixture.DiskOf(fixture.Other), true));
+        fixture.Now.Role.ShouldBe(RaftRole.Candidate);
+        fixture.Comes(
+            fixture.Other,
+            new Message.RequestVoteReply(fixture.Later(2), fixture.DiskOf(fixture.Other), false)
         );
-        (bed.Now.Role, bed.Now.Term).ShouldBe((RaftRole.Follower, bed.Later(2)));
+        (fixture.Now.Role, fixture.Now.Term).ShouldBe((RaftRole.Follower, fixture.Later(2)));
+
+        fixture = new VoterFixture();
+        fixture.IsElected();
+        fixture.Comes(
+            fixture.Other,
+            new Message.AppendEntriesReply(
+                fixture.Later(2),
+                fixture.DiskOf(fixture.Other),
+                false,
+                fixture.Last.Index,
+                1
+            )
+        );
+        (fixture.Now.Role, fixture.Now.Term).ShouldBe((RaftRole.Follower, fixture.Later(2)));
     }
 }

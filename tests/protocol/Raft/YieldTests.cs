@@ -8,105 +8,105 @@ public class YieldTests
     // A beat, and 60 ms for each of the two before it.
     private const int YieldMs = 220;
 
-    private readonly RaftBed bed = new(voters: 5, self: 2);
+    private readonly RaftFixture fixture = new(voters: 5, self: 2);
 
     [Fact]
     public void Voter_ThatWouldVoteForAnother_AsksOnlyWhenThatOneHasHadItsTime()
     {
-        IsAskedBy(3, bed.WakesIn - 1);
-        bed.WakesIn.ShouldBe(YieldMs);
-        bed.Wakes(YieldMs - 1);
-        bed.Raft.Role.ShouldBe(RaftRole.Follower);
-        bed.Wakes(1);
-        bed.Raft.Role.ShouldBe(RaftRole.PreCandidate);
+        IsAskedBy(3, fixture.WakesIn - 1);
+        fixture.WakesIn.ShouldBe(YieldMs);
+        fixture.Wakes(YieldMs - 1);
+        fixture.Raft.Role.ShouldBe(RaftRole.Follower);
+        fixture.Wakes(1);
+        fixture.Raft.Role.ShouldBe(RaftRole.PreCandidate);
     }
 
     [Fact]
     public void Voter_AskedAgainAndAgain_WaitsNoLonger()
     {
-        IsAskedBy(3, bed.WakesIn - 1);
+        IsAskedBy(3, fixture.WakesIn - 1);
         IsAskedBy(3, 100);
         IsAskedBy(4, 100);
-        bed.WakesIn.ShouldBe(YieldMs - 200);
+        fixture.WakesIn.ShouldBe(YieldMs - 200);
     }
 
     [Fact]
     public void Voter_ThatYieldsLongBeforeItsTime_StandsNoSoonerAndNoLater()
     {
-        var due = bed.WakesIn;
+        var due = fixture.WakesIn;
         IsAskedBy(3);
-        bed.Wakes(YieldMs);
-        bed.Raft.Role.ShouldBe(RaftRole.Follower);
-        bed.WakesIn.ShouldBe(due - YieldMs, tolerance: 0.001);
+        fixture.Wakes(YieldMs);
+        fixture.Raft.Role.ShouldBe(RaftRole.Follower);
+        fixture.WakesIn.ShouldBe(due - YieldMs, tolerance: 0.001);
     }
 
     [Fact]
     public void Voter_ThatRefuses_YieldsToNobody()
     {
-        var due = bed.WakesIn;
+        var due = fixture.WakesIn;
         IsAskedBy(0, longerBy: -1, isGranted: false);
-        bed.Wakes(due);
-        bed.Raft.Role.ShouldBe(RaftRole.PreCandidate);
+        fixture.Wakes(due);
+        fixture.Raft.Role.ShouldBe(RaftRole.PreCandidate);
     }
 
     [Theory]
     [InlineData(1, 0, RaftRole.PreCandidate)]
     [InlineData(3, 0, RaftRole.Candidate)]
     [InlineData(3, 1, RaftRole.PreCandidate)]
-    public void TwoThatAskAtOnce_TheNewerLogGoesOn_OrElseTheEarlierSeat(int other, int longerBy, RaftRole then)
+    public void TwoThatAskAtOnce_TheNewerLogGoesOn_OrElseTheEarlierVoter(int other, int longerBy, RaftRole then)
     {
-        bed.Wakes(bed.WakesIn);
+        fixture.Wakes(fixture.WakesIn);
         IsAskedBy(other, longerBy: longerBy);
         HasAMajority();
-        bed.Raft.Role.ShouldBe(then);
+        fixture.Raft.Role.ShouldBe(then);
     }
 
     [Fact]
     public void PreCandidate_ThatHasYieldedInVain_StandsWithTheYesesThatItHas()
     {
-        bed.Wakes(bed.WakesIn);
+        fixture.Wakes(fixture.WakesIn);
         IsAskedBy(1);
         HasAMajority();
-        bed.Wakes(YieldMs);
-        bed.Asked<Message.RequestVote>().ShouldBe([0, 1, 3, 4]);
+        fixture.Wakes(YieldMs);
+        fixture.Asked<Message.RequestVote>().ShouldBe([0, 1, 3, 4]);
     }
 
     [Fact]
     public void PreCandidate_ThatHasYieldedAndHearsAMaster_DoesNotStand()
     {
-        bed.Wakes(bed.WakesIn);
+        fixture.Wakes(fixture.WakesIn);
         IsAskedBy(1);
         HasAMajority();
-        bed.Leads(from: 4, term: 1, committed: 5, afterMs: 10);
-        bed.WakesIn.ShouldBeGreaterThanOrEqualTo(500);
-        bed.Wakes(YieldMs);
-        bed.Raft.Role.ShouldBe(RaftRole.Follower);
+        fixture.Leads(from: 4, term: 1, committed: 5, afterMs: 10);
+        fixture.WakesIn.ShouldBeGreaterThanOrEqualTo(500);
+        fixture.Wakes(YieldMs);
+        fixture.Raft.Role.ShouldBe(RaftRole.Follower);
     }
 
     // The master may be back, and its beats be waiting.
     [Fact]
     public void PreCandidate_ThatHasYieldedAndWasPaused_DoesNotStandWithOldYeses()
     {
-        bed.Wakes(bed.WakesIn);
+        fixture.Wakes(fixture.WakesIn);
         IsAskedBy(1);
         HasAMajority();
-        bed.Does(YieldMs + 5_000, () => bed.Raft.OnPaused(TimeSpan.FromSeconds(5)));
-        bed.Wakes();
-        bed.Raft.Term.ShouldBe(new Term(1));
+        fixture.Does(YieldMs + 5_000, () => fixture.Raft.OnPaused(TimeSpan.FromSeconds(5)));
+        fixture.Wakes();
+        fixture.Raft.Term.ShouldBe(new Term(1));
     }
 
     [Fact]
     public void Candidate_ThatHasYieldedBefore_HasAllTheTimeOfATryForItsVotes()
     {
-        bed.Leads(from: 4, term: 1, committed: 5);
-        bed.Told[4] = RaftBed.Word(4);
-        bed.Does(0, bed.Raft.ConsiderLastWords);
-        bed.Wakes(bed.WakesIn);
-        var ofATry = bed.WakesIn;
-        IsAskedBy(1, because: bed.Told[4]);
+        fixture.Leads(from: 4, term: 1, committed: 5);
+        fixture.Reported[4] = RaftFixture.Report(4);
+        fixture.Does(0, fixture.Raft.ConsiderFailureReports);
+        fixture.Wakes(fixture.WakesIn);
+        var ofATry = fixture.WakesIn;
+        IsAskedBy(1, because: fixture.Reported[4]);
         HasAMajority();
-        bed.Wakes(YieldMs);
-        bed.StandsOn().ShouldBe(ofATry);
+        fixture.Wakes(YieldMs);
+        fixture.StandsOn().ShouldBe(ofATry);
     }
 
     private void IsAskedBy(
@@ -117,20 +117,20 @@ public class YieldTests
         Report? because = null
     )
     {
-        var last = new LogIndex(bed.Last.Value + longerBy);
-        bed.Comes(
+        var last = new LogIndex(fixture.Last.Value + longerBy);
+        fixture.Comes(
             other,
-            new Message.PreVote(new Term(2), RaftBed.Seat(other).Disk, last, new Term(1), because),
+            new Message.PreVote(new Term(2), RaftFixture.Voter(other).Disk, last, new Term(1), because),
             afterMs
         );
-        bed.Said<Message.PreVoteReply>(other).ShouldHaveSingleItem().Granted.ShouldBe(isGranted);
+        fixture.Sent<Message.PreVoteReply>(other).ShouldHaveSingleItem().Granted.ShouldBe(isGranted);
     }
 
     private void HasAMajority()
     {
         foreach (var voter in (int[])[0, 4])
         {
-            bed.Comes(voter, new Message.PreVoteReply(new Term(2), RaftBed.Seat(voter).Disk, true));
+            fixture.Comes(voter, new Message.PreVoteReply(new Term(2), RaftFixture.Voter(voter).Disk, true));
         }
     }
 }

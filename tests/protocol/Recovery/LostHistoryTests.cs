@@ -1,4 +1,4 @@
-using static ClusterRas.Protocol.Tests.RecoveryStory;
+using static ClusterRas.Protocol.Tests.RecoveryScenario;
 
 namespace ClusterRas.Protocol.Tests;
 
@@ -38,7 +38,7 @@ public sealed class LostHistoryTests
         {
             var at = June2027 + (1000 * second);
             Restart(cluster, () => cluster.Restore(backup, new("anna", "", at)));
-            var lost = cluster.Status(2).Book.LostHistory;
+            var lost = cluster.Status(2).State.LostHistory;
             ids.Select(lost.IsLost).ShouldBe(ids.Select(id => id > backup.Entries[^1].Index.Value));
             lost.CredentialsEndedUnixMs.ShouldBe(at);
             ids.Add(Drill(cluster));
@@ -57,7 +57,7 @@ public sealed class LostHistoryTests
         Recover(cluster, [newest, behind], lost);
         cluster.Run(3);
 
-        var history = cluster.Status(behind).Book.LostHistory;
+        var history = cluster.Status(behind).State.LostHistory;
         (history.Latest!.Previous, history.IsLost(last.Value), history.IsLost(last.Value + 1)).ShouldBe(
             (last, false, true)
         );
@@ -75,7 +75,7 @@ public sealed class LostHistoryTests
 
         Recover(cluster, [0], [1, 2]);
 
-        cluster.Status(0).Book.LostHistory.CredentialsEndedUnixMs.ShouldBe(Anna.UnixMs);
+        cluster.Status(0).State.LostHistory.CredentialsEndedUnixMs.ShouldBe(Anna.UnixMs);
     }
 
     [Fact]
@@ -87,18 +87,18 @@ public sealed class LostHistoryTests
         cluster.Stop(2);
         cluster.Run(3);
         Ask(cluster, Noticed);
-        var resumedAt = cluster.Status(cluster.Master).Book.LostHistory.ResumedAt;
+        var resumedAt = cluster.Status(cluster.Master).State.LostHistory.ResumedAt;
         Ask(cluster, new EntryPayload.LedgerLost(new("rasd", "cn2 too", June2027 + 5)));
         CompactAndRestart();
 
-        var history = cluster.Status(2).Book.LostHistory;
+        var history = cluster.Status(2).State.LostHistory;
         (history.IsUnconfirmed, history.ResumedAt, history.IsLost(early)).ShouldBe((true, resumedAt, true));
 
         Ask(cluster, new EntryPayload.LedgerLossAccepted(Anna));
         CompactAndRestart();
         Ask(cluster, Noticed);
 
-        history = cluster.Status(2).Book.LostHistory;
+        history = cluster.Status(2).State.LostHistory;
         (history.IsUnconfirmed, history.ResumedAt, history.CredentialsEndedUnixMs).ShouldBe(
             (false, resumedAt, June2027)
         );
@@ -138,24 +138,24 @@ public sealed class LostHistoryTests
     {
         var id = ReportId.ForNonce(
             new(0),
-            cluster.LifeOf(0).Boot,
-            ReportDoor.Said,
+            cluster.BootOf(0).Id,
+            ReportOrigin.Said,
             EventKind.MemoryFault,
             (UInt128)cluster.Now.Nanoseconds
         );
-        var words = new Words(
+        var report = new EventReport(
             id,
             null,
             null,
             new(0),
-            cluster.LifeOf(0).Boot,
-            cluster.LifeOf(0).Tag,
+            cluster.BootOf(0).Id,
+            cluster.BootOf(0).Counter,
             Waiter.Nobody,
             null,
             null
         );
-        cluster.Give(0, new Input.Raised(new(words, cluster.Now, null), new DeviceRef(0, 1)));
+        cluster.Give(0, new Input.Raised(new(report, cluster.Now, null), new DeviceRef(0, 1)));
         cluster.Run(1);
-        return cluster.Status(0).Book.FindByReport(id).ShouldNotBeNull().Id.Index.Value;
+        return cluster.Status(0).State.FindByReport(id).ShouldNotBeNull().Id.Index.Value;
     }
 }

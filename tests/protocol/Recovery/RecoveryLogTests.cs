@@ -1,6 +1,6 @@
 using ClusterRas.Fabric;
 using static ClusterRas.Protocol.Tests.GroupTests;
-using static ClusterRas.Protocol.Tests.RecoveryStory;
+using static ClusterRas.Protocol.Tests.RecoveryScenario;
 
 namespace ClusterRas.Protocol.Tests;
 
@@ -12,15 +12,15 @@ public class RecoveryLogTests
     {
         var (cluster, lost, left) = ThreeOfFiveLost();
         var plan = Plan(cluster, left, lost);
-        var said = Said(cluster, left);
+        var survivors = Reported(cluster, left);
         var chosen = plan.Chosen.Node.Value;
         cluster.Stall(chosen);
-        Order(cluster, chosen, said, lost, plan.Confirmation);
+        Order(cluster, chosen, survivors, lost, plan.Confirmation);
         cluster.Run(1);
         Answer(cluster).ShouldBeNull("it is not on any disk");
         cluster
             .Running.Where(node => node != chosen)
-            .ShouldAllBe(node => cluster.Status(node).Book.Group.Recoveries.Count == 0);
+            .ShouldAllBe(node => cluster.Status(node).State.Group.Recoveries.Count == 0);
         cluster.Stop(chosen);
         cluster.Start(chosen);
         cluster.Run(4);
@@ -43,7 +43,7 @@ public class RecoveryLogTests
         var plan = Plan(cluster, left, lost);
         var chosen = plan.Chosen.Node.Value;
         Array.ForEach([.. left.Where(node => node != chosen)], cluster.Unstall);
-        Order(cluster, chosen, Said(cluster, left), lost, plan.Confirmation);
+        Order(cluster, chosen, Reported(cluster, left), lost, plan.Confirmation);
         cluster.Run(0.1);
 
         // What it had taken from its last master gets there first.
@@ -56,7 +56,7 @@ public class RecoveryLogTests
 
         Learned().ShouldBe(left.Length - 1);
 
-        int Learned() => cluster.Of<Effect.Note>().Count(note => note.Fact is Fact.RecoveryLearned);
+        int Learned() => cluster.Of<Effect.Note>().Count(note => note.Diagnostic is DiagnosticEvent.RecoveryLearned);
     }
 
     [Fact]
@@ -66,7 +66,7 @@ public class RecoveryLogTests
         var plan = Plan(cluster, left, lost);
         var chosen = plan.Chosen.Node.Value;
         cluster.Stall(chosen);
-        Order(cluster, chosen, Said(cluster, left), lost, plan.Confirmation);
+        Order(cluster, chosen, Reported(cluster, left), lost, plan.Confirmation);
         cluster.Run(0.5);
 
         // The disk has it; the process never hears so.
@@ -91,9 +91,9 @@ public class RecoveryLogTests
         Lose(cluster, lost);
         int[] left = [.. cluster.Running.Order()];
         var chosen = Recover(cluster, left, lost);
-        for (var word = 0; word < 30; word++)
+        for (var report = 0; report < 30; report++)
         {
-            PanicIsAcked(cluster, lost[0], chosen, (ulong)(200 + word));
+            PanicIsAcked(cluster, lost[0], chosen, (ulong)(200 + report));
         }
 
         cluster.Disks[chosen].State.Snapshot!.LastIndex.Value.ShouldBeGreaterThan(20);
@@ -104,7 +104,7 @@ public class RecoveryLogTests
         cluster.Start(other);
         cluster.Start(lost[1]);
         cluster.Run(5);
-        cluster.Status(other).Book.Group.Recoveries.Count.ShouldBe(1);
+        cluster.Status(other).State.Group.Recoveries.Count.ShouldBe(1);
         Retired(cluster, lost[1]).ShouldHaveSingleItem();
     }
 
@@ -124,9 +124,9 @@ public class RecoveryLogTests
         cluster.Give(chosen, new Input.Raised(cluster.Panic(other, chosen, 500), new DeviceRef(0, 1)));
         cluster.Stop(other);
         cluster.RunUntil(() => Group(cluster).Length == 1, 5).ShouldBeTrue();
-        for (var word = 0; word < 40; word++)
+        for (var report = 0; report < 40; report++)
         {
-            PanicIsAcked(cluster, lost[0], chosen, (ulong)(600 + word));
+            PanicIsAcked(cluster, lost[0], chosen, (ulong)(600 + report));
         }
 
         cluster.Start(other);
@@ -150,14 +150,17 @@ public class RecoveryLogTests
 
         Array.ForEach(seeded, cluster.Start);
         cluster.Run(5);
-        cluster.Of<Effect.Note>().Count(note => note.Fact is Fact.ClusterFounded).ShouldBe(1, "the first one");
+        cluster
+            .Of<Effect.Note>()
+            .Count(note => note.Diagnostic is DiagnosticEvent.ClusterBootstrapped)
+            .ShouldBe(1, "the first one");
         cluster.Running.ShouldAllBe(node => cluster.Status(node).Cluster == known);
         Recover(cluster, [0, 1, 2, 3], []).ShouldBe(3);
         cluster.RunUntil(() => Group(cluster).Length >= 3, 10).ShouldBeTrue();
     }
 
     [Fact]
-    public void B3_MapWithOneControlNode_IsFoundedOnceMoreThanHalfOfItIsThere()
+    public void B3_TopologyWithOneControlNode_IsBootstrappedOnceMoreThanHalfOfItIsThere()
     {
         var cluster = new MiniCluster(4, control: 1);
         cluster.Stop(2);
@@ -176,8 +179,8 @@ public class RecoveryLogTests
             [
                 .. cluster
                     .Of<Effect.Note>(node)
-                    .Select(note => note.Fact)
-                    .OfType<Fact.FirstStartWaits>()
+                    .Select(note => note.Diagnostic)
+                    .OfType<DiagnosticEvent.FirstStartWaits>()
                     .Select(waits => waits.Reason),
             ];
     }
@@ -190,7 +193,7 @@ public class RecoveryLogTests
         int[] lost = [.. Enumerable.Range(0, 3).Where(node => node != alone)];
         Array.ForEach(lost, node => cluster.Cut(alone, node));
         var old = cluster.Master;
-        cluster.Give(old, new Input.Asked(41, new EntryPayload.HandoverAsked(null, new Warrant("anna", "", 0))));
+        cluster.Give(old, new Input.Asked(41, new EntryPayload.HandoverAsked(null, new AuditDetails("anna", "", 0))));
         cluster.RunUntil(() => lost.Any(node => node != old && cluster.Status(node).IsReady), 3).ShouldBeTrue();
         var term = cluster.Status(lost.Single(node => node != old)).Term;
         Lose(cluster, lost);
@@ -206,11 +209,11 @@ public class RecoveryLogTests
     [InlineData(5_000_000)]
     public void Recovered_StandsAtOnce_InALaterTermThanAnySurvivorHasSeen(long seen)
     {
-        var bed = new RaftBed(voters: 5);
-        var plan = new RecoveryPlan(1, null!, [RaftBed.Seat(1), RaftBed.Seat(2), RaftBed.Seat(3)], "");
-        bed.Does(0, () => bed.Raft.Recover(plan, new Warrant("anna", "", 0), new Term(seen)));
-        bed.Raft.Term.Value.ShouldBeGreaterThan(seen);
-        bed.Raft.IsLeader.ShouldBeTrue();
-        bed.Raft.IsReady.ShouldBeTrue();
+        var fixture = new RaftFixture(voters: 5);
+        var plan = new RecoveryPlan(1, null!, [RaftFixture.Voter(1), RaftFixture.Voter(2), RaftFixture.Voter(3)], "");
+        fixture.Does(0, () => fixture.Raft.Recover(plan, new AuditDetails("anna", "", 0), new Term(seen)));
+        fixture.Raft.Term.Value.ShouldBeGreaterThan(seen);
+        fixture.Raft.IsLeader.ShouldBeTrue();
+        fixture.Raft.IsReady.ShouldBeTrue();
     }
 }

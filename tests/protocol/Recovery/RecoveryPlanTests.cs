@@ -5,15 +5,15 @@ namespace ClusterRas.Protocol.Tests;
 /// <summary>Who goes on after a lost majority, and what speaks against it: from what survivors say, without any of them running (protocol.md 14).</summary>
 public class RecoveryPlanTests
 {
-    private static readonly Topology Map = new MiniCluster(7, 5).Topology;
-    private static readonly EquatableArray<Voter> Five = [.. Enumerable.Range(0, 5).Select(Seat)];
+    private static readonly Topology Topology = new MiniCluster(7, 5).Topology;
+    private static readonly EquatableArray<Voter> Five = [.. Enumerable.Range(0, 5).Select(Voter)];
 
-    private static Voter Seat(int node) => new(new NodeId(node), new DiskId((UInt128)(node + 1)));
+    private static Voter Voter(int node) => new(new NodeId(node), new DiskId((UInt128)(node + 1)));
 
     private static SurvivorState Says(int node, int term = 3, int index = 9, int epoch = 0) =>
         new(
             new NodeId(node),
-            Seat(node).Disk,
+            Voter(node).Disk,
             new ClusterId(7),
             epoch,
             epoch,
@@ -28,23 +28,23 @@ public class RecoveryPlanTests
         );
 
     /// <summary>Who says nothing is lost.</summary>
-    private static (RecoveryPlan? Plan, EquatableArray<string> Problems) Draw(params SurvivorState[] said) =>
+    private static (RecoveryPlan? Plan, EquatableArray<string> Problems) Draw(params SurvivorState[] survivors) =>
         RecoveryPlan.Draw(
-            Map,
-            [.. said],
-            [.. Map.Nodes.Select(node => node.Id).Where(node => said.All(state => state.Node != node))]
+            Topology,
+            [.. survivors],
+            [.. Topology.Nodes.Select(node => node.Id).Where(node => survivors.All(state => state.Node != node))]
         );
 
-    private static RecoveryPlan Plan(params SurvivorState[] said)
+    private static RecoveryPlan Plan(params SurvivorState[] survivors)
     {
-        var (plan, problems) = Draw(said);
+        var (plan, problems) = Draw(survivors);
         problems.ShouldBeEmpty();
         return plan.ShouldNotBeNull();
     }
 
-    private static string Problem(params SurvivorState[] said)
+    private static string Problem(params SurvivorState[] survivors)
     {
-        var (plan, problems) = Draw(said);
+        var (plan, problems) = Draw(survivors);
         plan.ShouldBeNull();
         return problems.ShouldHaveSingleItem();
     }
@@ -70,14 +70,14 @@ public class RecoveryPlanTests
         var plan = Plan(one, other);
         plan.Chosen.Node.ShouldBe(new NodeId(chosen));
         plan.Epoch.ShouldBe(Math.Max(epoch, otherEpoch) + 1);
-        plan.Lost.ShouldBe([Seat(0), Seat(1), Seat(2)]);
+        plan.Lost.ShouldBe([Voter(0), Voter(1), Voter(2)]);
         Plan(other, one).ShouldBe(plan, "whoever is named first");
     }
 
     [Fact]
     public void VoterGoesOn_BeforeAFollowerWithTheSameLog()
     {
-        EquatableArray<Voter> five = [Seat(6), Seat(0), Seat(1), Seat(2), Seat(3)];
+        EquatableArray<Voter> five = [Voter(6), Voter(0), Voter(1), Voter(2), Voter(3)];
         Plan(Says(4) with { Voters = five }, Says(6) with { Voters = five }).Chosen.Node.ShouldBe(new NodeId(6));
     }
 
@@ -96,8 +96,10 @@ public class RecoveryPlanTests
     [InlineData(4, 3, true)]
     public void MajorityThatSurvives_NeedsNoRecovery(int voters, int survive, bool isRefused)
     {
-        var said = Enumerable.Range(0, survive).Select(node => Says(node) with { Voters = [.. Five.Take(voters)] });
-        var (plan, problems) = Draw([.. said]);
+        var survivors = Enumerable
+            .Range(0, survive)
+            .Select(node => Says(node) with { Voters = [.. Five.Take(voters)] });
+        var (plan, problems) = Draw([.. survivors]);
         (plan is null).ShouldBe(isRefused);
         problems
             .Count(problem =>
@@ -107,10 +109,10 @@ public class RecoveryPlanTests
     }
 
     [Fact]
-    public void SeatOfAnotherDisk_IsNotHeldByItsNode()
+    public void VoteOfAnotherDisk_IsNotHeldByItsNode()
     {
-        var said = new[] { Says(0), Says(1), Says(2) with { Disk = new DiskId(77) } };
-        Plan(said).Lost.ShouldBe([Seat(2), Seat(3), Seat(4)]);
+        var survivors = new[] { Says(0), Says(1), Says(2) with { Disk = new DiskId(77) } };
+        Plan(survivors).Lost.ShouldBe([Voter(2), Voter(3), Voter(4)]);
     }
 
     [Theory]
@@ -132,7 +134,7 @@ public class RecoveryPlanTests
     }
 
     [Fact]
-    public void SurvivorsThatKnowMore_AreToldOf()
+    public void SurvivorsThatKnowMore_AreNotifiedOf()
     {
         Problem(Says(3), Says(4) with { Master = new NodeId(0) })
             .ShouldStartWith("n04 still sees n00 as master: check rasctl status");
@@ -146,7 +148,7 @@ public class RecoveryPlanTests
 
     // Whoever goes on judges that again in the very step in which it does; what another says of itself may be old by then.
     [Fact]
-    public void MasterThatLeadsNobodyByItsOwnWord_MayGoOn_ThoughOthersHearIt()
+    public void MasterThatLeadsNobodyByItsOwnReport_MayGoOn_ThoughOthersHearIt()
     {
         var hears = Says(4) with { Master = new NodeId(3) };
         Plan(Says(3), hears).Chosen.Node.ShouldBe(new NodeId(3));
@@ -158,7 +160,7 @@ public class RecoveryPlanTests
     public void EachNode_IsASurvivorOrLost_AndNotBoth()
     {
         var (plan, problems) = RecoveryPlan.Draw(
-            Map,
+            Topology,
             [Says(3) with { Hears = [new NodeId(2)] }],
             [new NodeId(0), new NodeId(1), new NodeId(3), new NodeId(3), new NodeId(5)]
         );

@@ -1,6 +1,6 @@
 using ClusterRas.Fabric;
 using static ClusterRas.Protocol.Tests.GroupTests;
-using static ClusterRas.Protocol.Tests.RecoveryStory;
+using static ClusterRas.Protocol.Tests.RecoveryScenario;
 
 namespace ClusterRas.Protocol.Tests;
 
@@ -30,17 +30,17 @@ public class RecoveryRefusedTests
     {
         var (cluster, lost, left) = ThreeOfFiveLost();
         var plan = Plan(cluster, left, lost);
-        var said = Said(cluster, left);
+        var survivors = Reported(cluster, left);
         cluster.Start(lost[0]);
         cluster.Run(0.2);
         var chosen = plan.Chosen.Node.Value;
 
         // The state that was confirmed is still that of its log, but one of the lost is there.
-        Order(cluster, chosen, said, lost, plan.Confirmation);
+        Order(cluster, chosen, survivors, lost, plan.Confirmation);
         cluster.RunUntil(() => Answer(cluster) is not null, 1).ShouldBeTrue();
         Answer(cluster)!.ShouldContain($"is still connected to n{lost[0]:00}: remove it from --lost");
         cluster.RunUntil(() => HasMaster(cluster), 5).ShouldBeTrue();
-        cluster.Status(chosen).Book.Group.Recoveries.ShouldBeEmpty();
+        cluster.Status(chosen).State.Group.Recoveries.ShouldBeEmpty();
     }
 
     [Fact]
@@ -56,7 +56,7 @@ public class RecoveryRefusedTests
         cluster.Run(0.5);
         Lose(cluster, lost[0]);
 
-        Order(cluster, chosen, Said(cluster, left), lost, plan.Confirmation);
+        Order(cluster, chosen, Reported(cluster, left), lost, plan.Confirmation);
         cluster.RunUntil(() => Answer(cluster) is not null, 1).ShouldBeTrue();
         Answer(cluster)!.ShouldContain("without --confirm");
         HasMaster(cluster).ShouldBeFalse();
@@ -69,7 +69,7 @@ public class RecoveryRefusedTests
         var (cluster, lost, left) = ThreeOfFiveLost();
         var plan = Plan(cluster, left, lost);
         plan.Confirmation.ShouldStartWith("mini-");
-        Order(cluster, plan.Chosen.Node.Value, Said(cluster, left), lost, "mini-000000000000");
+        Order(cluster, plan.Chosen.Node.Value, Reported(cluster, left), lost, "mini-000000000000");
         cluster.RunUntil(() => Answer(cluster) is not null, 1).ShouldBeTrue();
         Answer(cluster)!.ShouldStartWith("the confirmation token does not match");
     }
@@ -81,16 +81,16 @@ public class RecoveryRefusedTests
         int[] left = [newest, behind];
         var plan = Plan(cluster, left, lost);
         plan.Chosen.Node.Value.ShouldBe(newest);
-        Order(cluster, behind, Said(cluster, left), lost, plan.Confirmation);
+        Order(cluster, behind, Reported(cluster, left), lost, plan.Confirmation);
         cluster.RunUntil(() => Answer(cluster) is not null, 1).ShouldBeTrue();
         Answer(cluster).ShouldBe($"the log of n{newest:00} is newer: recover from that node");
 
         // Nor by leaving the newer one away: it is heard.
         Problems(cluster, [behind], lost).ShouldContain(problem => problem.Contains("may have the newest log"));
         Recover(cluster, left, lost, nonce: 32).ShouldBe(newest);
-        var kept = cluster.Status(newest).Book.Incidents.Values.First(incident => incident.Kind == EventKind.Panic).Id;
-        cluster.RunUntil(() => cluster.Status(behind).Book.Incidents.ContainsKey(kept), 3).ShouldBeTrue();
-        cluster.RunUntil(() => cluster.Status(newest).Book.Incidents[kept].IsAcked, 3).ShouldBeTrue();
+        var kept = cluster.Status(newest).State.Incidents.Values.First(incident => incident.Kind == EventKind.Panic).Id;
+        cluster.RunUntil(() => cluster.Status(behind).State.Incidents.ContainsKey(kept), 3).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(newest).State.Incidents[kept].IsAcked, 3).ShouldBeTrue();
     }
 
     [Fact]
@@ -202,12 +202,14 @@ public class RecoveryRefusedTests
         cluster.RunUntil(() => cluster.Status(4).CommitIndex == cluster.Status(cluster.Master).CommitIndex, 5);
         cluster
             .Of<Effect.Note>()
-            .ShouldNotContain(note => note.Fact is Fact.Retired || note.Fact is Fact.RecoveryLearned);
+            .ShouldNotContain(note =>
+                note.Diagnostic is DiagnosticEvent.Retired || note.Diagnostic is DiagnosticEvent.RecoveryLearned
+            );
         cluster.Status(4).CommitIndex.ShouldBe(cluster.Status(cluster.Master).CommitIndex);
     }
 
     [Fact]
-    public void EmptyDisk_ThatIsToldOfAnotherClustersRecovery_PassesNothingOn()
+    public void EmptyDisk_ThatIsNotifiedOfAnotherClustersRecovery_PassesNothingOn()
     {
         var cluster = Joined();
         cluster.Stop(4);
@@ -245,8 +247,14 @@ public class RecoveryRefusedTests
     public void Recover_OfSurvivorsThatBelongToTwoClusters_IsRefused()
     {
         var (cluster, lost, left) = ThreeOfFiveLost();
-        var said = Said(cluster, left);
-        EquatableArray<SurvivorState> mixed = new([said[0] with { Cluster = new ClusterId(77) }, .. said.Skip(1)]);
+        var survivors = Reported(cluster, left);
+        EquatableArray<SurvivorState> mixed = new([
+            survivors[0] with
+            {
+                Cluster = new ClusterId(77),
+            },
+            .. survivors.Skip(1),
+        ]);
         RecoveryPlan
             .Draw(cluster.Topology, mixed, Nodes(lost))
             .Problems.ShouldContain(problem => problem.StartsWith("the survivors belong to different clusters: "));
@@ -276,7 +284,7 @@ public class RecoveryRefusedTests
         var plan = Plan(cluster, left, lost);
         var chosen = plan.Chosen.Node.Value;
         cluster.Stall(chosen);
-        Order(cluster, chosen, Said(cluster, left), lost, plan.Confirmation);
+        Order(cluster, chosen, Reported(cluster, left), lost, plan.Confirmation);
         cluster.Run(10);
         cluster.Give(chosen, new Input.Withdrawn(Nonce));
 
@@ -288,7 +296,7 @@ public class RecoveryRefusedTests
         cluster.Run(5);
 
         cluster.Running.ShouldAllBe(node => Retired(cluster, node).Length == 0);
-        cluster.Status(cluster.Master).Book.Audit.Acts.ShouldBeEmpty();
+        cluster.Status(cluster.Master).State.Audit.Entries.ShouldBeEmpty();
         cluster.Status(chosen).CommitIndex.ShouldBe(cluster.Status(cluster.Master).CommitIndex);
         PanicIsAcked(cluster, left[^1], lost[1], 8);
     }

@@ -1,6 +1,6 @@
 using ClusterRas.Fabric;
 using static ClusterRas.Protocol.Tests.GroupTests;
-using static ClusterRas.Protocol.Tests.RecoveryStory;
+using static ClusterRas.Protocol.Tests.RecoveryScenario;
 
 namespace ClusterRas.Protocol.Tests;
 
@@ -26,8 +26,10 @@ public class RecoveryTests
         {
             var status = cluster.Status(node);
             status.Voters.Select(voter => voter.Node.Value).ShouldBe(Group(cluster), ignoreOrder: true);
-            var act = status.Book.Audit.Acts.ShouldHaveSingleItem().Payload.ShouldBeOfType<EntryPayload.Recovered>();
-            (act.Epoch, act.Warrant).ShouldBe((1, Anna));
+            var act = status
+                .State.Audit.Entries.ShouldHaveSingleItem()
+                .Payload.ShouldBeOfType<EntryPayload.Recovered>();
+            (act.Epoch, act.Audit).ShouldBe((1, Anna));
             act.Lost.Select(voter => voter.Node.Value).ShouldBe(lost, ignoreOrder: true);
         }
     }
@@ -51,8 +53,8 @@ public class RecoveryTests
         cluster.Disks[lost[0]].State.HardState.RetiredBy.ShouldBe(1);
         cluster
             .Of<Effect.Note>(chosen)
-            .Select(note => note.Fact)
-            .OfType<Fact.PeerRefused>()
+            .Select(note => note.Diagnostic)
+            .OfType<DiagnosticEvent.PeerRefused>()
             .ShouldContain(refused => refused.Reason.Contains("was declared lost by recovery 1"));
         PanicIsAcked(cluster, lost[1], left[0]);
 
@@ -141,7 +143,7 @@ public class RecoveryTests
 
     // Were it heard with each new connection, the master would wait for what it hears before it called anybody silent.
     [Fact]
-    public void Recover_FollowerThatIsOutAndRunsOn_KeepsNoSilenceUntold()
+    public void Recover_FollowerThatIsOutAndRunsOn_KeepsNoSilenceUnreported()
     {
         var (cluster, chosen) = RecoveredBehindFollowerFive();
         var dead = cluster.Running.Last(node => node != chosen && node != 5);
@@ -152,7 +154,7 @@ public class RecoveryTests
             cluster.Run(0.5);
         }
 
-        cluster.Status(chosen).Book.OpenFatal(new NodeId(dead)).ShouldNotBeNull().Kind.ShouldBe(EventKind.Silent);
+        cluster.Status(chosen).State.OpenFatal(new NodeId(dead)).ShouldNotBeNull().Kind.ShouldBe(EventKind.Silent);
     }
 
     private static (MiniCluster Cluster, int Chosen) RecoveredBehindFollowerFive()
@@ -170,7 +172,7 @@ public class RecoveryTests
         }
 
         PanicIsAcked(cluster, behind[0], 5);
-        cluster.RunUntil(() => cluster.Status(5).Book.Incidents.Count == 1).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(5).State.Incidents.Count == 1).ShouldBeTrue();
         Lose(cluster, lost);
         var chosen = Recover(cluster, behind, [.. lost, 5]);
         cluster.Heal();
@@ -202,7 +204,7 @@ public class RecoveryTests
         cluster.Run(1);
         Lose(cluster, 0, 1, 2, 3, 4);
         var chosen = Recover(cluster, [5, 6], [0, 1, 2, 3, 4]);
-        cluster.Status(chosen).Book.Incidents.Values.ShouldHaveSingleItem().IsAcked.ShouldBeTrue();
+        cluster.Status(chosen).State.Incidents.Values.ShouldHaveSingleItem().IsAcked.ShouldBeTrue();
         PanicIsAcked(cluster, 3, 6, 8);
     }
 
@@ -228,7 +230,7 @@ public class RecoveryTests
         cluster.Run(5);
         Masters(cluster).ShouldBe([second]);
         lost.Concat(lostToo).ShouldAllBe(node => Retired(cluster, node).Length == 1);
-        cluster.Status(second).Book.Group.Recoveries.Count.ShouldBe(2);
+        cluster.Status(second).State.Group.Recoveries.Count.ShouldBe(2);
     }
 
     [Fact]
@@ -243,15 +245,15 @@ public class RecoveryTests
         cluster.Run(5);
         cluster
             .Of<Effect.Note>()
-            .Select(note => note.Fact)
-            .OfType<Fact.PeerRefused>()
+            .Select(note => note.Diagnostic)
+            .OfType<DiagnosticEvent.PeerRefused>()
             .ShouldContain(refused => refused.Reason.StartsWith("conflicting recovery 1"));
         cluster.Running.ShouldAllBe(node => cluster.Status(node).Voters.Count == 1);
     }
 
     // Those who are lost come before them in every list of links, and have none that is open.
     [Fact]
-    public void Recover_IsToldAtOnceToEveryoneWhoIsThere()
+    public void Recover_IsReportedAtOnceToEveryoneWhoIsThere()
     {
         var (cluster, lost, left) = ThreeOfFiveLost();
         var since = cluster.Now;
@@ -337,8 +339,8 @@ public class RecoveryTests
         cluster
             .Of<Effect.Note>(wiped)
             .ShouldNotContain(note =>
-                note.Fact is Fact.FrameDropped
-                && ((Fact.FrameDropped)note.Fact).Reason == "from a different cluster or recovery"
+                note.Diagnostic is DiagnosticEvent.FrameDropped
+                && ((DiagnosticEvent.FrameDropped)note.Diagnostic).Reason == "from a different cluster or recovery"
             );
     }
 
@@ -358,8 +360,8 @@ public class RecoveryTests
         cluster.Disks[lost[0]].State.HardState.Cluster.IsNone.ShouldBeTrue();
         cluster
             .Of<Effect.Note>(chosen)
-            .Select(note => note.Fact)
-            .OfType<Fact.PeerRefused>()
+            .Select(note => note.Diagnostic)
+            .OfType<DiagnosticEvent.PeerRefused>()
             .ShouldContain(refused => refused.Reason.Contains("empty its data directory"));
     }
 }

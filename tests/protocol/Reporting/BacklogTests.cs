@@ -1,7 +1,7 @@
 namespace ClusterRas.Protocol.Tests;
 
 /// <summary>However many words wait for an answer, saying them again takes a share of the links and no more (S12).</summary>
-public sealed class BacklogTests : ReporterBed
+public sealed class BacklogTests : ReporterFixture
 {
     private const int Many = 400;
 
@@ -13,39 +13,39 @@ public sealed class BacklogTests : ReporterBed
     [Theory]
     [InlineData(64, 64)]
     [InlineData(65, 16)]
-    public void Words_ThatAreDueTogether_LeaveAtOnceUnlessTheyAreMany(int count, int saidAtOnce)
+    public void Reports_ThatAreDueTogether_LeaveAtOnceUnlessTheyAreMany(int count, int reportedAtOnce)
     {
         Raise(count, EventKind.MemoryFault, null);
         After(500);
-        said.Count.ShouldBe(saidAtOnce);
+        received.Count.ShouldBe(reportedAtOnce);
     }
 
     [Fact]
-    public void Word_BehindABacklog_IsSaidForTheFirstTimeAtOnce()
+    public void Report_BehindABacklog_IsSaidForTheFirstTimeAtOnce()
     {
         Raise(Many, EventKind.MemoryFault, null);
         After(500);
         var news = Raise(1, EventKind.MemoryFault, null);
-        said.ShouldBe(news);
+        received.ShouldBe(news);
     }
 
     [Theory]
     [InlineData(EventKind.MemoryFault, null)]
     [InlineData(EventKind.OutOfMemory, 30_000.0)]
     [InlineData(EventKind.Panic, 30_000.0)]
-    public void Backlog_WhateverTheMasterDoes_IsSaidInTurnsAndEachWordHasOne(EventKind kind, double? windowMs)
+    public void Backlog_WhateverTheMasterDoes_IsSaidInTurnsAndEachReportHasOne(EventKind kind, double? windowMs)
     {
-        var words = Raise(Many, kind, windowMs);
+        var reports = Raise(Many, kind, windowMs);
         var heard = new List<Report>();
         for (var step = 0; step < Many / 16 * 5; step++)
         {
             After(25, step % 2 == 0 ? reporter.OnMasterChanged : reporter.OnMasterReached);
             After(0);
-            said.Count.ShouldBe(step % 5 == 0 ? 16 : 0);
-            heard.AddRange(said);
+            received.Count.ShouldBe(step % 5 == 0 ? 16 : 0);
+            heard.AddRange(received);
         }
 
-        heard.ShouldBe(words);
+        heard.ShouldBe(reports);
     }
 
     [Theory]
@@ -60,27 +60,27 @@ public sealed class BacklogTests : ReporterBed
     {
         hasMaster = false;
         Raise(count, EventKind.OutOfMemory, windowMs);
-        said.Count.ShouldBe(count);
+        received.Count.ShouldBe(count);
         After(500);
-        said.Count.ShouldBe(repeated);
+        received.Count.ShouldBe(repeated);
     }
 
     [Fact]
     public void Backlog_ThatAMasterAnswers_LeavesAsFastAsItIsAnswered()
     {
         var heard = new List<Report>();
-        var words = Raise(Many, EventKind.MemoryFault, null);
+        var reports = Raise(Many, EventKind.MemoryFault, null);
         After(500);
         for (var round = 0; round < 5; round++)
         {
-            Report[] underWay = [.. said];
+            Report[] underWay = [.. received];
             heard.AddRange(underWay);
-            After(9, () => Array.ForEach(underWay, word => Answers(word)));
+            After(9, () => Array.ForEach(underWay, report => Answers(report)));
             reporter.NextWake.ShouldBe(now + TimeSpan.FromMilliseconds(1));
             After(1);
         }
 
-        heard.ShouldBe(words[..(5 * 16)]);
+        heard.ShouldBe(reports[..(5 * 16)]);
     }
 
     [Theory]
@@ -92,7 +92,7 @@ public sealed class BacklogTests : ReporterBed
         Raise(Many, EventKind.MemoryFault, null);
         var panic = Raise(1, EventKind.Panic, windowMs);
         After(500);
-        said.ShouldBe(panic);
+        received.ShouldBe(panic);
     }
 
     [Theory]
@@ -103,14 +103,14 @@ public sealed class BacklogTests : ReporterBed
         hasMaster = false;
         Raise(Many, EventKind.OutOfMemory, windowMs);
         After(500);
-        said.Count.ShouldBe(repeated);
+        received.Count.ShouldBe(repeated);
     }
 
     [Fact]
-    public void Word_WhoseAckIsWithTheRunner_AsksForNoWake()
+    public void Report_WhoseAckIsWithTheRunner_AsksForNoWake()
     {
-        var word = Raise(1, EventKind.Panic, 30_000).Single();
-        After(0, () => Answers(word));
+        var report = Raise(1, EventKind.Panic, 30_000).Single();
+        After(0, () => Answers(report));
         After(500);
         reporter.NextWake.ShouldBe(Instant.Never);
     }
@@ -126,24 +126,26 @@ public sealed class BacklogTests : ReporterBed
     [Fact]
     public void Backlog_ThatIsReadFromTheDisk_IsSaidInTurns()
     {
-        reporter = Starts([.. Raise(Many, EventKind.MemoryFault, null).Select(word => new StoredReport(word, null))]);
+        reporter = Starts([
+            .. Raise(Many, EventKind.MemoryFault, null).Select(report => new StoredReport(report, null)),
+        ]);
         After(0);
-        said.Count.ShouldBe(16);
+        received.Count.ShouldBe(16);
     }
 
     [Fact]
-    public void Releases_ThatNoMasterRecords_AreToldInTurns()
+    public void Releases_ThatNoMasterRecords_AreReportedInTurns()
     {
-        foreach (var word in Raise(Many, EventKind.Panic, 30_000))
+        foreach (var report in Raise(Many, EventKind.Panic, 30_000))
         {
-            After(0, () => Answers(word));
-            After(0, () => reporter.OnReleased(word.Id, ReleaseOutcome.Acked));
+            After(0, () => Answers(report));
+            After(0, () => reporter.OnReleased(report.Id, ReleaseOutcome.Acked));
         }
 
         var waiting = Raise(1, EventKind.Panic, 30_000);
         After(1_000);
-        told.Count.ShouldBe(16);
-        said.ShouldBe(waiting);
+        reported.Count.ShouldBe(16);
+        received.ShouldBe(waiting);
     }
 
     [Theory]
@@ -152,26 +154,26 @@ public sealed class BacklogTests : ReporterBed
     [InlineData(EventKind.OutOfMemory, 30_000.0, EventKind.Panic)]
     [InlineData(EventKind.OutOfMemory, 30_000.0, EventKind.PowerOff)]
     [InlineData(EventKind.Panic, 100.0, EventKind.KernelReboot)]
-    public void Word_BehindABacklogOfLessHaste_IsSaidAgainAsWithoutIt(EventKind many, double? windowMs, EventKind one)
+    public void Report_BehindABacklogOfLessHaste_IsSaidAgainAsWithoutIt(EventKind many, double? windowMs, EventKind one)
     {
         Raise(Many, many, windowMs);
         After(500);
-        var word = Raise(1, one, 30_000).Single();
+        var report = Raise(1, one, 30_000).Single();
         After(499);
-        said.ShouldNotContain(word);
+        received.ShouldNotContain(report);
         reporter.NextWake.ShouldBe(now + TimeSpan.FromMilliseconds(1));
         After(1);
-        said.ShouldBe([word]);
+        received.ShouldBe([report]);
 
         After(1, reporter.OnMasterChanged);
         After(0);
-        said.ShouldBe([word]);
+        received.ShouldBe([report]);
     }
 
     private Report[] Raise(int count, EventKind kind, double? windowMs)
     {
-        Report[] words = [.. Enumerable.Range(0, count).Select(_ => Word(++msgid, kind, windowMs))];
-        After(0, () => Array.ForEach(words, word => reporter.OnRaised(word, null)));
-        return words;
+        Report[] reports = [.. Enumerable.Range(0, count).Select(_ => Report(++msgid, kind, windowMs))];
+        After(0, () => Array.ForEach(reports, report => reporter.OnRaised(report, null)));
+        return reports;
     }
 }

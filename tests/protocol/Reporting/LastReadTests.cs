@@ -20,8 +20,8 @@ public class LastReadTests
     private static ReportCase Read(LastRead lastRead, DeviceRef device, ulong startNs)
     {
         var id = ReportId.ForDevice(new NodeId(1), new BootId(5), EventKind.Panic, 7, startNs);
-        var words = new Words(id, null, null, new NodeId(2), default, 0, Waiter.StockRemote, 10_000, null);
+        var report = new EventReport(id, null, null, new NodeId(2), default, 0, Waiter.StockRemote, 10_000, null);
         lastRead.Note(device, id);
-        return new ReportCase(1, new Report(words, default, null), device) { ReadFrom = device.Source };
+        return new ReportCase(1, new Report(report, default, null), device) { ReadFrom = device.Source };
     }
 }

@@ -10,7 +10,9 @@ public class LocalReclaimTests
     private static MiniCluster WithHandler()
     {
         var cluster = new MiniCluster(5, 3);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 5)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 5))
+            .ShouldBeTrue();
         var handler = new HandlerDeclaration(
             "shrink",
             [EventKind.OutOfMemory],
@@ -28,14 +30,14 @@ public class LocalReclaimTests
 
     private static Input.Raised Waits(MiniCluster cluster, TimeSpan window, TimeSpan age = default)
     {
-        var words = cluster.Panic(Here, Here).Words with
+        var report = cluster.Panic(Here, Here).Event with
         {
             Waiter = Waiter.StockLocal,
             Detail = new EventDetail.OutOfMemory([0], true, (int)window.TotalMilliseconds, 1),
         };
-        words = words with { Id = words.Id with { Kind = EventKind.OutOfMemory } };
+        report = report with { Id = report.Id with { Kind = EventKind.OutOfMemory } };
         var raisedAt = cluster.Now - age;
-        return new Input.Raised(new Report(words, raisedAt, raisedAt + window), new DeviceRef(0, 1));
+        return new Input.Raised(new Report(report, raisedAt, raisedAt + window), new DeviceRef(0, 1));
     }
 
     [Fact]
@@ -59,9 +61,11 @@ public class LocalReclaimTests
         cluster.Of<Effect.Release>(Here).Count().ShouldBe(2);
         cluster.Of<Effect.Release>(Here).ShouldAllBe(release => release.Device != null && release.Result == 4096);
         cluster.Of<Effect.StartHandler>(Here).Count(start => start.Call.Incident == call.Incident).ShouldBe(1);
-        var told = cluster.Status(cluster.Master).Book.Incidents.Values.ShouldHaveSingleItem("the cluster knows of it");
-        (told.Kind, told.Reports[0].Words.Waiter).ShouldBe((EventKind.OutOfMemory, Waiter.Nobody));
-        told.Releases.ShouldBeEmpty("for the cluster nobody waited");
+        var reported = cluster
+            .Status(cluster.Master)
+            .State.Incidents.Values.ShouldHaveSingleItem("the cluster knows of it");
+        (reported.Kind, reported.Reports[0].Report.Waiter).ShouldBe((EventKind.OutOfMemory, Waiter.Nobody));
+        reported.Releases.ShouldBeEmpty("for the cluster nobody waited");
     }
 
     // A program that frees memory is of no use on a machine that has enough.
@@ -93,7 +97,7 @@ public class LocalReclaimTests
         cluster.Run(1);
         cluster.Freeze(Here);
         cluster
-            .RunUntil(() => cluster.Status(cluster.Master).Book.OpenFatal(new NodeId(Here)) is not null, 5)
+            .RunUntil(() => cluster.Status(cluster.Master).State.OpenFatal(new NodeId(Here)) is not null, 5)
             .ShouldBeTrue();
         cluster.Run(0.1);
         cluster.Give(Here, Waits(cluster, TimeSpan.FromSeconds(35)));
@@ -109,12 +113,17 @@ public class LocalReclaimTests
     {
         var cluster = WithHandler();
         var raised = Waits(cluster, TimeSpan.FromSeconds(35));
-        var words = raised.Report.Words;
-        words = words with { Id = words.Id with { Door = ReportDoor.Said }, Waiter = Waiter.Ours, WindowMs = 35_000 };
-        raised = new Input.Raised(raised.Report with { Words = words }, null);
+        var report = raised.Report.Event;
+        report = report with
+        {
+            Id = report.Id with { Origin = ReportOrigin.Said },
+            Waiter = Waiter.Ours,
+            WindowMs = 35_000,
+        };
+        raised = new Input.Raised(raised.Report with { Event = report }, null);
         cluster.Give(Here, raised);
         cluster.Run(2);
-        cluster.Status(cluster.Master).Book.Incidents.ShouldHaveSingleItem();
+        cluster.Status(cluster.Master).State.Incidents.ShouldHaveSingleItem();
         Answers(cluster, 4096);
         cluster.Run(0.1);
         cluster.Give(Here, new Input.Released(raised.Report.Id, ReleaseOutcome.Acked));
@@ -130,8 +139,8 @@ public class LocalReclaimTests
     {
         var cluster = WithHandler();
         var raised = Waits(cluster, TimeSpan.FromMilliseconds(900));
-        var words = raised.Report.Words with { Waiter = Waiter.Ours };
-        cluster.Give(Here, new Input.Raised(raised.Report with { Words = words }, null));
+        var report = raised.Report.Event with { Waiter = Waiter.Ours };
+        cluster.Give(Here, new Input.Raised(raised.Report with { Event = report }, null));
         cluster.Run(0.1);
         Calls(cluster)
             .ShouldHaveSingleItem()
@@ -341,7 +350,7 @@ public class LocalReclaimTests
 
     // The runner gives back what was decided before a standstill; the next copy may come too late.
     [Fact]
-    public void Release_GivenBackAsTooOld_IsDecidedAnew()
+    public void Release_GivenBackAsTooOld_IsDecidedAgain()
     {
         var cluster = WithHandler();
         cluster.Give(Here, Waits(cluster, TimeSpan.FromSeconds(35)));
@@ -366,7 +375,7 @@ public class LocalReclaimTests
     public void Handlers_OfOtherKindsOrThatAreNotHere_AreNotCalled()
     {
         var cluster = WithHandler();
-        var shrink = cluster.Status(Here).Book.Handlers["shrink"].Handler;
+        var shrink = cluster.Status(Here).State.Handlers["shrink"].Handler;
         cluster.Give(Here, new Input.HandlersPresent(["shrink", "drain"]));
         cluster.Give(
             Here,
@@ -376,21 +385,21 @@ public class LocalReclaimTests
             )
         );
         cluster.Give(Here, new Input.Asked(3, new EntryPayload.HandlerDeclared(shrink with { Name = "away" })));
-        cluster.RunUntil(() => cluster.Status(Here).Book.Handlers.Count == 3).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(Here).State.Handlers.Count == 3).ShouldBeTrue();
         cluster.Give(Here, Waits(cluster, TimeSpan.FromSeconds(35)));
         cluster.Run(0.1);
         Calls(cluster).ShouldHaveSingleItem().Handler.ShouldBe("shrink");
     }
 
     [Fact]
-    public void Word_ForWhichNobodyWaits_IsTheClustersAlone()
+    public void Report_ForWhichNobodyWaits_IsTheClustersAlone()
     {
         var cluster = WithHandler();
         var raised = Waits(cluster, TimeSpan.FromSeconds(35));
-        var words = raised.Report.Words with { Waiter = Waiter.Nobody };
-        cluster.Give(Here, raised with { Report = raised.Report with { Words = words } });
+        var report = raised.Report.Event with { Waiter = Waiter.Nobody };
+        cluster.Give(Here, raised with { Report = raised.Report with { Event = report } });
         cluster.Run(0.5);
         Calls(cluster).ShouldBeEmpty();
-        cluster.Status(Here).Book.Incidents.ShouldHaveSingleItem();
+        cluster.Status(Here).State.Incidents.ShouldHaveSingleItem();
     }
 }

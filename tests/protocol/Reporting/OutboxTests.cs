@@ -10,7 +10,9 @@ public class OutboxTests
     private static MiniCluster Joined(ProtocolOptions? options = null)
     {
         var cluster = new MiniCluster(5, 3, options: options);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 5)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 5))
+            .ShouldBeTrue();
         return cluster;
     }
 
@@ -24,9 +26,9 @@ public class OutboxTests
 
     private static Report Fault(MiniCluster cluster, ulong msgid)
     {
-        var words = cluster.Panic(Witness, Witness, msgid).Words with { Waiter = Waiter.Nobody, WindowMs = null };
-        words = words with { Id = words.Id with { Kind = EventKind.MemoryFault } };
-        return new Report(words, cluster.Now, null);
+        var report = cluster.Panic(Witness, Witness, msgid).Event with { Waiter = Waiter.Nobody, WindowMs = null };
+        report = report with { Id = report.Id with { Kind = EventKind.MemoryFault } };
+        return new Report(report, cluster.Now, null);
     }
 
     [Fact]
@@ -64,25 +66,25 @@ public class OutboxTests
         IEnumerable<ReportId> Shed() =>
             cluster
                 .Of<Effect.Note>(Witness)
-                .Select(note => note.Fact)
-                .OfType<Fact.OutboxShed>()
+                .Select(note => note.Diagnostic)
+                .OfType<DiagnosticEvent.OutboxShed>()
                 .Select(shed => shed.Report);
     }
 
     [Fact]
-    public void Word_WithoutAnAnswer_IsSaidOftenWithinItsWindowAndSeldomAfterIt()
+    public void Report_WithoutAnAnswer_IsSaidOftenWithinItsWindowAndSeldomAfterIt()
     {
         var cluster = Joined();
         cluster.Rewrite = (_, message) => message is Message.Answering ? new Message.LinkAck() : message;
         cluster.Give(Witness, new Input.Raised(cluster.Panic(4, Witness, windowMs: 3_000), new DeviceRef(0, 1)));
         cluster.Effects.Clear();
         cluster.Run(2.9);
-        Said().ShouldBe(6);
+        Reported().ShouldBe(6);
         cluster.Effects.Clear();
         cluster.Run(20);
-        Said().ShouldBeInRange(4, 5);
+        Reported().ShouldBeInRange(4, 5);
 
-        int Said() =>
+        int Reported() =>
             cluster
                 .Effects.Where(seen =>
                     seen.Node == Witness
@@ -95,7 +97,7 @@ public class OutboxTests
     }
 
     [Fact]
-    public void Word_WhoseWindowIsOver_IsSaidToANewMasterAtOnce()
+    public void Report_WhoseWindowIsOver_IsSaidToANewMasterAtOnce()
     {
         var cluster = Joined();
         StopVoters(cluster);
@@ -111,7 +113,7 @@ public class OutboxTests
     }
 
     [Fact]
-    public void Word_ForWhichNobodyWaits_IsOverWithItsAnswer()
+    public void Report_ForWhichNobodyWaits_IsOverWithItsAnswer()
     {
         var cluster = Joined();
         cluster.Give(Witness, new Input.Raised(Fault(cluster, 1), null));
@@ -123,7 +125,7 @@ public class OutboxTests
 
     // Nobody has the log of a cluster yet: those who will lead it are known by the map.
     [Fact]
-    public void Word_BeforeThereIsACluster_GoesToTheControlNodesOfTheMap()
+    public void Report_BeforeThereIsACluster_GoesToTheControlNodesOfTheTopology()
     {
         var cluster = new MiniCluster(5, 3);
         cluster.Stop(2);
@@ -143,10 +145,12 @@ public class OutboxTests
 
     // Where a rail flaps, the next cut may be near: a word that waits for its next turn meets it.
     [Fact]
-    public void Word_ThatWasCutOff_LeavesAsSoonAsARoadToTheMasterCarries()
+    public void Report_ThatWasCutOff_LeavesAsSoonAsARouteToTheMasterCarries()
     {
         var cluster = new MiniCluster(5, 3);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 5)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 5))
+            .ShouldBeTrue();
         cluster.Run(5);
         var witness = (cluster.Master + 1) % 3;
         foreach (var other in cluster.Running.Where(node => node != witness).ToArray())
@@ -165,7 +169,7 @@ public class OutboxTests
 
     // What is said again may be lost again: the link is suspect once more, and carries again with the next frame.
     [Fact]
-    public void Words_OverLinksThatLoseMuch_DoNotDriveEachOtherOn()
+    public void Reports_OverLinksThatLoseMuch_DoNotDriveEachOtherOn()
     {
         const int Seconds = 3;
         var cluster = Joined();
@@ -183,10 +187,10 @@ public class OutboxTests
         cluster.Run(Seconds);
 
         var link = new LinkId(new NodeId(master), new Die(0), TransportKind.Grpc);
-        var said = cluster
+        var reported = cluster
             .Of<Effect.Send>(Witness)
             .Count(send => send.Link == link && (send.Frame.Message as Message.Reporting)?.Report.Id == panics[0].Id);
         var rounds = TimeSpan.FromSeconds(Seconds) / cluster.Options.LinkAckWithin;
-        said.ShouldBeInRange(Seconds, (int)(2 * rounds), "once in each round, and once for the other rail");
+        reported.ShouldBeInRange(Seconds, (int)(2 * rounds), "once in each round, and once for the other rail");
     }
 }

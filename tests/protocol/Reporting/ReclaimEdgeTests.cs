@@ -8,14 +8,14 @@ public class ReclaimEdgeTests
     private static readonly DeviceRef Device = new(0, 1);
 
     private readonly List<Effect> effects = [];
-    private readonly Outlet outlet = new(null!);
+    private readonly StepContext step = new(null!);
     private readonly LocalReclaim reclaim;
     private Instant now = At(100_000);
 
     public ReclaimEdgeTests()
     {
-        outlet.Begin(now, effects);
-        reclaim = new LocalReclaim(outlet, now, process: 8)
+        step.Begin(now, effects);
+        reclaim = new LocalReclaim(step, now, process: 8)
         {
             Handlers = static () =>
                 [Shrinks("shrink"), Shrinks("drop", seconds: 5), Shrinks("away"), Shrinks("other", EventKind.Panic)],
@@ -31,14 +31,14 @@ public class ReclaimEdgeTests
     {
         now = new Instant(now.Nanoseconds + (long)Math.Round(ms * 1_000_000));
         effects.Clear();
-        outlet.Begin(now, effects);
+        step.Begin(now, effects);
         (what ?? reclaim.Wake)();
     }
 
     private Input.Raised Task(ulong msgid = 1, double windowMs = 10_000, double ageMs = 0, DeviceRef? device = null)
     {
         var raisedAt = new Instant(now.Nanoseconds - (long)Math.Round(ageMs * 1_000_000));
-        var words = new Words(
+        var report = new EventReport(
             ReportId.ForDevice(new NodeId(1), default, EventKind.OutOfMemory, msgid, 3),
             null,
             null,
@@ -50,7 +50,7 @@ public class ReclaimEdgeTests
             new EventDetail.OutOfMemory([0], true, (int)windowMs, 1)
         );
         return new Input.Raised(
-            new Report(words, raisedAt, raisedAt + TimeSpan.FromMilliseconds(windowMs)),
+            new Report(report, raisedAt, raisedAt + TimeSpan.FromMilliseconds(windowMs)),
             device ?? Device
         );
     }
@@ -91,16 +91,16 @@ public class ReclaimEdgeTests
     }
 
     [Fact]
-    public void Word_ThatNobodyHereWaitsFor_IsTheClusters()
+    public void Report_ThatNobodyHereWaitsFor_IsTheClusters()
     {
         var task = Task();
-        var words = task.Report.Words;
+        var report = task.Report.Event;
         Takes(task with { Report = task.Report with { WindowEnds = null } }).ShouldBeFalse();
-        Takes(task with { Report = task.Report with { Words = words with { Waiter = Waiter.Nobody } } })
+        Takes(task with { Report = task.Report with { Event = report with { Waiter = Waiter.Nobody } } })
             .ShouldBeFalse();
-        Takes(task with { Report = task.Report with { Words = words with { Detail = null } } }).ShouldBeFalse();
+        Takes(task with { Report = task.Report with { Event = report with { Detail = null } } }).ShouldBeFalse();
         var isAsync = new EventDetail.OutOfMemory([0], false, 0, 1);
-        Takes(task with { Report = task.Report with { Words = words with { Detail = isAsync } } }).ShouldBeFalse();
+        Takes(task with { Report = task.Report with { Event = report with { Detail = isAsync } } }).ShouldBeFalse();
         Takes(task).ShouldBeTrue();
     }
 
@@ -130,7 +130,7 @@ public class ReclaimEdgeTests
     [Theory]
     [InlineData(4_000, 5_000, 5_000)]
     [InlineData(8_000, 1_000, 1_000)]
-    public void Handler_ThatTheRunnerGivesBackAsTooLate_IsStartedAnew_WithTheTimeThatIsLeft(
+    public void Handler_ThatTheRunnerGivesBackAsTooLate_IsRestarted_WithTheTimeThatIsLeft(
         double afterMs,
         double shrinkMs,
         double dropMs
@@ -247,7 +247,7 @@ public class ReclaimEdgeTests
     }
 
     [Fact]
-    public void Copy_AfterAnAckThatFailedOrTookTooLong_IsAnsweredAnew()
+    public void Copy_AfterAnAckThatFailedOrTookTooLong_IsAnsweredAgain()
     {
         var task = Answered();
         Takes(task, 1_400.001);
@@ -297,7 +297,7 @@ public class ReclaimEdgeTests
     [Theory]
     [InlineData(0, 0)]
     [InlineData(1, 2)]
-    public void Record_FromBeforeThisProcess_WaitsAnewWhenItsDeviceWasClosed(int source, int calls)
+    public void Record_FromBeforeThisProcess_WaitsAgainWhenItsDeviceWasClosed(int source, int calls)
     {
         var task = Task(ageMs: 1);
         Takes(task);

@@ -3,20 +3,20 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol.Tests;
 
 /// <summary>A word that is shown or said again once it was answered (D3).</summary>
-public class ReporterCopyTests : ReporterBed
+public class ReporterCopyTests : ReporterFixture
 {
     // Seed 740000000004295: the log said for ever that the kernel had gone over, and it had taken the ack.
     [Theory]
     [InlineData(false, 0)]
     [InlineData(true, 1)]
-    public void Ack_AfterTheLogHasAnotherEnd_IsToldUntilTheLogHasItToo(bool hasIt, int dropped)
+    public void Ack_AfterTheLogHasAnotherEnd_IsReportedUntilTheLogHasItToo(bool hasIt, int dropped)
     {
         var report = Raised(Device);
         After(0, () => Answers(report));
         After(0, () => reporter.OnReleased(report.Id, ReleaseOutcome.Acked));
         isRecorded = hasIt;
         var overtaken = new EntryPayload.Released(
-            told[^1].Incident,
+            reported[^1].Incident,
             report.Id,
             Verdict.Recorded,
             ReleaseOutcome.Overtaken,
@@ -25,7 +25,7 @@ public class ReporterCopyTests : ReporterBed
         After(0, () => reporter.OnCommitted(overtaken));
         Dropped().Length.ShouldBe(dropped);
         After(60_000);
-        told.Count.ShouldBe(hasIt ? 0 : 1);
+        reported.Count.ShouldBe(hasIt ? 0 : 1);
     }
 
     // The process before may have acked it and left the kernel's copy behind, and one before that which nobody had read.
@@ -40,9 +40,9 @@ public class ReporterCopyTests : ReporterBed
     )
     {
         var device = Device with { KeepsCopies = keepsCopies };
-        var report = Word() with { RaisedAt = now + TimeSpan.FromMilliseconds(raisedMs) };
+        var report = Report() with { RaisedAt = now + TimeSpan.FromMilliseconds(raisedMs) };
         After(0, () => reporter.OnRaised(report, device));
-        said.Count.ShouldBe(1);
+        received.Count.ShouldBe(1);
         After(0, () => Answers(report));
         Releases().Length.ShouldBe(releases);
         if (releases == 0)
@@ -58,7 +58,7 @@ public class ReporterCopyTests : ReporterBed
     [Fact]
     public void Record_FromBeforeThisProcess_IsNotAckedForACopyThatAStandstillHeldBack()
     {
-        var report = Word() with { RaisedAt = now - TimeSpan.FromMilliseconds(1) };
+        var report = Report() with { RaisedAt = now - TimeSpan.FromMilliseconds(1) };
         After(0, () => reporter.OnRaised(report, Device));
         After(0, () => Answers(report));
         After(2_000, () => reporter.OnPaused(TimeSpan.FromMilliseconds(1_000)));
@@ -109,7 +109,7 @@ public class ReporterCopyTests : ReporterBed
         Outcome().ShouldBe(ReleaseOutcome.Acked);
         After(0, () => reporter.OnRaised(report, Device));
         After(120_000, () => reporter.OnRaised(report, Device));
-        effects.OfType<Effect.Note>().ShouldNotContain(note => note.Fact is Fact.ReleaseDone);
+        effects.OfType<Effect.Note>().ShouldNotContain(note => note.Diagnostic is DiagnosticEvent.ReleaseDone);
     }
 
     [Theory]
@@ -130,7 +130,7 @@ public class ReporterCopyTests : ReporterBed
     [Theory]
     [InlineData(ReleaseOutcome.Acked)]
     [InlineData(ReleaseOutcome.Failed)]
-    public void SecondRelease_GivenBackAsTooOld_IsDecidedAnew(ReleaseOutcome first)
+    public void SecondRelease_GivenBackAsTooOld_IsDecidedAgain(ReleaseOutcome first)
     {
         var report = Raised(null);
         After(0, () => Answers(report));
@@ -143,9 +143,9 @@ public class ReporterCopyTests : ReporterBed
 
     // The process before may have acked it, too.
     [Fact]
-    public void Word_KeptByTheProcessBefore_IsAckedOnlyWhenItsDeviceShowsItYetAfterALittleWhile()
+    public void Report_KeptByTheProcessBefore_IsAckedOnlyWhenItsDeviceShowsItYetAfterALittleWhile()
     {
-        var kept = Word() with { RaisedAt = now - TimeSpan.FromMilliseconds(1) };
+        var kept = Report() with { RaisedAt = now - TimeSpan.FromMilliseconds(1) };
         var device = new DeviceRef(0, 2) { KeepsCopies = true };
         reporter = Starts(new StoredReport(kept, Device));
         After(0, () => reporter.OnRaised(kept, device));
@@ -156,24 +156,24 @@ public class ReporterCopyTests : ReporterBed
     }
 
     [Fact]
-    public void Words_ThatAreOver_AreKnownUntilAThousandOthersAre()
+    public void Reports_ThatAreOver_AreKnownUntilAThousandOthersAre()
     {
-        var words = Enumerable.Range(0, 1_001).Select(msgid => Word(msgid, windowMs: null)).ToArray();
-        foreach (var word in words)
+        var reports = Enumerable.Range(0, 1_001).Select(msgid => Report(msgid, windowMs: null)).ToArray();
+        foreach (var report in reports)
         {
-            After(0, () => reporter.OnRaised(word, null));
-            After(0, () => Answers(word));
+            After(0, () => reporter.OnRaised(report, null));
+            After(0, () => Answers(report));
         }
 
-        After(0, () => reporter.OnRaised(words[1], null));
-        said.ShouldBeEmpty("its answer is known");
-        After(0, () => reporter.OnRaised(words[0], null));
-        said.ShouldBe([words[0]]);
+        After(0, () => reporter.OnRaised(reports[1], null));
+        received.ShouldBeEmpty("its answer is known");
+        After(0, () => reporter.OnRaised(reports[0], null));
+        received.ShouldBe([reports[0]]);
     }
 
     // Its kernel may show the copy behind the second ack yet.
     [Fact]
-    public void Word_ThatHasEndedTwice_IsKnownUntilAThousandOthersHaveEndedSince()
+    public void Report_ThatHasEndedTwice_IsKnownUntilAThousandOthersHaveEndedSince()
     {
         isRecorded = true;
         var report = Raised(Device);
@@ -184,19 +184,19 @@ public class ReporterCopyTests : ReporterBed
         After(0, () => reporter.OnReleased(report.Id, ReleaseOutcome.Acked));
         EndOthers(from: 20_000, 999);
         After(0, () => reporter.OnRaised(report, Device));
-        said.ShouldBeEmpty();
+        received.ShouldBeEmpty();
         EndOthers(from: 30_000, 1);
         After(0, () => reporter.OnRaised(report, Device));
-        said.ShouldBe([report]);
+        received.ShouldBe([report]);
     }
 
     private void EndOthers(int from, int count)
     {
         foreach (var msgid in Enumerable.Range(from, count))
         {
-            var word = Word(msgid, windowMs: null);
-            After(0, () => reporter.OnRaised(word, null));
-            After(0, () => Answers(word));
+            var report = Report(msgid, windowMs: null);
+            After(0, () => reporter.OnRaised(report, null));
+            After(0, () => Answers(report));
         }
     }
 }

@@ -3,34 +3,34 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol.Tests;
 
 /// <summary>One word on its way out, to the millisecond: when it is said, let go, told and forgotten (D1 to D3; protocol.md 3, 4).</summary>
-public class ReporterTests : ReporterBed
+public class ReporterTests : ReporterFixture
 {
     [Fact]
-    public void Word_IsWrittenAndSaidAtOnce_AndAgainByItsRhythm()
+    public void Report_IsWrittenAndSaidAtOnce_AndAgainByItsTiming()
     {
         var report = Raised(Device);
         effects.OfType<Effect.Persist>().Single().Write.OutboxPut.ShouldBe([new StoredReport(report, Device)]);
-        said.ShouldBe([report]);
+        received.ShouldBe([report]);
         reporter.OutboxCount.ShouldBe(1);
         After(30);
-        said.ShouldBeEmpty();
+        received.ShouldBeEmpty();
         reporter.NextWake.ShouldBe(report.RaisedAt + options.ResendEvery);
         After(469.999);
-        said.ShouldBeEmpty();
+        received.ShouldBeEmpty();
         After(0.001);
-        said.ShouldBe([report]);
+        received.ShouldBe([report]);
         After(9_499.999);
         effects.OfType<Effect.WindowOver>().ShouldBeEmpty();
         After(0.002);
         effects.OfType<Effect.WindowOver>().ShouldHaveSingleItem().Report.ShouldBe(report.Id);
         After(500);
         effects.OfType<Effect.WindowOver>().ShouldBeEmpty();
-        said.ShouldBe([report], "for the last time in its old rhythm");
+        received.ShouldBe([report], "for the last time in its old rhythm");
         reporter.NextWake.ShouldBe(now + options.DeliverEvery);
     }
 
     [Fact]
-    public void Answer_LetsTheWaiterGo_AndItsEndIsToldUntilTheLogHasIt()
+    public void Answer_LetsTheWaiterGo_AndItsEndIsReportedUntilTheLogHasIt()
     {
         var report = Raised(Device);
         After(1_000, () => Answers(report));
@@ -40,27 +40,28 @@ public class ReporterTests : ReporterBed
         After(0, () => Answers(report, Verdict.Failed));
         Releases().ShouldBeEmpty("it is answered");
         After(500);
-        said.ShouldBeEmpty("it is answered, and its waiter about to be let go");
+        received.ShouldBeEmpty("it is answered, and its waiter about to be let go");
         After(20, () => reporter.OnReleased(report.Id, ReleaseOutcome.Acked));
         Outcome().ShouldBe(ReleaseOutcome.Acked);
-        told.ShouldHaveSingleItem()
+        reported
+            .ShouldHaveSingleItem()
             .ShouldBe(
                 new Message.Releasing(release.Incident!.Value, report.Id, Verdict.Recorded, ReleaseOutcome.Acked, 8_480)
             );
         After(999.999);
-        told.ShouldBeEmpty();
+        reported.ShouldBeEmpty();
         After(0.001);
-        told.Count.ShouldBe(1);
+        reported.Count.ShouldBe(1);
         Dropped().ShouldBeEmpty();
         isRecorded = true;
         After(1_000);
-        told.ShouldBeEmpty();
+        reported.ShouldBeEmpty();
         Dropped().ShouldBe([report.Id]);
         reporter.NextWake.ShouldBe(Instant.Never);
     }
 
     [Fact]
-    public void End_ThatIsInTheLog_IsToldNoMore_OnceThereIsOne()
+    public void End_ThatIsInTheLog_IsReportedNoMore_OnceThereIsOne()
     {
         var report = Raised(Device);
         var released = new EntryPayload.Released(
@@ -78,7 +79,7 @@ public class ReporterTests : ReporterBed
         After(0, () => reporter.OnCommitted(released));
         Dropped().ShouldBe([report.Id]);
         After(5_000);
-        told.ShouldBeEmpty();
+        reported.ShouldBeEmpty();
     }
 
     // An ack after the window would let the kernel's next event go.
@@ -91,28 +92,29 @@ public class ReporterTests : ReporterBed
         After(afterMs, () => Answers(report));
         Releases().Length.ShouldBe(isInTime ? 1 : 0);
         effects.OfType<Effect.Delivered>().Count(delivered => delivered.IsLate).ShouldBe(isInTime ? 0 : 1);
-        told.Select(releasing => (releasing.Outcome, releasing.LeftMs))
+        reported
+            .Select(releasing => (releasing.Outcome, releasing.LeftMs))
             .ShouldBe(isInTime ? [] : [(ReleaseOutcome.Late, 0)]);
     }
 
     [Fact]
-    public void Word_ForWhichNobodyWaits_IsOverWithItsAnswer()
+    public void Report_ForWhichNobodyWaits_IsOverWithItsAnswer()
     {
         var report = Raised(Device, windowMs: null);
         After(0, () => Answers(report));
         effects.OfType<Effect.Delivered>().Single().IsLate.ShouldBeFalse();
         Outcome().ShouldBe(ReleaseOutcome.NobodyWaits);
-        (told.Count, Dropped().Length).ShouldBe((0, 1));
+        (reported.Count, Dropped().Length).ShouldBe((0, 1));
         After(0, () => reporter.OnRaised(report, Device));
         effects.OfType<Effect.Delivered>().Count().ShouldBe(1, "who says it again has not read the answer");
-        said.ShouldBeEmpty();
+        received.ShouldBeEmpty();
     }
 
     // Who asks whether the power may go off reads a veto there.
     [Theory]
     [InlineData(null, 0)]
     [InlineData(10_000.0, 10_001)]
-    public void Result_IsToldAlsoWhereNobodyIsLetGo(double? windowMs, double afterMs)
+    public void Result_IsReportedAlsoWhereNobodyIsLetGo(double? windowMs, double afterMs)
     {
         var report = Raised(null, windowMs);
         After(afterMs, () => Answers(report, result: 1));
@@ -127,12 +129,12 @@ public class ReporterTests : ReporterBed
         After(0, () => Answers(report, Verdict.UnknownVictim, null));
         Releases().ShouldBeEmpty();
         After(500);
-        said.Count.ShouldBe(1);
+        received.Count.ShouldBe(1);
         isKnown = false;
         After(0, () => Answers(report, Verdict.UnknownVictim, null));
         Releases().Length.ShouldBe(1);
         After(0, () => reporter.OnReleased(report.Id, ReleaseOutcome.Acked));
-        (told.Count, Dropped().Length).ShouldBe((0, 1), "no incident is there to tell it of");
+        (reported.Count, Dropped().Length).ShouldBe((0, 1), "no incident is there to tell it of");
     }
 
     [Theory]
@@ -145,16 +147,16 @@ public class ReporterTests : ReporterBed
         After(0, () => reporter.OnDeviceReopened(new DeviceRef(source, epoch)));
         After(0, () => Answers(report));
         Releases().Length.ShouldBe(isLost ? 0 : 1);
-        told.Select(releasing => releasing.Outcome).ShouldBe(isLost ? [ReleaseOutcome.Overtaken] : []);
+        reported.Select(releasing => releasing.Outcome).ShouldBe(isLost ? [ReleaseOutcome.Overtaken] : []);
     }
 
     [Fact]
     public void Msgid_ThatAnotherEventHasOnTheSameDevice_IsNotAckedForThisOne()
     {
-        var (first, other) = (Raised(Device), Word(msgid: 7, EventKind.KernelReboot));
+        var (first, other) = (Raised(Device), Report(msgid: 7, EventKind.KernelReboot));
         After(0, () => reporter.OnRaised(other, Device with { Source = 1 }));
-        After(0, () => reporter.OnRaised(Word(msgid: 8), Device));
-        var second = Word(msgid: 7, EventKind.KernelReboot, boot: 6);
+        After(0, () => reporter.OnRaised(Report(msgid: 8), Device));
+        var second = Report(msgid: 7, EventKind.KernelReboot, boot: 6);
         After(0, () => reporter.OnRaised(second, Device));
         After(0, () => Answers(first));
         Releases().ShouldBeEmpty();
@@ -167,13 +169,13 @@ public class ReporterTests : ReporterBed
     [Theory]
     [InlineData(5, ReleaseOutcome.Overtaken)]
     [InlineData(4, ReleaseOutcome.Late)]
-    public void Word_KeptByTheProcessBefore_IsSaidAtOnce_AndNobodyIsLetGo(int boot, ReleaseOutcome outcome)
+    public void Report_KeptByTheProcessBefore_IsSaidAtOnce_AndNobodyIsLetGo(int boot, ReleaseOutcome outcome)
     {
-        var kept = Word(boot: boot);
+        var kept = Report(boot: boot);
         reporter = Starts(new StoredReport(kept, Device));
         reporter.NextWake.ShouldBe(now);
         After(1);
-        var again = said.ShouldHaveSingleItem();
+        var again = received.ShouldHaveSingleItem();
         again.AgeIsAtLeast.ShouldBe(boot != 5);
         again.RaisedAt.ShouldBe(boot == 5 ? kept.RaisedAt : Instant.Zero);
         After(0, () => Answers(kept));
@@ -181,9 +183,9 @@ public class ReporterTests : ReporterBed
     }
 
     [Fact]
-    public void Word_OfACallerKeptByTheProcessBefore_IsStillAnswered()
+    public void Report_OfACallerKeptByTheProcessBefore_IsStillAnswered()
     {
-        var kept = Word();
+        var kept = Report();
         reporter = Starts(new StoredReport(kept, null));
         After(1);
         After(0, () => Answers(kept));
@@ -192,15 +194,15 @@ public class ReporterTests : ReporterBed
 
     // Its ack would let go who waits behind the other one. Life 758000000016521 of three nodes.
     [Fact]
-    public void Word_OvertakenByOneThatAFullOutboxHasForgotten_IsNotAcked()
+    public void Report_OvertakenByOneThatAFullOutboxHasForgotten_IsNotAcked()
     {
         var panic = Raised(Device);
-        var reboot = Word(kind: EventKind.KernelReboot);
+        var reboot = Report(kind: EventKind.KernelReboot);
         After(0, () => reporter.OnRaised(reboot, Device));
         After(0, () => reporter.OnRaised(panic, Device));
         for (var msgid = 8; msgid < 11; msgid++)
         {
-            After(0, () => reporter.OnRaised(Word(msgid), Device));
+            After(0, () => reporter.OnRaised(Report(msgid), Device));
         }
 
         Dropped().ShouldBe([panic.Id]);
@@ -212,45 +214,45 @@ public class ReporterTests : ReporterBed
     [Fact]
     public void Outbox_ThatIsFull_LosesItsOldestLocalEvent_ElseTheOldest()
     {
-        var (panic, fault, oom) = (Word(1), Word(2, EventKind.MemoryFault), Word(3, EventKind.OutOfMemory));
-        foreach (var report in new[] { panic, fault, oom, Word(9) })
+        var (panic, fault, oom) = (Report(1), Report(2, EventKind.MemoryFault), Report(3, EventKind.OutOfMemory));
+        foreach (var report in new[] { panic, fault, oom, Report(9) })
         {
             After(0, () => reporter.OnRaised(report, null));
             Dropped().ShouldBeEmpty();
         }
 
-        After(0, () => reporter.OnRaised(Word(4), null));
+        After(0, () => reporter.OnRaised(Report(4), null));
         Dropped().ShouldBe([fault.Id]);
-        After(0, () => reporter.OnRaised(Word(5), null));
+        After(0, () => reporter.OnRaised(Report(5), null));
         Dropped().ShouldBe([oom.Id]);
-        After(0, () => reporter.OnRaised(Word(6), null));
+        After(0, () => reporter.OnRaised(Report(6), null));
         Dropped().ShouldBe([panic.Id]);
         reporter.OutboxCount.ShouldBe(4);
     }
 
     [Fact]
-    public void Master_ThatIsNew_IsToldAtOnce()
+    public void Master_ThatIsNew_IsReportedAtOnce()
     {
         var report = Raised(Device);
         reporter.OnMasterChanged();
         reporter.NextWake.ShouldBe(now);
         After(0);
-        said.ShouldBe([report]);
+        received.ShouldBe([report]);
     }
 
     [Theory]
     [InlineData(Waiter.Nobody, true)]
     [InlineData(Waiter.StockRemote, false)]
-    public void Word_WithoutAWaiterOrWithoutAWindow_LetsNobodyGo(Waiter waiter, bool hasWindow)
+    public void Report_WithoutAWaiterOrWithoutAWindow_LetsNobodyGo(Waiter waiter, bool hasWindow)
     {
-        var word = Word();
-        word = word with
+        var report = Report();
+        report = report with
         {
-            Words = word.Words with { Waiter = waiter },
-            WindowEnds = hasWindow ? word.WindowEnds : null,
+            Event = report.Event with { Waiter = waiter },
+            WindowEnds = hasWindow ? report.WindowEnds : null,
         };
-        After(0, () => reporter.OnRaised(word, Device));
-        After(0, () => Answers(word));
+        After(0, () => reporter.OnRaised(report, Device));
+        After(0, () => Answers(report));
         Releases().ShouldBeEmpty();
         Outcome().ShouldBe(ReleaseOutcome.NobodyWaits);
     }

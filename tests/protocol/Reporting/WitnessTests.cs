@@ -10,7 +10,9 @@ public class WitnessTests
     private static MiniCluster Joined(ProtocolOptions? options = null)
     {
         var cluster = new MiniCluster(5, 3, options: options);
-        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 5)).ShouldBeTrue();
+        cluster
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 5))
+            .ShouldBeTrue();
         return cluster;
     }
 
@@ -58,29 +60,34 @@ public class WitnessTests
     }
 
     [Fact]
-    public void Word_OnAnAddressThatNobodyHas_IsToldWithItAndNotAtEachReview()
+    public void Report_OnAnAddressThatNobodyHas_IsReportedWithItAndNotAtEachReview()
     {
         var cluster = Joined();
         var stranger = new Cna(9999);
         var panic = cluster.Panic(4, Witness);
-        var report = panic with { Words = panic.Words with { VictimEid = null, VictimCna = stranger } };
+        var report = panic with { Event = panic.Event with { VictimEid = null, VictimCna = stranger } };
         cluster.Give(Witness, new Input.Raised(report, new DeviceRef(0, 1)));
         cluster.RunUntil(() => cluster.Of<Effect.Release>(Witness).Any(), 1).ShouldBeTrue();
         cluster.Run(0.1);
-        var told = Told();
-        told.ShouldContain(new Fact.UnknownVictim(report.Id, stranger.ToString()));
+        var reported = Reported();
+        reported.ShouldContain(new DiagnosticEvent.UnknownVictim(report.Id, stranger.ToString()));
 
         // The master holds the word for a while, and nobody says it again.
         cluster.Run(3);
-        Told().ShouldBe(told);
+        Reported().ShouldBe(reported);
 
-        Fact.UnknownVictim[] Told() =>
-            [.. cluster.Of<Effect.Note>(cluster.Master).Select(note => note.Fact).OfType<Fact.UnknownVictim>()];
+        DiagnosticEvent.UnknownVictim[] Reported() =>
+            [
+                .. cluster
+                    .Of<Effect.Note>(cluster.Master)
+                    .Select(note => note.Diagnostic)
+                    .OfType<DiagnosticEvent.UnknownVictim>(),
+            ];
     }
 
     // A kernel numbers its events from the start again and again, and knows them by the number alone.
     [Fact]
-    public void Msgid_ThatOneWordOverAndTwoThatWaitHaveHad_StandsForTheLastOnly()
+    public void Msgid_ThatOneReportOverAndTwoThatWaitHaveHad_StandsForTheLastOnly()
     {
         var cluster = Joined();
         var handler = new HandlerDeclaration("drain", [EventKind.Panic], TimeSpan.FromSeconds(60), true, false, false);
@@ -89,7 +96,7 @@ public class WitnessTests
         cluster.RunUntil(() => cluster.Of<Effect.Granted>(4).Any()).ShouldBeTrue();
         cluster.Run(1);
         var device = new DeviceRef(0, 1);
-        cluster.Give(Witness, new Input.Raised(Notice(cluster, 7), device));
+        cluster.Give(Witness, new Input.Raised(Notification(cluster, 7), device));
         cluster.RunUntil(() => cluster.Of<Effect.Delivered>(Witness).Any(), 1).ShouldBeTrue();
         var overtaken = cluster.Panic(2, Witness, 7);
         cluster.Give(Witness, new Input.Raised(overtaken, device));
@@ -101,7 +108,7 @@ public class WitnessTests
         // So many words end meanwhile that the first of them is forgotten; not at once, as the outbox has its limit.
         for (ulong word = 1; word <= 1_200; word++)
         {
-            cluster.Give(Witness, new Input.Raised(Notice(cluster, 100 + word), null));
+            cluster.Give(Witness, new Input.Raised(Notification(cluster, 100 + word), null));
             cluster.Run(word % 50 == 0 ? 0.1 : 0);
         }
 
@@ -118,11 +125,11 @@ public class WitnessTests
         cluster.Run(0.5);
         cluster.Of<Effect.Release>(Witness).Select(release => release.Report).ShouldBe([last.Id]);
 
-        static Report Notice(MiniCluster cluster, ulong msgid)
+        static Report Notification(MiniCluster cluster, ulong msgid)
         {
-            var words = cluster.Panic(Witness, Witness, msgid).Words with { Waiter = Waiter.Nobody, WindowMs = null };
-            words = words with { Id = words.Id with { Kind = EventKind.MemoryFault } };
-            return new Report(words, cluster.Now, null);
+            var report = cluster.Panic(Witness, Witness, msgid).Event with { Waiter = Waiter.Nobody, WindowMs = null };
+            report = report with { Id = report.Id with { Kind = EventKind.MemoryFault } };
+            return new Report(report, cluster.Now, null);
         }
     }
 
@@ -239,7 +246,7 @@ public class WitnessTests
 
     // No kernel stands between: who says it again has not read the answer.
     [Fact]
-    public void Word_OfACallerThatSaysItAgain_IsAnsweredAtOnce()
+    public void Report_OfACallerThatSaysItAgain_IsAnsweredAtOnce()
     {
         var cluster = Joined();
         var raised = Acked(cluster, device: null);
@@ -260,7 +267,7 @@ public class WitnessTests
 
     // Its outcome cannot be told to anybody, so it is kept; but its window is nothing to tell people of.
     [Fact]
-    public void Window_OfAWordThatWasLetGo_IsNotToldAsOver()
+    public void Window_OfAReportThatWasLetGo_IsNotReportedAsOver()
     {
         var cluster = Joined();
         cluster.Give(Witness, new Input.Raised(cluster.Panic(4, Witness, windowMs: 4_000), new DeviceRef(0, 1)));
@@ -289,7 +296,7 @@ public class WitnessTests
 
     // The runner dropped it, since it had stood still between the decision and the device.
     [Fact]
-    public void Release_ThatIsGivenBackAsTooOld_IsDecidedAnew()
+    public void Release_ThatIsGivenBackAsTooOld_IsDecidedAgain()
     {
         var cluster = Joined();
         cluster.GivesBackReleases = true;
@@ -345,19 +352,19 @@ public class WitnessTests
         cluster.Give(Witness, new Input.Raised(cluster.Panic(4, Witness), null));
         cluster.Run(0.025);
 
-        cluster.Running.ShouldAllBe(node => cluster.Status(node).Book.Incidents.Count == 1);
+        cluster.Running.ShouldAllBe(node => cluster.Status(node).State.Incidents.Count == 1);
     }
 
     // Only the cluster itself can know that somebody is silent.
     [Fact]
-    public void Word_OfAKindThatNobodyCanSay_OpensNothing()
+    public void Report_OfAKindThatNobodyCanSay_OpensNothing()
     {
         var cluster = Joined();
         var panic = cluster.Panic(4, Witness);
-        var words = panic.Words with { Id = panic.Words.Id with { Kind = EventKind.Silent } };
-        cluster.Give(Witness, new Input.Raised(panic with { Words = words }, new DeviceRef(0, 1)));
+        var report = panic.Event with { Id = panic.Event.Id with { Kind = EventKind.Silent } };
+        cluster.Give(Witness, new Input.Raised(panic with { Event = report }, new DeviceRef(0, 1)));
         cluster.Run(1);
-        cluster.Status(cluster.Master).Book.Incidents.ShouldBeEmpty();
+        cluster.Status(cluster.Master).State.Incidents.ShouldBeEmpty();
     }
 
     // However many frames wait: each is a step, and the window is looked at in each.

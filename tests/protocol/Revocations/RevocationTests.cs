@@ -35,7 +35,7 @@ public class RevocationTests
     {
         var cluster = new MiniCluster(3);
         cluster
-            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 3), 20)
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).State.NodeBoots.Count == 3), 20)
             .ShouldBeTrue();
         var (master, away) = (cluster.Master, (cluster.Master + 1) % 3);
         cluster.Stop(away);
@@ -44,13 +44,13 @@ public class RevocationTests
         cluster.Start(away);
         var mute = new EntryPayload.Muted(null, [], 1_000, false, new("leaver", "", 1));
         Ask(away, 2, mute).ShouldContain("had not yet received the latest revocations");
-        cluster.Status(master).Book.NoticeRules.Mutes.ShouldBeEmpty();
+        cluster.Status(master).State.NotificationRules.Mutes.ShouldBeEmpty();
 
-        var sysRq = new EntryPayload.Audited("sysrq", new(master), "c", mute.Warrant);
-        cluster.Status(master).Book.Revocations.Outdates(sysRq, known: 0, IncidentBook.Empty).ShouldBeTrue();
+        var sysRq = new EntryPayload.Audited("sysrq", new(master), "c", mute.Audit);
+        cluster.Status(master).State.Revocations.Outdates(sysRq, known: 0, ClusterState.Empty).ShouldBeTrue();
 
         cluster.RunUntil(() => cluster.Machines[away].Revocations.Holds(Leaver)).ShouldBeTrue();
-        Ask(away, 3, mute with { Warrant = new("anna", "", 2) }).ShouldBe("");
+        Ask(away, 3, mute with { Audit = new("anna", "", 2) }).ShouldBe("");
 
         string Ask(int node, ulong nonce, EntryPayload request)
         {
@@ -68,18 +68,18 @@ public class RevocationTests
         var bySerial = new Order(1, OrderKind.RevokeSerial, [], new("anna", "", 50)) { Subject = "4a" };
         var byName = new Order(2, OrderKind.RevokeHolder, [], new("anna", "", 60)) { Subject = "Bob" };
         var log = Log(RevocationRecord.Empty.Decide(bySerial), RevocationRecord.Empty.Decide(byName));
-        var book = Replay(log);
+        var state = Replay(log);
 
-        book.Audit.Acts.ShouldBe(log);
-        book.Revocations.TokenSerials.ShouldBe(["4a"]);
-        book.Revocations.Serials.ShouldBeEmpty("an order revokes no certificate");
-        (book.Revocations.Holders["bob"], book.Revocations.Generation).ShouldBe((60, 2));
-        book.Revocations.Retained.ShouldBe(log.Select(entry => entry.Index));
-        book.Revocations.Decide(bySerial).IsChange.ShouldBeFalse();
-        book.Revocations.Decide(byName with { Warrant = new("anna", "", 59) }).IsChange.ShouldBeFalse();
-        book.Revocations.Decide(byName with { Warrant = new("anna", "", 61) }).IsChange.ShouldBeTrue();
+        state.Audit.Entries.ShouldBe(log);
+        state.Revocations.TokenSerials.ShouldBe(["4a"]);
+        state.Revocations.Serials.ShouldBeEmpty("an order revokes no certificate");
+        (state.Revocations.Holders["bob"], state.Revocations.Generation).ShouldBe((60, 2));
+        state.Revocations.Retained.ShouldBe(log.Select(entry => entry.Index));
+        state.Revocations.Decide(bySerial).IsChange.ShouldBeFalse();
+        state.Revocations.Decide(byName with { Audit = new("anna", "", 59) }).IsChange.ShouldBeFalse();
+        state.Revocations.Decide(byName with { Audit = new("anna", "", 61) }).IsChange.ShouldBeTrue();
 
-        var full = book.Revocations with
+        var full = state.Revocations with
         {
             Serials = [.. Enumerable.Range(1, RevocationRecord.CountMax - 1).Select(n => $"1{n:x4}")],
         };
@@ -129,7 +129,7 @@ public class RevocationTests
 
     [Fact]
     public void Snapshot_KeepsRevocations() =>
-        IncidentBook
+        ClusterState
             .Empty.Apply(new Entry(new LogIndex(7), new Term(1), Leaver), default)
             .Retain(closedMax: 0)
             .Retained.ShouldBe([new LogIndex(7)]);
@@ -137,6 +137,6 @@ public class RevocationTests
     private static List<Entry> Log(params EntryPayload[] payloads) =>
         [.. payloads.Select((payload, at) => new Entry(new LogIndex(at + 1), new Term(1), payload))];
 
-    private static IncidentBook Replay(IEnumerable<Entry> log) =>
-        log.Aggregate(IncidentBook.Empty, (book, entry) => book.Apply(entry, default));
+    private static ClusterState Replay(IEnumerable<Entry> log) =>
+        log.Aggregate(ClusterState.Empty, (state, entry) => state.Apply(entry, default));
 }

@@ -16,15 +16,15 @@ public sealed class SnapshotJobTests
         cluster.SlowJobs = LongerThanASilence;
 
         Report(cluster, 30);
-        cluster.Running.ShouldAllBe(node => cluster.Machines[node].Book.Incidents.Count == 30);
+        cluster.Running.ShouldAllBe(node => cluster.Machines[node].State.Incidents.Count == 30);
         cluster.Running.ShouldAllBe(node => cluster.Of<Effect.RunJob>(node).Count() == 1);
         cluster.Disks.ShouldAllBe(disk => disk.State.Snapshot == null);
 
         cluster.RunUntil(() => cluster.Disks[0].State.Snapshot is not null).ShouldBeTrue();
         var stored = cluster.Disks[0].State;
         stored.Entries.ShouldNotBeEmpty();
-        var replayed = IncidentStory.Replay(stored.Snapshot!.Entries.Concat(stored.Entries));
-        cluster.Machines[0].Book.Incidents.Keys.ShouldBe(replayed.Incidents.Keys);
+        var replayed = ReplayableIncident.Replay(stored.Snapshot!.Entries.Concat(stored.Entries));
+        cluster.Machines[0].State.Incidents.Keys.ShouldBe(replayed.Incidents.Keys);
         replayed.Incidents.Count.ShouldBeLessThan(30);
     }
 
@@ -35,7 +35,7 @@ public sealed class SnapshotJobTests
         var (known, mostDropped) = (0, 0);
         cluster.Stepped = (_, _, _) =>
         {
-            var count = cluster.Machines[0].Book.Incidents.Count;
+            var count = cluster.Machines[0].State.Incidents.Count;
             (known, mostDropped) = (count, Math.Max(mostDropped, known - count));
         };
 
@@ -60,10 +60,10 @@ public sealed class SnapshotJobTests
         cluster.Run(2.5);
         cluster.Of<Effect.Restored>(lagging).ShouldBeEmpty();
 
-        cluster.RunUntil(() => cluster.Machines[lagging].Book.Incidents.Count == 40).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Machines[lagging].State.Incidents.Count == 40).ShouldBeTrue();
         cluster.Run(5);
         Replays(cluster, lagging).ShouldBe(1, "a copy that was sent again is not replayed");
-        cluster.Machines[cluster.Master].Book.Incidents.Values.ShouldAllBe(one => one.Kind == EventKind.LinkChange);
+        cluster.Machines[cluster.Master].State.Incidents.Values.ShouldAllBe(one => one.Kind == EventKind.LinkChange);
     }
 
     [Theory]
@@ -86,7 +86,7 @@ public sealed class SnapshotJobTests
         cluster
             .RunUntil(() =>
                 cluster.Disks[master].State.Snapshot is not null
-                && cluster.Machines[lagging].Book.Incidents.Count == (int)reports
+                && cluster.Machines[lagging].State.Incidents.Count == (int)reports
             )
             .ShouldBeTrue();
         cluster.Of<Effect.Restored>(lagging).Any().ShouldBe(needsSnapshot);
@@ -117,7 +117,7 @@ public sealed class SnapshotJobTests
     private static MiniCluster Started(ProtocolOptions options)
     {
         var cluster = new MiniCluster(3, dies: 1, options: options);
-        cluster.RunUntil(() => cluster.Machines.All(machine => machine.Book.Lives.Count == 3)).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Machines.All(machine => machine.State.NodeBoots.Count == 3)).ShouldBeTrue();
         return cluster;
     }
 
@@ -139,12 +139,12 @@ public sealed class SnapshotJobTests
     private void Report(MiniCluster cluster, int count)
     {
         var master = cluster.Master;
-        var (node, life) = (new NodeId(master), cluster.LifeOf(master));
+        var (node, boot) = (new NodeId(master), cluster.BootOf(master));
         for (var left = count; left > 0; left--)
         {
-            var id = ReportId.ForNonce(node, life.Boot, ReportDoor.KernelLog, EventKind.LinkChange, ++reports);
-            var words = new Words(id, null, null, node, life.Boot, life.Tag, Waiter.Nobody, null, null);
-            cluster.Give(master, new Input.Raised(new Report(words, cluster.Now, null), null));
+            var id = ReportId.ForNonce(node, boot.Id, ReportOrigin.KernelLog, EventKind.LinkChange, ++reports);
+            var report = new EventReport(id, null, null, node, boot.Id, boot.Counter, Waiter.Nobody, null, null);
+            cluster.Give(master, new Input.Raised(new Report(report, cluster.Now, null), null));
             cluster.Run(0.005);
         }
 

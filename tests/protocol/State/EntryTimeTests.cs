@@ -57,7 +57,7 @@ public sealed class EntryTimeTests
     private long ClockOf(int node) => OffsetOf(node) + (cluster.Now.Nanoseconds / 1_000_000);
 
     private Incident Panic(int node) =>
-        cluster.Status(node).Book.Incidents.Values.Single(incident => incident.Victim == new NodeId(4));
+        cluster.Status(node).State.Incidents.Values.Single(incident => incident.Victim == new NodeId(4));
 
     private (long? Opened, long? Acked, long? Closed) Times(int node)
     {

@@ -1,10 +1,10 @@
 using ClusterRas.Fabric;
 using static ClusterRas.Protocol.Tests.GroupTests;
-using static ClusterRas.Protocol.Tests.RecoveryStory;
+using static ClusterRas.Protocol.Tests.RecoveryScenario;
 
 namespace ClusterRas.Protocol.Tests;
 
-public sealed class FeatureLevelTests : MapChangeBed
+public sealed class FeatureLevelTests : TopologyChangeFixture
 {
     private const int Current = FeatureLevels.Supported;
     private const int Next = Current + 1;
@@ -16,9 +16,9 @@ public sealed class FeatureLevelTests : MapChangeBed
         var cluster = new MiniCluster(4);
         cluster.Stop(3);
 
-        cluster.RunUntil(() => cluster.Status(0).Book.Lives.Count > 0).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(0).State.NodeBoots.Count > 0).ShouldBeTrue();
 
-        cluster.Status(0).Book.FeatureLevel.ShouldBe(Current);
+        cluster.Status(0).State.FeatureLevel.ShouldBe(Current);
     }
 
     [Fact]
@@ -97,7 +97,7 @@ public sealed class FeatureLevelTests : MapChangeBed
         ShouldBeAt(cluster, Current);
         cluster.Status(0).Features.HeldBackBy(Current).ShouldBe([new NodeId(4)]);
 
-        Apply(cluster, 0, cluster.Topology, cluster.MapOf([0, 1, 2, 3], [0, 1, 2])).ShouldBe("");
+        Apply(cluster, 0, cluster.Topology, cluster.TopologyOf([0, 1, 2, 3], [0, 1, 2])).ShouldBe("");
         cluster.Run(2);
         ShouldBeAt(cluster, Next);
     }
@@ -130,9 +130,9 @@ public sealed class FeatureLevelTests : MapChangeBed
         cluster.RunUntil(() => cluster.Status(master).LastIndex != before).ShouldBeTrue();
         Restart(cluster, Current, 3);
         cluster.RunUntil(() => cluster.Status(master).Features.Nodes[3].Level == Current).ShouldBeTrue();
-        cluster.Status(master).Book.FeatureLevel.ShouldBe(Current);
+        cluster.Status(master).State.FeatureLevel.ShouldBe(Current);
 
-        cluster.RunUntil(() => cluster.Status(master).Book.FeatureLevel == Next).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(master).State.FeatureLevel == Next).ShouldBeTrue();
         cluster
             .Status(master)
             .Links.Where(link => link.Link.Peer.Value == 3)
@@ -197,5 +197,5 @@ public sealed class FeatureLevelTests : MapChangeBed
     }
 
     private static void ShouldBeAt(MiniCluster cluster, int level) =>
-        cluster.Running.Select(node => cluster.Status(node).Book.FeatureLevel).Distinct().ShouldBe([level]);
+        cluster.Running.Select(node => cluster.Status(node).State.FeatureLevel).Distinct().ShouldBe([level]);
 }

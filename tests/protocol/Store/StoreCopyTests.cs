@@ -13,20 +13,20 @@ public sealed class StoreCopyTests
             SayHello = static _ => { },
             Heartbeat = static (vector, _) => new Message.Heartbeat(default, vector),
         };
-        var outlet = new Outlet(links);
-        var copy = new StoreCopy(new MiniDisk(new DiskId(1)).State, options, outlet);
+        var step = new StepContext(links);
+        var copy = new StoreCopy(new MiniDisk(new DiskId(1)).State, options, step);
 
         var written = 0;
         for (; !copy.IsBacklogged; written += 128)
         {
-            outlet.Begin(Instant.Zero, []);
+            step.Begin(Instant.Zero, []);
             var indexes = Enumerable.Range(written + 1, 128);
             copy.Append([.. indexes.Select(index => new Entry(new(index), new Term(1), new EntryPayload.NoOp()))]);
-            outlet.End();
+            step.End();
         }
 
         written.ShouldBe(16 * options.UnpersistedMax);
-        copy.OnPersisted(outlet.Latest);
+        copy.OnPersisted(step.Latest);
         copy.IsBacklogged.ShouldBeFalse();
     }
 }

@@ -24,13 +24,13 @@ internal sealed class AgentSite
         }
 
         Cluster
-            .RunUntil(() => Cluster.Running.All(node => Cluster.Machines[node].Book.Lives.Count == 3))
+            .RunUntil(() => Cluster.Running.All(node => Cluster.Machines[node].State.NodeBoots.Count == 3))
             .ShouldBeTrue();
     }
 
     public MiniCluster Cluster { get; }
 
-    public IncidentBook Book => Cluster.Machines[Cluster.Master].Book;
+    public ClusterState State => Cluster.Machines[Cluster.Master].State;
 
     public int Follower => Cluster.Running.First(node => node != Cluster.Master);
 
@@ -49,7 +49,7 @@ internal sealed class AgentSite
             [Address(host)],
             host,
             new BootId((UInt128)(5000 + boot)),
-            Book.Agents.Find(name) is { } known ? Book.Lives[known.Node].CurrentIndex : default,
+            State.Agents.Find(name) is { } known ? State.NodeBoots[known.Node].CurrentIndex : default,
             null,
             "token"
         );
@@ -57,7 +57,7 @@ internal sealed class AgentSite
     public NodeId Join(string name, string host, int boot = 1)
     {
         Ask(Request(name, host, boot)).ShouldBe("");
-        return Book.Agents.Find(name)!.Node;
+        return State.Agents.Find(name)!.Node;
     }
 
     /// <returns>The refusal; empty: committed.</returns>
@@ -75,7 +75,7 @@ internal sealed class AgentSite
     {
         order = order with { Id = ulong.MaxValue - nonce };
         Ask(new EntryPayload.OrderRequested(order, Cluster.Status(Follower).CommitIndex)).ShouldBe("");
-        return (EntryPayload.Ordered)Book.Orders.Find(order.Id)!.Payload;
+        return (EntryPayload.Ordered)State.Orders.Find(order.Id)!.Payload;
     }
 
     public void Remove(NodeId agent) =>
@@ -119,16 +119,16 @@ internal sealed class AgentSite
         {
             foreach (var server in Cluster.Running.Except(Mute))
             {
-                var sights =
+                var contacts =
                     from one in missed
                     where one.Key.Server == server
                     orderby one.Key.Node.Value
-                    select new AgentSight(
+                    select new AgentContact(
                         one.Key.Node,
                         one.Value.State,
                         NeverHeard.Contains(one.Key) ? null : (long)(Cluster.Now - one.Value.HeardAt).TotalMilliseconds
                     );
-                var seen = new AgentObservation(Cluster.Status(server).CommitIndex, [.. sights]);
+                var seen = new AgentObservation(Cluster.Status(server).CommitIndex, [.. contacts]);
                 Cluster.Give(server, new Input.AgentsObserved(seen, Cluster.Now));
             }
 
@@ -136,13 +136,13 @@ internal sealed class AgentSite
         }
     }
 
-    public Report Report(NodeId agent, NodeId witness, EventKind kind, ReportDoor origin, long? windowMs = null)
+    public Report Report(NodeId agent, NodeId witness, EventKind kind, ReportOrigin origin, long? windowMs = null)
     {
-        var life = Book.Lives[agent].Current;
-        var id = ReportId.ForNonce(witness, life.Boot, origin, kind, ++nonce);
+        var boot = State.NodeBoots[agent].Current;
+        var id = ReportId.ForNonce(witness, boot.Id, origin, kind, ++nonce);
         var waiter = windowMs is null ? Waiter.Nobody : Waiter.Ours;
         return new(
-            new Words(id, null, null, agent, life.Boot, life.Tag, waiter, windowMs, null),
+            new EventReport(id, null, null, agent, boot.Id, boot.Counter, waiter, windowMs, null),
             Cluster.Now,
             windowMs is { } ms ? Cluster.Now + TimeSpan.FromMilliseconds(ms) : null
         );

@@ -3,15 +3,15 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol.Tests;
 
 /// <summary>Every node is alive and linked, except those in <see cref="Silent"/>.</summary>
-internal sealed class FakeLiveness(ClusterState state) : ILiveness
+internal sealed class FakeLiveness(StateVersions states) : ILiveness
 {
     public HashSet<int> Silent { get; } = [];
 
     public Instant? LastSign { get; set; }
 
-    public Life? Told { get; set; }
+    public BootIdentity? Reported { get; set; }
 
-    public IEnumerable<NodeId> Suspects() => state.Appended.Lives.Keys;
+    public IEnumerable<NodeId> Suspects() => states.Appended.NodeBoots.Keys;
 
     public TimeSpan SilentAfter(NodeId node) => LongestSilence(node);
 
@@ -29,21 +29,21 @@ internal sealed class FakeLiveness(ClusterState state) : ILiveness
 
     public EntryPayload.SilenceSeen EvidenceOf(IncidentId incident, NodeId node) => new(incident, [], []);
 
-    public Life? ToldLife(NodeId node) => Told;
+    public BootIdentity? AnnouncedBoot(NodeId node) => Reported;
 
-    public DiskId ToldDisk(NodeId node) => state.Committed.Lives.GetValueOrDefault(node)?.Disk ?? default;
+    public DiskId AnnouncedDisk(NodeId node) => states.Committed.NodeBoots.GetValueOrDefault(node)?.Disk ?? default;
 
     public ulong? ProcessOf(NodeId node) => null;
 
-    public Instant? LivedAt(NodeId node, Life life) => LastSign;
+    public Instant? LivedAt(NodeId node, BootIdentity boot) => LastSign;
 
-    public Instant? SpokeAt(NodeId node, Life life) => LastSign;
+    public Instant? SpokeAt(NodeId node, BootIdentity boot) => LastSign;
 }
 
 /// <summary>Nothing is wrong with any voter, except what a test puts in the sets.</summary>
 internal sealed class FakeRaftHost : IRaftHost
 {
-    public Dictionary<int, Report> Told { get; } = [];
+    public Dictionary<int, Report> Reported { get; } = [];
 
     public HashSet<int> Unheard { get; } = [];
 
@@ -55,7 +55,7 @@ internal sealed class FakeRaftHost : IRaftHost
 
     public TimeSpan MasterGrace => TimeSpan.Zero;
 
-    public Report? ReportOn(NodeId node) => Told.GetValueOrDefault(node.Value);
+    public Report? ReportOn(NodeId node) => Reported.GetValueOrDefault(node.Value);
 
     public bool IsAbout(Report report, NodeId node) => ReportOn(node)?.Id == report.Id;
 

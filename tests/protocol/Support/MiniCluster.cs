@@ -24,7 +24,7 @@ internal sealed class MiniCluster
     public MiniCluster(int nodes, int control = 3, int dies = 2, ProtocolOptions? options = null)
     {
         Options = options ?? new ProtocolOptions();
-        Topology = Map(nodes, control, dies);
+        Topology = ClusterTopology(nodes, control, dies);
         this.dies = dies;
         for (var node = 0; node < nodes; node++)
         {
@@ -92,7 +92,7 @@ internal sealed class MiniCluster
         Machines[node] = new NodeMachine(
             new NodeIdentity(
                 new NodeId(node),
-                LifeOf(node),
+                BootOf(node),
                 (ulong)((node * 977) + Boot[node] + (starts[node]++ * 101))
             )
             {
@@ -116,7 +116,7 @@ internal sealed class MiniCluster
         }
     }
 
-    public Life LifeOf(int node) => new(new BootId((UInt128)((node * 100) + Boot[node])), Boot[node]);
+    public BootIdentity BootOf(int node) => new(new BootId((UInt128)((node * 100) + Boot[node])), Boot[node]);
 
     /// <summary>As SIGKILL of the process on a live machine: peers' connections break.</summary>
     public void Stop(int node, LinkLoss loss = LinkLoss.Unreachable)
@@ -241,7 +241,7 @@ internal sealed class MiniCluster
     }
 
     /// <summary>What <c>rasctl ledger restore</c> does to the disks of the stopped nodes. Node 0 gets the backup.</summary>
-    public void Restore(StoredState backup, Warrant warrant)
+    public void Restore(StoredState backup, AuditDetails audit)
     {
         var log = new BackupLog(backup);
         foreach (var node in Enumerable.Range(0, Disks.Count))
@@ -251,11 +251,18 @@ internal sealed class MiniCluster
                 .Write(
                     node == 0
                         ? new(backup.HardState, null, backup.Entries, backup.Snapshot, [], [])
-                        : new(new(backup.HardState.Cluster, new(1), null), null, [log.Book.Founding!], null, [], [])
+                        : new(
+                            new(backup.HardState.Cluster, new(1), null),
+                            null,
+                            [log.State.BootstrapEntry!],
+                            null,
+                            [],
+                            []
+                        )
                 );
         }
 
-        var continuation = log.Continuation(new(new(0), Disks[0].Id), Files[0], warrant);
+        var continuation = log.Continuation(new(new(0), Disks[0].Id), Files[0], audit);
         Disks[0].Write(continuation);
         Disks[0].CommitIndex = continuation.Append[^1].Index;
     }
@@ -274,26 +281,20 @@ internal sealed class MiniCluster
     private void GiveAfter(TimeSpan wait, int node, Input input) =>
         queue.Enqueue((node, input), ((Now + Delay + wait).Nanoseconds, order++));
 
-    public Report Panic(int victim, int witness, ulong msgid = 7, long windowMs = 35_000, int? tag = null)
+    public Report Panic(int victim, int witness, ulong msgid = 7, long windowMs = 35_000, int? bootCounter = null)
     {
-        var words = new Words(
-            ReportId.ForDevice(
-                new NodeId(witness),
-                LifeOf(witness).Boot,
-                EventKind.Panic,
-                msgid,
-                (ulong)Now.Nanoseconds
-            ),
+        var report = new EventReport(
+            ReportId.ForDevice(new NodeId(witness), BootOf(witness).Id, EventKind.Panic, msgid, (ulong)Now.Nanoseconds),
             NodeOf(victim, dies).Dies[0].Eid,
             null,
             null,
             default,
-            tag ?? LifeOf(victim).Tag,
+            bootCounter ?? BootOf(victim).Counter,
             Waiter.StockRemote,
             windowMs,
             null
         );
-        return new Report(words, Now, Now + TimeSpan.FromMilliseconds(windowMs));
+        return new Report(report, Now, Now + TimeSpan.FromMilliseconds(windowMs));
     }
 
     public bool RunUntil(Func<bool> reached, double seconds = 10)
@@ -391,7 +392,7 @@ internal sealed class MiniCluster
                 case Effect.Committed committed:
                     Disks[node].CommitIndex = committed.CommitIndex;
                     break;
-                case Effect.MapTaken taken:
+                case Effect.TopologyTaken taken:
                     // Whoever is there is connected to at once, as on the first start.
                     foreach (var link in taken.Links.Where(link => Running.Contains(link.Peer.Value)))
                     {
@@ -427,14 +428,14 @@ internal sealed class MiniCluster
     }
 
     /// <summary>A map of some of the machines, with some of them as first voters.</summary>
-    public Topology MapOf(IEnumerable<int> nodes, IEnumerable<int>? control = null, int? moved = null) =>
+    public Topology TopologyOf(IEnumerable<int> nodes, IEnumerable<int>? control = null, int? moved = null) =>
         Topology.Create(
             "mini",
             [.. nodes.Select(node => NodeOf(node, dies, node == moved ? 7500 : 7400))],
             control?.Select(node => new NodeId(node)).ToArray()
         );
 
-    private static Topology Map(int nodes, int control, int dies) =>
+    private static Topology ClusterTopology(int nodes, int control, int dies) =>
         Topology.Create(
             "mini",
             [.. Enumerable.Range(0, nodes).Select(node => NodeOf(node, dies))],

@@ -4,10 +4,10 @@ using static ClusterRas.Protocol.Tests.GroupTests;
 namespace ClusterRas.Protocol.Tests;
 
 /// <summary>A new member inherits nothing from a removed one.</summary>
-public class MemberIdTests : MapChangeBed
+public class MemberIdTests : TopologyChangeFixture
 {
     private static readonly NodeId Old = new(4);
-    private static readonly Warrant Anna = new("anna", "repair", 1000);
+    private static readonly AuditDetails Anna = new("anna", "repair", 1000);
 
     [Fact]
     public void NewName_IsRefusedTheRemovedId_AndHasNothingUnderTheIdThatIsOffered()
@@ -31,16 +31,16 @@ public class MemberIdTests : MapChangeBed
             .ShouldBe("n04 cannot change its id from 4 to 5; keep the id 4");
         Apply(cluster, 0, without, With(cluster, Old.Value, "n04")).ShouldBeEmpty();
 
-        var book = cluster.Status(0).Book;
-        book.OutagesOf(Old).ShouldNotBeEmpty();
-        book.NoticeRules.IsInMaintenance(Old, 2000).ShouldBeTrue();
+        var state = cluster.Status(0).State;
+        state.OutagesOf(Old).ShouldNotBeEmpty();
+        state.NotificationRules.IsInMaintenance(Old, 2000).ShouldBeTrue();
     }
 
     [Fact]
     public void Ids_ThatHaveAllBeenUsed_AreRefusedWithTheWayOut()
     {
         var cluster = new MiniCluster(5, 3);
-        var now = cluster.MapOf([0, 1, 2, 3], [0, 1, 2]);
+        var now = cluster.TopologyOf([0, 1, 2, 3], [0, 1, 2]);
         EquatableArray<FormerNode> former =
         [
             .. Enumerable.Range(4, 28).Select(id => new FormerNode(new(id), $"old{id}")),
@@ -60,24 +60,24 @@ public class MemberIdTests : MapChangeBed
 
     private static Topology With(MiniCluster cluster, int id, string name)
     {
-        var map = cluster.MapOf([0, 1, 2, 3, id], [0, 1, 2]);
+        var topology = cluster.TopologyOf([0, 1, 2, 3, id], [0, 1, 2]);
         return Topology.Create(
             "mini",
-            [.. map.Nodes.SkipLast(1), map.Nodes[^1] with { Name = name }],
-            map.ControlGroup
+            [.. topology.Nodes.SkipLast(1), topology.Nodes[^1] with { Name = name }],
+            topology.ControlGroup
         );
     }
 
     private static bool[] RecordsOf(MiniCluster cluster, NodeId node)
     {
-        var book = cluster.Status(0).Book;
+        var state = cluster.Status(0).State;
         return
         [
-            book.OutagesOf(node).Any(),
-            book.Conditions.LastQuarantineOf(node) is not null,
-            book.Agents.LabelsOf(node).Count > 0,
-            book.NoticeRules.IsInMaintenance(node, 2000),
-            book.Proofs.Find(node, AccessKind.Bmc, "bmc") is not null,
+            state.OutagesOf(node).Any(),
+            state.Conditions.LastQuarantineOf(node) is not null,
+            state.Agents.LabelsOf(node).Count > 0,
+            state.NotificationRules.IsInMaintenance(node, 2000),
+            state.Proofs.Find(node, AccessKind.Bmc, "bmc") is not null,
         ];
     }
 
@@ -103,7 +103,7 @@ public class MemberIdTests : MapChangeBed
 
         cluster.Give(3, new Input.Raised(cluster.Panic(Old.Value, 3), null));
         cluster.RunUntil(() => RecordsOf(cluster, Old).All(has => has), 5).ShouldBeTrue();
-        var without = cluster.MapOf([0, 1, 2, 3], [0, 1, 2]);
+        var without = cluster.TopologyOf([0, 1, 2, 3], [0, 1, 2]);
         Apply(cluster, 0, cluster.Topology, without).ShouldBeEmpty();
         return (cluster, without);
     }

@@ -4,21 +4,21 @@ using static ClusterRas.Protocol.Tests.GroupTests;
 namespace ClusterRas.Protocol.Tests;
 
 /// <summary>A map takes nodes away: they read it, give up their seats one by one, and are let go (protocol.md 15).</summary>
-public class NodeRemovalTests : MapChangeBed
+public class NodeRemovalTests : TopologyChangeFixture
 {
     [Fact]
     public void RemovedFollower_ReadsThatItIsRemoved_AndIsNotLinkedAnyMore()
     {
         var cluster = Joined(7);
         var gone = 6;
-        var next = cluster.MapOf(Enumerable.Range(0, 6));
+        var next = cluster.TopologyOf(Enumerable.Range(0, 6));
         Apply(cluster, 0, cluster.Topology, next).ShouldBeEmpty();
         cluster.RunUntil(() => Run(cluster, next, 1, Enumerable.Range(0, 7)), 2).ShouldBeTrue();
         cluster.Run(5);
         cluster.Status(gone).Out.ShouldNotBeNull().ShouldContain("not in topology version 1");
         cluster.Status(gone).Links.ShouldBeEmpty();
         cluster.Status(0).Links.ShouldNotContain(link => link.Link.Peer == new NodeId(gone));
-        cluster.Status(0).Map.Former.ShouldBe([new FormerNode(new NodeId(gone), "n06")]);
+        cluster.Status(0).TopologyStatus.Former.ShouldBe([new FormerNode(new NodeId(gone), "n06")]);
     }
 
     // Life 81000000001766 of 3: the master went on suspecting whom the map had no more.
@@ -27,7 +27,7 @@ public class NodeRemovalTests : MapChangeBed
     {
         var cluster = Joined(7);
         var gone = 6;
-        Apply(cluster, 0, cluster.Topology, cluster.MapOf(Enumerable.Range(0, 6))).ShouldBeEmpty();
+        Apply(cluster, 0, cluster.Topology, cluster.TopologyOf(Enumerable.Range(0, 6))).ShouldBeEmpty();
         cluster.Stop(gone);
         cluster.Run(6);
         cluster.Of<Effect.Alarm>().ShouldNotContain(alarm => alarm.Victim == new NodeId(gone));
@@ -41,8 +41,8 @@ public class NodeRemovalTests : MapChangeBed
     {
         var cluster = Joined(7);
         var gone = 6;
-        var without = cluster.MapOf(Enumerable.Range(0, 6));
-        var with = cluster.MapOf(Enumerable.Range(0, 7));
+        var without = cluster.TopologyOf(Enumerable.Range(0, 6));
+        var with = cluster.TopologyOf(Enumerable.Range(0, 7));
         Apply(cluster, 0, cluster.Topology, without).ShouldBeEmpty();
         cluster.Run(5);
         cluster.Stop(gone);
@@ -77,7 +77,7 @@ public class NodeRemovalTests : MapChangeBed
     {
         var cluster = Joined(7);
         var gone = 6;
-        var next = cluster.MapOf(Enumerable.Range(0, 6));
+        var next = cluster.TopologyOf(Enumerable.Range(0, 6));
         cluster.Stop(gone);
         cluster.Run(5);
         Apply(cluster, 0, cluster.Topology, next).ShouldBeEmpty();
@@ -87,7 +87,7 @@ public class NodeRemovalTests : MapChangeBed
         var term = cluster.Status(cluster.Master).Term;
         cluster.Run(10);
         cluster.Status(gone).Links.ShouldAllBe(link => link.State != LinkState.Up);
-        cluster.Status(0).Book.Lives[new NodeId(gone)].Current.Tag.ShouldBe(1);
+        cluster.Status(0).State.NodeBoots[new NodeId(gone)].Current.Counter.ShouldBe(1);
         cluster.Status(cluster.Master).Term.ShouldBe(term);
     }
 
@@ -96,7 +96,7 @@ public class NodeRemovalTests : MapChangeBed
     {
         var cluster = Joined(6);
         var gone = 5;
-        var next = cluster.MapOf([0, 1, 2, 3, 4, 6]);
+        var next = cluster.TopologyOf([0, 1, 2, 3, 4, 6]);
         Apply(cluster, 0, cluster.Topology, next).ShouldBeEmpty();
         var added = cluster.Add(next);
         cluster.Run(5);
@@ -112,10 +112,10 @@ public class NodeRemovalTests : MapChangeBed
     }
 
     [Fact]
-    public void Node_ThatCannotReadTheNewestMap_HidesNoSilenceOfWhomItHasNeverMet()
+    public void Node_ThatCannotReadTheNewestTopology_HidesNoSilenceOfWhomItHasNeverMet()
     {
         var cluster = new MiniCluster(6, 5, options: new ProtocolOptions { UnpersistedMax = 4 });
-        cluster.RunUntil(() => cluster.Status(0).Book.Lives.Count == 6).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(0).State.NodeBoots.Count == 6).ShouldBeTrue();
         cluster.Run(1);
         var deaf = 5;
         cluster.Stall(deaf);
@@ -126,11 +126,11 @@ public class NodeRemovalTests : MapChangeBed
             cluster.Run(0.2);
         }
 
-        var next = cluster.MapOf(Enumerable.Range(0, 7));
+        var next = cluster.TopologyOf(Enumerable.Range(0, 7));
         Apply(cluster, 0, cluster.Topology, next).ShouldBeEmpty();
         var added = cluster.Add(next);
         cluster.Run(6);
-        cluster.Status(deaf).Map.Version.ShouldBe(0);
+        cluster.Status(deaf).TopologyStatus.Version.ShouldBe(0);
 
         cluster.Stop(added);
         cluster.Run(5);
@@ -146,7 +146,7 @@ public class NodeRemovalTests : MapChangeBed
         var master = cluster.Master;
         var fence = new HandlerDeclaration("fence", [EventKind.Panic], TimeSpan.FromSeconds(5), true, true, false);
         cluster.Give(master, new Input.Asked(1, new EntryPayload.HandlerDeclared(fence)));
-        Apply(cluster, 0, cluster.Topology, cluster.MapOf([0, 1, 2, 3, 4, 6])).ShouldBeEmpty();
+        Apply(cluster, 0, cluster.Topology, cluster.TopologyOf([0, 1, 2, 3, 4, 6])).ShouldBeEmpty();
         cluster.Run(5);
         cluster.Stop(gone);
         cluster.Boot[gone]++;
@@ -162,18 +162,18 @@ public class NodeRemovalTests : MapChangeBed
     }
 
     [Fact]
-    public void RemovedVoter_GivesUpItsSeatInOneStep_AfterAnotherWasSeated()
+    public void RemovedVoter_GivesUpItsVoteInOneStep_AfterAnotherWasPromoted()
     {
         var cluster = Joined(7);
-        SeatsOf(cluster, 0).ShouldBe([0, 1, 2, 3, 4]);
+        VotersOf(cluster, 0).ShouldBe([0, 1, 2, 3, 4]);
         var gone = cluster.Master == 3 ? 2 : 3;
         var stay = Enumerable.Range(0, 7).Where(node => node != gone).ToArray();
-        var next = cluster.MapOf(stay, stay.Take(5));
+        var next = cluster.TopologyOf(stay, stay.Take(5));
         Apply(cluster, 6, cluster.Topology, next).ShouldBeEmpty();
-        cluster.RunUntil(() => SeatsOf(cluster, 0).SequenceEqual(stay.Take(5)), 5).ShouldBeTrue();
+        cluster.RunUntil(() => VotersOf(cluster, 0).SequenceEqual(stay.Take(5)), 5).ShouldBeTrue();
         cluster.Run(3);
         cluster.Status(gone).Out.ShouldNotBeNull();
-        SeatsOf(cluster, gone).ShouldNotContain(gone);
+        VotersOf(cluster, gone).ShouldNotContain(gone);
         cluster
             .Disks[0]
             .Entries.Select(entry => entry.Payload)
@@ -189,8 +189,8 @@ public class NodeRemovalTests : MapChangeBed
         var cluster = Joined(6);
         var gone = cluster.Master;
         var stay = Enumerable.Range(0, 6).Where(node => node != gone).ToArray();
-        Apply(cluster, gone, cluster.Topology, cluster.MapOf(stay)).ShouldBeEmpty();
-        cluster.RunUntil(() => stay.All(node => !SeatsOf(cluster, node).Contains(gone)), 8).ShouldBeTrue();
+        Apply(cluster, gone, cluster.Topology, cluster.TopologyOf(stay)).ShouldBeEmpty();
+        cluster.RunUntil(() => stay.All(node => !VotersOf(cluster, node).Contains(gone)), 8).ShouldBeTrue();
         cluster.Run(3);
         cluster.Stop(gone);
         cluster.Run(3);
@@ -203,66 +203,66 @@ public class NodeRemovalTests : MapChangeBed
     {
         var cluster = Joined(3, 3);
         var stays = cluster.Master;
-        var next = cluster.MapOf([stays]);
+        var next = cluster.TopologyOf([stays]);
         Apply(cluster, stays, cluster.Topology, next).ShouldBeEmpty();
-        cluster.RunUntil(() => SeatsOf(cluster, stays).SequenceEqual([stays]), 10).ShouldBeTrue();
+        cluster.RunUntil(() => VotersOf(cluster, stays).SequenceEqual([stays]), 10).ShouldBeTrue();
         cluster.Run(3);
         cluster.Master.ShouldBe(stays);
     }
 
     [Fact]
-    public void MasterOnItsWayOut_WhenTheOnlyNodeOfTheMapHasDied_AddsAnother_AndLeaves()
+    public void MasterOnItsWayOut_WhenTheOnlyNodeOfTheTopologyHasDied_AddsAnother_AndLeaves()
     {
         var cluster = Joined(3, 3);
         var master = cluster.Master;
         var (stays, back) = ((master + 1) % 3, (master + 2) % 3);
-        var two = cluster.MapOf([stays, master]);
+        var two = cluster.TopologyOf([stays, master]);
         Apply(cluster, master, cluster.Topology, two).ShouldBeEmpty();
-        cluster.RunUntil(() => !SeatsOf(cluster, master).Contains(back), 10).ShouldBeTrue();
+        cluster.RunUntil(() => !VotersOf(cluster, master).Contains(back), 10).ShouldBeTrue();
         cluster.Stop(back);
         cluster.Run(1);
-        var small = cluster.MapOf([stays]);
+        var small = cluster.TopologyOf([stays]);
         Apply(cluster, master, two, small).ShouldBeEmpty();
         cluster.Status(master).IsReady.ShouldBeTrue();
         Dies(cluster, stays);
-        cluster.RunUntil(() => SeatsOf(cluster, master).SequenceEqual([master]), 10).ShouldBeTrue();
+        cluster.RunUntil(() => VotersOf(cluster, master).SequenceEqual([master]), 10).ShouldBeTrue();
 
-        var next = cluster.MapOf([stays, back]);
+        var next = cluster.TopologyOf([stays, back]);
         Apply(cluster, master, small, next).ShouldBeEmpty();
 
         cluster.Boot[back]++;
         cluster.Files[back] = next;
         cluster.Start(back);
-        cluster.RunUntil(() => SeatsOf(cluster, back).SequenceEqual([back]), 20).ShouldBeTrue();
+        cluster.RunUntil(() => VotersOf(cluster, back).SequenceEqual([back]), 20).ShouldBeTrue();
         cluster.Master.ShouldBe(back);
     }
 
     // Its disk may have what was committed last, and nobody would have fenced it.
     [Fact]
-    public void Voter_ThatHasItsSeatYet_MustBeNamedInARecovery_AndIsNotLostWhileItIsHeard()
+    public void Voter_ThatHasItsVoteYet_MustBeNamedInARecovery_AndIsNotLostWhileItIsHeard()
     {
         var cluster = Joined(5);
         var master = cluster.Master;
         var (leaver, survivor) = ((master + 1) % 5, (master + 2) % 5);
         int[] lost = [master, (master + 3) % 5, (master + 4) % 5];
-        var without = cluster.MapOf(Enumerable.Range(0, 5).Where(node => node != leaver));
+        var without = cluster.TopologyOf(Enumerable.Range(0, 5).Where(node => node != leaver));
         cluster.Freeze(leaver);
         Apply(cluster, survivor, cluster.Topology, without).ShouldBeEmpty();
         cluster.Thaw(leaver);
-        RecoveryStory.Lose(cluster, lost);
-        SeatsOf(cluster, survivor).ShouldContain(leaver);
+        RecoveryScenario.Lose(cluster, lost);
+        VotersOf(cluster, survivor).ShouldContain(leaver);
 
         Refusal(lost, nonce: 901).ShouldContain($"n{leaver:00} was removed from the topology but is still a voter");
         Refusal([.. lost, leaver], nonce: 902)
             .ShouldContain($"is still connected to n{leaver:00}: remove it from --lost");
-        RecoveryStory.Recover(cluster, [survivor, leaver], lost, nonce: 903).ShouldBe(leaver);
-        cluster.RunUntil(() => SeatsOf(cluster, survivor).SequenceEqual([survivor]), 20).ShouldBeTrue();
+        RecoveryScenario.Recover(cluster, [survivor, leaver], lost, nonce: 903).ShouldBe(leaver);
+        cluster.RunUntil(() => VotersOf(cluster, survivor).SequenceEqual([survivor]), 20).ShouldBeTrue();
 
         string Refusal(int[] named, ulong nonce)
         {
-            RecoveryStory.Order(cluster, survivor, RecoveryStory.Said(cluster, survivor), named, "", nonce);
-            cluster.RunUntil(() => RecoveryStory.Answer(cluster, nonce) is not null, 1).ShouldBeTrue();
-            return RecoveryStory.Answer(cluster, nonce)!;
+            RecoveryScenario.Order(cluster, survivor, RecoveryScenario.Reported(cluster, survivor), named, "", nonce);
+            cluster.RunUntil(() => RecoveryScenario.Answer(cluster, nonce) is not null, 1).ShouldBeTrue();
+            return RecoveryScenario.Answer(cluster, nonce)!;
         }
     }
 
@@ -272,17 +272,17 @@ public class NodeRemovalTests : MapChangeBed
         var cluster = Joined(5);
         var master = cluster.Master;
         var (first, second) = ((master + 1) % 5, (master + 2) % 5);
-        var without = cluster.MapOf(Enumerable.Range(0, 5).Where(node => node != first));
+        var without = cluster.TopologyOf(Enumerable.Range(0, 5).Where(node => node != first));
         // Neither live nor silent: its seat is not taken yet.
         cluster.Freeze(first);
         Apply(cluster, master, cluster.Topology, without).ShouldBeEmpty();
-        SeatsOf(cluster, master).ShouldContain(first);
+        VotersOf(cluster, master).ShouldContain(first);
 
-        var both = cluster.MapOf(Enumerable.Range(0, 5).Where(node => node != first && node != second));
+        var both = cluster.TopologyOf(Enumerable.Range(0, 5).Where(node => node != first && node != second));
         Apply(cluster, master, without, both)
             .ShouldStartWith($"n{first:00} was removed by the last topology change but is still a voter");
 
-        cluster.RunUntil(() => !SeatsOf(cluster, master).Contains(first), 10).ShouldBeTrue();
+        cluster.RunUntil(() => !VotersOf(cluster, master).Contains(first), 10).ShouldBeTrue();
         cluster.Run(1);
         Apply(cluster, master, without, both).ShouldBeEmpty();
     }

@@ -9,23 +9,23 @@ public sealed class TriageTests
     private static readonly IncidentId Archived = new(new LogIndex(1));
 
     private readonly List<Entry> log = [];
-    private IncidentBook book = IncidentBook.Empty;
+    private ClusterState state = ClusterState.Empty;
 
     [Fact]
     public void TwoOperators_WhoTakeOneIncidentThroughDifferentServers_DoNotBothOwnIt()
     {
         var site = new AgentSite();
-        var (seen, acts) = (site.Cluster.Status(site.Follower).CommitIndex, site.Book.Audit.Acts.Count);
+        var (seen, acts) = (site.Cluster.Status(site.Follower).CommitIndex, site.State.Audit.Entries.Count);
         Order[] both = [New(OrderKind.Take, "ana") with { Id = 1 }, New(OrderKind.Take, "bob") with { Id = 2 }];
 
         Array.ForEach(both, order => site.Ask(new EntryPayload.OrderRequested(order, seen)).ShouldBe(""));
 
-        var second = site.Book.Orders.Find(2)!;
+        var second = site.State.Orders.Find(2)!;
         second.Payload.ShouldBe(
             new EntryPayload.Ordered(both[1] with { Owner = "ana", NoteCount = 1 }, OrderRefusal.Taken)
         );
-        site.Book.Audit.Acts.Count.ShouldBe(acts + 1);
-        second.Index.Value.ShouldBe(site.Book.Orders.Find(1)!.Index.Value + 1, "an order is one entry");
+        site.State.Audit.Entries.Count.ShouldBe(acts + 1);
+        second.Index.Value.ShouldBe(site.State.Orders.Find(1)!.Index.Value + 1, "an order is one entry");
     }
 
     [Fact]
@@ -38,7 +38,7 @@ public sealed class TriageTests
         Decide(New(OrderKind.Note, "bob")).ShouldBe("changed");
         Decide(New(OrderKind.Take, "bob") with { IsForced = true }).ShouldBe("changed");
         Decide(New(OrderKind.Untake, "bob")).ShouldBe("changed");
-        book.Audit.Acts.Count.ShouldBe(4);
+        state.Audit.Entries.Count.ShouldBe(4);
     }
 
     [Fact]
@@ -58,14 +58,14 @@ public sealed class TriageTests
         Mark(OrderKind.MarkKnown).ShouldBe("NoSuchIssue");
         Mark(OrderKind.MarkFixed, "OPS-1").ShouldBe("NoSuchIssue");
         Mark(OrderKind.MarkKnown, "OPS-1").ShouldBe("changed");
-        book.KnownIssues.HasQuiet.ShouldBeFalse();
+        state.KnownIssues.HasQuiet.ShouldBeFalse();
         Mark(OrderKind.MarkKnown, paging: IssuePaging.Muted).ShouldBe("changed");
         Mark(OrderKind.MarkKnown, "OPS-1").ShouldBe("unchanged");
-        book.KnownIssues.HasQuiet.ShouldBeTrue();
+        state.KnownIssues.HasQuiet.ShouldBeTrue();
         Mark(OrderKind.MarkFixed).ShouldBe("changed");
 
-        book.KnownIssues.BySignature[Signature].Details.ShouldBe(new(Signature, "OPS-1", "", IssuePaging.Muted));
-        book.KnownIssues.HasQuiet.ShouldBeFalse();
+        state.KnownIssues.BySignature[Signature].Details.ShouldBe(new(Signature, "OPS-1", "", IssuePaging.Muted));
+        state.KnownIssues.HasQuiet.ShouldBeFalse();
         Mark(OrderKind.MarkKnown).ShouldBe("changed", "it is reopened");
     }
 
@@ -75,11 +75,11 @@ public sealed class TriageTests
         Mark(OrderKind.MarkKnown, "first", signature: $"{0:x16}");
         Mark(OrderKind.MarkKnown, "OPS-1", seen: KnownIssue.Absent).ShouldBe("changed");
         Mark(OrderKind.MarkKnown, "OPS-2", seen: KnownIssue.Absent).ShouldBe("Replaced");
-        var index = book.KnownIssues.BySignature[Signature].Index;
+        var index = state.KnownIssues.BySignature[Signature].Index;
         Mark(OrderKind.MarkFixed, seen: index).ShouldBe("changed");
 
         Mark(OrderKind.MarkKnown, "typo", seen: index).ShouldBe("Replaced");
-        book.KnownIssues.BySignature[Signature].IsFixed.ShouldBeTrue();
+        state.KnownIssues.BySignature[Signature].IsFixed.ShouldBeTrue();
         Mark(OrderKind.ForgetIssue).ShouldBe("changed");
         Mark(OrderKind.MarkKnown, "typo", seen: index).ShouldBe("Replaced");
     }
@@ -110,10 +110,10 @@ public sealed class TriageTests
         Mark(OrderKind.MarkFixed, signature: $"{0:x16}").ShouldBe("changed");
         Mark(OrderKind.ForgetIssue, signature: $"{KnownIssues.CountMax - 1:x16}").ShouldBe("changed");
 
-        var (_, retained) = book.Retain(closedMax: 10);
-        var replayed = IncidentStory.Replay(log.Where(entry => retained.Contains(entry.Index)));
+        var (_, retained) = state.Retain(closedMax: 10);
+        var replayed = ReplayableIncident.Replay(log.Where(entry => retained.Contains(entry.Index)));
         replayed.KnownIssues.BySignature.Count.ShouldBe(KnownIssues.CountMax - 1);
-        replayed.KnownIssues.BySignature.Values.Except(book.KnownIssues.BySignature.Values).ShouldBeEmpty();
+        replayed.KnownIssues.BySignature.Values.Except(state.KnownIssues.BySignature.Values).ShouldBeEmpty();
     }
 
     [Theory]
@@ -132,7 +132,7 @@ public sealed class TriageTests
 
     private static Order New(OrderKind kind, string by) => new(0, kind, [], new(by, "", 1)) { Incident = Archived };
 
-    private string Decide(Order order) => Append(TriageRules.Decide(book, order, Archived, after: default));
+    private string Decide(Order order) => Append(TriageRules.Decide(state, order, Archived, after: default));
 
     private string Mark(
         OrderKind kind,
@@ -144,13 +144,13 @@ public sealed class TriageTests
     {
         var details = new IssueDetails(signature, note, "", paging);
         var order = new Order(0, kind, [], new("ana", "", 1)) { Issue = details, Only = seen };
-        return Append(TriageRules.Decide(book.KnownIssues, order, details));
+        return Append(TriageRules.Decide(state.KnownIssues, order, details));
     }
 
     private string Append(EntryPayload.Ordered decision)
     {
         log.Add(new(new(log.Count + 2), new(1), decision));
-        book = book.Apply(log[^1], Instant.Zero);
+        state = state.Apply(log[^1], Instant.Zero);
         var outcome = decision.IsChange ? "changed" : "unchanged";
         return decision.Refusal == OrderRefusal.None ? outcome : $"{decision.Refusal}";
     }

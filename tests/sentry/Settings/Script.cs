@@ -22,9 +22,13 @@ internal static class Script
 
         others.Tell(problems);
 
-        var options = new SettingsMapOptions { Cluster = cluster ?? "cluster" };
-        return nodes.Any(node => node.IsTold)
-            ? ClusterRas.Fabric.Drafts.MapBuilder.Build(SettingsMap.Draft(nodes, options, problems), problems, 32)
+        var options = new SettingsTopologyOptions { Cluster = cluster ?? "cluster" };
+        return nodes.Any(node => node.IsMentioned)
+            ? ClusterRas.Fabric.Drafts.TopologyBuilder.Build(
+                SettingsTopology.Draft(nodes, options, problems),
+                problems,
+                32
+            )
             : new TopologyReading.Refused(problems.InOrderOfText());
     }
 
@@ -40,5 +44,6 @@ internal static class Script
     }
 
     /// <summary>All nodes' lines in one text.</summary>
-    public static string Of(Topology map) => string.Join('\n', map.Nodes.Select(node => SettingsScript.Of(map, node)));
+    public static string Of(Topology topology) =>
+        string.Join('\n', topology.Nodes.Select(node => SettingsScript.Of(topology, node)));
 }

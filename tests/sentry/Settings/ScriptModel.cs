@@ -27,9 +27,9 @@ internal sealed class NodeModel
             {More}
             """;
 
-    public static List<NodeModel> Of(Topology map) =>
+    public static List<NodeModel> Of(Topology topology) =>
         [
-            .. map.Nodes.Select(node => new NodeModel
+            .. topology.Nodes.Select(node => new NodeModel
             {
                 Name = node.Name,
                 Cna = $"{node.Cna}",
@@ -37,21 +37,21 @@ internal sealed class NodeModel
                 Lists =
                 [
                     .. node.Dies.Select(die =>
-                        Others(map, node)
+                        Others(topology, node)
                             .Prepend(node)
-                            .Where(peer => !map.Ub.Gaps.Contains(LinkGap.Between(die.Die, node.Id, peer.Id)))
+                            .Where(peer => !topology.Ub.Gaps.Contains(LinkGap.Between(die.Die, node.Id, peer.Id)))
                             .Select(peer => $"{peer.Dies[die.Die.Value].Eid}")
                             .ToList()
                     ),
                 ],
-                Jetty = $"{map.Ub.Jetty}",
-                Cnas = [.. Others(map, node).Select(peer => $"{peer.Cna}")],
+                Jetty = $"{topology.Ub.Jetty}",
+                Cnas = [.. Others(topology, node).Select(peer => $"{peer.Cna}")],
             }),
         ];
 
     public static (string, string)[] Files(List<NodeModel> nodes) =>
         [.. nodes.Select(node => (node.Name + ".sh", node.Text))];
 
-    private static IEnumerable<TopologyNode> Others(Topology map, TopologyNode node) =>
-        map.Nodes.Where(peer => peer.Id != node.Id);
+    private static IEnumerable<TopologyNode> Others(Topology topology, TopologyNode node) =>
+        topology.Nodes.Where(peer => peer.Id != node.Id);
 }

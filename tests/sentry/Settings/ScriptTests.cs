@@ -17,17 +17,17 @@ public class ScriptTests
     );
 
     [Fact]
-    public void Lines_WithOnePlantedMistake_AreToldByItsRuleAlone()
+    public void Lines_WithOnePlantedMistake_AreReportedByItsRuleAlone()
     {
         var seed = Dice.FreshSeed();
         Parallel.For(0, Rounds, round =>
         {
             var dice = new Dice(seed + (ulong)round);
-            var map = Plain(RandomTopology.Make(dice, 4 + dice.Below(13), hasAllOfUb: true));
-            Codes(NodeModel.Of(map)).ShouldBeEmpty($"CLUSTERRAS_SEED={seed} round {round}");
+            var topology = Plain(RandomTopology.Make(dice, 4 + dice.Below(13), hasAllOfUb: true));
+            Codes(NodeModel.Of(topology)).ShouldBeEmpty($"CLUSTERRAS_SEED={seed} round {round}");
             foreach (var (at, mutator) in ScriptMutator.All.Index())
             {
-                var nodes = NodeModel.Of(map);
+                var nodes = NodeModel.Of(topology);
                 if (mutator.Plant(nodes, dice))
                 {
                     Codes(nodes)
@@ -75,26 +75,26 @@ public class ScriptTests
     }
 
     [Fact]
-    public void ExportedLines_OfAnyMap_ReadBackToTheSameLines()
+    public void ExportedLines_OfAnyTopology_ReadBackToTheSameLines()
     {
         var seed = Dice.FreshSeed();
         var dice = new Dice(seed);
         for (var round = 0; round < 300; round++)
         {
-            var map = RandomTopology.Make(dice, 1 + dice.Below(32), hasAllOfUb: true);
-            var lines = Script.Of(map);
+            var topology = RandomTopology.Make(dice, 1 + dice.Below(32), hasAllOfUb: true);
+            var lines = Script.Of(topology);
             var back = Script.Accept(("all.sh", lines));
             var where = $"CLUSTERRAS_SEED={seed} round {round}";
             Script.Of(back).ShouldBe(lines, where);
             Script.Accept(("all.sh", Script.Of(back))).ShouldBe(back, where);
-            back.Cluster.ShouldBe(map.Cluster, where);
+            back.Cluster.ShouldBe(topology.Cluster, where);
             back.Nodes.Select(node => (node.Name, node.Cna))
-                .ShouldBe(map.Nodes.Select(node => (node.Name, node.Cna)), where);
-            back.Nodes.Select(back.TimeoutsOf).ShouldBe(map.Nodes.Select(map.TimeoutsOf), where);
-            back.Ub.Jetty.ShouldBe(map.Ub.Jetty, where);
+                .ShouldBe(topology.Nodes.Select(node => (node.Name, node.Cna)), where);
+            back.Nodes.Select(back.TimeoutsOf).ShouldBe(topology.Nodes.Select(topology.TimeoutsOf), where);
+            back.Ub.Jetty.ShouldBe(topology.Ub.Jetty, where);
 
             // One file a node says the same.
-            var files = map.Nodes.Select(node => (node.Name + ".sh", SettingsScript.Of(map, node))).ToArray();
+            var files = topology.Nodes.Select(node => (node.Name + ".sh", SettingsScript.Of(topology, node))).ToArray();
             Script.Accept(files).ShouldBe(back, where);
         }
     }
@@ -117,7 +117,7 @@ public class ScriptTests
     }
 
     [Fact]
-    public void Lines_OfTheMapLast_AreTheOnesThatHold()
+    public void Lines_OfTheTopologyLast_AreTheOnesThatHold()
     {
         var text =
             Two("# node {0}\n", "")
@@ -126,7 +126,7 @@ public class ScriptTests
     }
 
     [Fact]
-    public void Semicolon_OutsideOfQuotes_IsToldAsTheShellCuts()
+    public void Semicolon_OutsideOfQuotes_IsReportedAsTheShellCuts()
     {
         var problem = Script
             .Read(("n01.sh", $"sentryctl set sentry_remote_reporter --cna=1 --eid={L1};{L2}"))
@@ -148,8 +148,9 @@ public class ScriptTests
         reading
             .All.Select(problem => problem.Code)
             .ShouldBe([TopologyProblemCode.TwoNodes, TopologyProblemCode.AssumedPeers]);
-        var map = reading.ShouldBeOfType<TopologyReading.Accepted>().Topology;
-        map.Nodes.Select(node => (node.Name, node.Cna?.Value, node.Dies[0].Eid.ToString()))
+        var topology = reading.ShouldBeOfType<TopologyReading.Accepted>().Topology;
+        topology
+            .Nodes.Select(node => (node.Name, node.Cna?.Value, node.Dies[0].Eid.ToString()))
             .ShouldBe([("x", 1u, L1), ("n02", 2u, L2)]);
     }
 
@@ -161,14 +162,14 @@ public class ScriptTests
     public void Peers_KnownFromOneNodeOnly_HaveNamesOfTheirOwn(string speaker, string names)
     {
         var peers = $"{L2},{L2.Replace("0a02", "0a03", StringComparison.Ordinal)}";
-        var map = Script.Accept(
+        var topology = Script.Accept(
             (
                 $"{speaker}.sh",
                 $"sentryctl set sentry_remote_reporter --cna=1 --eid='{L1}'\n"
                     + $"sentryctl set sentry_urma_comm --server_eid='{L1},{peers}' --client_jetty_id=5"
             )
         );
-        map.Nodes.Select(node => node.Name).ShouldBe(names.Split(' '));
+        topology.Nodes.Select(node => node.Name).ShouldBe(names.Split(' '));
     }
 
     [Fact]
@@ -200,7 +201,7 @@ public class ScriptTests
     [InlineData("sentryctl set sentry_remote_reporter --eid='x", "this quote is never closed")]
     [InlineData("sentryctl set", "\"set\" names no module")]
     [InlineData("sentryctl set sentry_uvb_comm", "no --server_cna")]
-    public void Command_ThatSysSentryWouldRefuse_IsToldWithWhatToDo(string line, string says) =>
+    public void Command_ThatSysSentryWouldRefuse_IsReportedWithWhatToDo(string line, string says) =>
         Script
             .Read(("n01.sh", line))
             .All.ShouldContain(problem =>
@@ -228,14 +229,14 @@ public class ScriptTests
             files.Take(path, new SourceText(path, Encoding.UTF8.GetBytes(text)));
         }
 
-        var draft = SettingsMap.Draft([node], new SettingsMapOptions(), problems);
-        var map = ClusterRas
-            .Fabric.Drafts.MapBuilder.Build(draft, problems, 32)
+        var draft = SettingsTopology.Draft([node], new SettingsTopologyOptions(), problems);
+        var topology = ClusterRas
+            .Fabric.Drafts.TopologyBuilder.Build(draft, problems, 32)
             .ShouldBeOfType<TopologyReading.Accepted>()
             .Topology;
-        map.Nodes.Select(one => one.Cna?.Value).ShouldBe([7u, 8u]);
-        map.Ub.Jetty.ShouldBe(new JettyId(100));
-        map.Ub.Timeouts.ShouldBe(new BlockingTimeouts(35000, 20000));
+        topology.Nodes.Select(one => one.Cna?.Value).ShouldBe([7u, 8u]);
+        topology.Ub.Jetty.ShouldBe(new JettyId(100));
+        topology.Ub.Timeouts.ShouldBe(new BlockingTimeouts(35000, 20000));
     }
 
     [Fact]
@@ -247,7 +248,7 @@ public class ScriptTests
         files.Take("sentry_remote_reporter/cna", new SourceText("cna", "4294967295\n"u8));
         files.Take("sentry_remote_reporter/eid", new SourceText("eid", default));
         files.Take("sentry_urma_comm/client_info", new SourceText("info", "server_eid:null, client_jetty_id:-1\n"u8));
-        node.IsTold.ShouldBeFalse();
+        node.IsMentioned.ShouldBeFalse();
         problems.InOrderOfText().ShouldBeEmpty();
     }
 
@@ -292,8 +293,8 @@ public class ScriptTests
         ];
         for (var round = 0; round < 2000; round++)
         {
-            var map = RandomTopology.Make(dice, 1 + dice.Below(4), hasAllOfUb: true);
-            var text = new StringBuilder(Script.Of(map));
+            var topology = RandomTopology.Make(dice, 1 + dice.Below(4), hasAllOfUb: true);
+            var text = new StringBuilder(Script.Of(topology));
             for (var edits = 1 + dice.Below(5); edits > 0; edits--)
             {
                 var at = dice.Below(text.Length);
@@ -320,8 +321,8 @@ public class ScriptTests
     }
 
     // Gaps would be warnings of their own, and the control group is nowhere in such lines.
-    private static Topology Plain(Topology map) =>
-        Topology.Create(map.Cluster, map.Nodes, null, map.Ub with { Gaps = [], Timeouts = default });
+    private static Topology Plain(Topology topology) =>
+        Topology.Create(topology.Cluster, topology.Nodes, null, topology.Ub with { Gaps = [], Timeouts = default });
 
     private static List<TopologyProblemCode> Codes(List<NodeModel> nodes) =>
         [

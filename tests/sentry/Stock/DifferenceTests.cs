@@ -123,7 +123,7 @@ public class DifferenceTests
             line = $"sentryctl set sentry_remote_reporter --eid='{string.Join(';', recorded.Local)}'\n{line}";
         }
 
-        var judged = CommandJudge.Judge(
+        var judged = CommandChecker.Judge(
             [(new SourceText("n01.sh", Encoding.UTF8.GetBytes(line)), "n01")],
             recorded.NewMachine,
             new ProblemList()

@@ -14,7 +14,7 @@ namespace ClusterRas.Simulator.Tests.Rim;
 internal sealed class ProductRunner : IEffectRunner
 {
     private readonly RunnerWorld world;
-    private readonly CallerDesk callers = new();
+    private readonly CallerRegistry callers = new();
     private readonly CancellationTokenSource stopping = new();
     private readonly HandlerRoster roster;
     private readonly EffectRunner runner;
@@ -27,16 +27,16 @@ internal sealed class ProductRunner : IEffectRunner
         var log = new FormattingLog();
         var time = new AgendaTime(world.Agenda);
         roster = new HandlerRoster(world.Post, time);
-        var map = new CurrentMap(new MapStatus(world.Topology, 0, [], []));
+        var currentTopology = new CurrentTopology(new TopologyStatus(world.Topology, 0, [], []));
         runner = new EffectRunner(
-            map,
+            currentTopology,
             world.Options,
             log,
-            new FactLog(log, map),
+            new DiagnosticLog(log, currentTopology),
             new Wire(world),
             world.Ledger,
             callers,
-            new WishDesk(),
+            new ProposalRegistry(),
             clock,
             stopping.Token
         )
@@ -45,7 +45,7 @@ internal sealed class ProductRunner : IEffectRunner
             RunJob = world.CarryOut,
             Roster = roster,
             Clocks = new PeerClocks(new NodeId(0), time),
-            MapTaken = world.CarryOut,
+            TopologyTaken = world.CarryOut,
             Touched = () => { },
             Failed = world.Broke,
         };

@@ -9,19 +9,19 @@ namespace ClusterRas.Simulator.Tests.Rim;
 /// <summary>Lives on the product's own ledger and with its own effect runner, stepped.</summary>
 public sealed class ProductRunnerTests(ITestOutputHelper output)
 {
-    private const int LivesPerRun = 15;
-    private const int LivesMax = 8;
+    private const int RunsPerTest = 15;
+    private const int RunsMax = 8;
     private const ulong Every = 97;
     private static readonly TimeSpan Stop = TimeSpan.FromSeconds(2);
 
     [Fact]
-    public void Seeds_OnTheProductsRunner_KeepAllPromises()
+    public void Seeds_OnTheProductsRunner_KeepAllInvariants()
     {
-        output.WriteLine($"{LivesPerRun} lives: the multiples of {Every}");
+        output.WriteLine($"{RunsPerTest} lives: the multiples of {Every}");
         var broken = new List<string>();
         Stepped(() =>
         {
-            for (ulong turn = 1; turn <= LivesPerRun; turn++)
+            for (ulong turn = 1; turn <= RunsPerTest; turn++)
             {
                 using var cluster = NewCluster(turn * Every);
                 if (cluster.Run() is { } violation)
@@ -57,24 +57,23 @@ public sealed class ProductRunnerTests(ITestOutputHelper output)
     [InlineData(typeof(Effect.Release))]
     [InlineData(typeof(Effect.StartHandler))]
     [InlineData(typeof(Effect.Alarm))]
-    public void Deed_DecidedBeforeALongPause_IsGivenBackAndNoPromiseOfSafetyIsBroken(Type deed)
+    public void Deed_DecidedBeforeALongPause_IsGivenBackAndNoInvariantOfSafetyIsBroken(Type deed)
     {
-        var lives = new List<(ulong Seed, bool WasGivenBack, Violation? Violation)>();
+        var runs = new List<(ulong Seed, bool WasGivenBack, Violation? Violation)>();
         Stepped(() =>
         {
-            for (ulong turn = 1; turn <= LivesMax; turn++)
+            for (ulong turn = 1; turn <= RunsMax; turn++)
             {
-                lives.Add(PlayWithPause(turn * Every, deed, clockStands: false));
+                runs.Add(PlayWithPause(turn * Every, deed, clockStands: false));
             }
         });
 
         // The pause is in no plan, so the promises that a life without it would keep in time say nothing here.
-        lives
-            .Where(life => life.Violation is { } violation && !violation.Oracle.StartsWith('L'))
-            .Select(life => $"seed {life.Seed}: {life.Violation}")
+        runs.Where(run => run.Violation is { } violation && !violation.Oracle.StartsWith('L'))
+            .Select(run => $"seed {run.Seed}: {run.Violation}")
             .ShouldBeEmpty();
-        output.WriteLine($"{lives.Count(life => life.WasGivenBack)} of {lives.Count} lives gave one back");
-        lives.ShouldContain(life => life.WasGivenBack);
+        output.WriteLine($"{runs.Count(run => run.WasGivenBack)} of {runs.Count} lives gave one back");
+        runs.ShouldContain(run => run.WasGivenBack);
     }
 
     /// <summary>The check is not blind.</summary>
@@ -84,7 +83,7 @@ public sealed class ProductRunnerTests(ITestOutputHelper output)
         var found = new List<string>();
         Stepped(() =>
         {
-            for (ulong turn = 1; turn <= LivesMax && found.Count == 0; turn++)
+            for (ulong turn = 1; turn <= RunsMax && found.Count == 0; turn++)
             {
                 if (PlayWithPause(turn * Every, typeof(Effect.Alarm), clockStands: true).Violation is { } violation)
                 {

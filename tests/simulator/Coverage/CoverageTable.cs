@@ -12,20 +12,20 @@ internal sealed class CoverageTable
     /// <summary>Least hits of a possible pair in ten thousand lives.</summary>
     public const int HitsMin = 20;
 
-    private const int PerLives = 10_000;
+    private const int PerRuns = 10_000;
     private readonly Tally tally;
     private readonly ImmutableArray<FaultKind> kinds;
     private readonly int hitsMin;
 
     /// <param name="nodeCount">Kinds that need more nodes are left out; null: all shapes were played.</param>
-    public CoverageTable(Tally tally, int lifeCount, int? nodeCount)
+    public CoverageTable(Tally tally, int runCount, int? nodeCount)
     {
         this.tally = tally;
         kinds =
         [
             .. FaultKinds.All.Where(kind => nodeCount is not { } count || kind.Fits(new Shape(count, count, 2, false))),
         ];
-        hitsMin = Math.Max(1, (int)((long)HitsMin * lifeCount / PerLives));
+        hitsMin = Math.Max(1, (int)((long)HitsMin * runCount / PerRuns));
     }
 
     /// <summary>The columns.</summary>

@@ -11,7 +11,7 @@ internal static class ImpossiblePairs
         phase switch
         {
             Phase.GroupChange when !GroupEntries.Exist => "no entry of this version changes the group",
-            Phase.Founding => kind.NotBeforeFounding,
+            Phase.Founding => kind.NotBeforeBootstrap,
             _ => null,
         };
 }

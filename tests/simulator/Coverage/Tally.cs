@@ -10,7 +10,7 @@ internal sealed class Tally
     private readonly SortedDictionary<MomentName, (int Waited, int Came)> moments = [];
     private readonly SortedDictionary<string, int> kinds = new(StringComparer.Ordinal);
 
-    public SuccessionTimes Successions { get; } = new();
+    public FailoverTimes Failovers { get; } = new();
 
     /// <summary>Faults that began, by kind.</summary>
     public IReadOnlyDictionary<string, int> Kinds => kinds;
@@ -48,7 +48,7 @@ internal sealed class Tally
             AddMoment(name, waited, came);
         }
 
-        Successions.Add(other.Successions);
+        Failovers.Add(other.Failovers);
         foreach (var (kind, count) in other.kinds)
         {
             kinds[kind] = kinds.GetValueOrDefault(kind) + count;

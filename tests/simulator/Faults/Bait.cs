@@ -13,7 +13,7 @@ internal static class Bait
         switch (moment)
         {
             case MomentName.ReceivedNotCommitted or MomentName.CommittedNotAcked:
-                yield return Word(dice, soon);
+                yield return Report(dice, soon);
                 break;
             case MomentName.HandlersRun:
                 yield return new Fault.Local(soon, dice.SomeNode(), EventKind.OutOfMemory, 0);
@@ -39,7 +39,7 @@ internal static class Bait
                 yield return new Fault.ProcessCrash(soon, dice.SomeNode(), away, 0);
                 for (var i = 0; i < 3; i++)
                 {
-                    yield return Word(dice, soon + dice.Chance.Below(away));
+                    yield return Report(dice, soon + dice.Chance.Below(away));
                 }
 
                 break;
@@ -76,7 +76,7 @@ internal static class Bait
         }
     }
 
-    private static Fault.Local Word(Dice dice, TimeSpan at) =>
+    private static Fault.Local Report(Dice dice, TimeSpan at) =>
         dice.Chance.Chance(1, 3)
             ? new Fault.Local(at, dice.SomeNode(), EventKind.PowerOff, 2_000)
             : new Fault.Local(at, dice.SomeNode(), EventKind.MemoryFault, 0);

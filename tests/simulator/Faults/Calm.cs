@@ -6,7 +6,7 @@ namespace ClusterRas.Simulator.Faults;
 internal static class Calm
 {
     /// <summary>Before this a cluster may still be finding itself together.</summary>
-    public static readonly TimeSpan Founded = TimeSpan.FromSeconds(4);
+    public static readonly TimeSpan Bootstrapped = TimeSpan.FromSeconds(4);
 
     private static readonly TimeSpan Before = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan WitnessBefore = TimeSpan.FromSeconds(3);
@@ -25,8 +25,8 @@ internal static class Calm
         Chronicle? chronicle = null
     )
     {
-        var since = from - Before > Founded ? from - Before : Founded;
-        if (from < Founded || !MayBeFounded(faults, from))
+        var since = from - Before > Bootstrapped ? from - Before : Bootstrapped;
+        if (from < Bootstrapped || !MayBeBootstrapped(faults, from))
         {
             return false;
         }
@@ -37,8 +37,8 @@ internal static class Calm
             .Concat(worn)
             .Where(c => Overlaps(c.At, c.At + c.For, since, to))
             .ToArray();
-        var sound = shape.Topology.Nodes.Select(n => n.Id).Where(id => !IsDisturbed(faults, id, since, to)).ToArray();
-        var seated = sound.Where(id => !IsWithoutSeat(faults, id, since, to)).ToArray();
+        var healthy = shape.Topology.Nodes.Select(n => n.Id).Where(id => !IsDisturbed(faults, id, since, to)).ToArray();
+        var promoted = healthy.Where(id => !IsWithoutVote(faults, id, since, to)).ToArray();
         if (IsDisturbed(faults, witness, from - WitnessBefore, to))
         {
             return false;
@@ -48,7 +48,7 @@ internal static class Calm
         return (chronicle?.Groups.Between(since, to, chronicle.Log) ?? [])
             .DefaultIfEmpty(first)
             .Distinct()
-            .All(group => HasMajority(group, seated, witness, sound, cuts, shape));
+            .All(group => HasMajority(group, promoted, witness, healthy, cuts, shape));
     }
 
     /// <summary>A majority of voters with this master among them ran undisturbed all the time, with every road between them.</summary>
@@ -57,7 +57,7 @@ internal static class Calm
         // A worn rail takes a beat now and then, as a cut one does: enough to miss a master whose death is told.
         var (faults, shape) = (chronicle.Faults, chronicle.Shape);
         if (
-            since < Founded
+            since < Bootstrapped
             || faults.OfType<Fault.Noise>().Any(noise => Overlaps(noise.At, noise.At + noise.For, since, to))
         )
         {
@@ -65,17 +65,17 @@ internal static class Calm
         }
 
         var cuts = faults.OfType<Fault.Cut>().Where(cut => Overlaps(cut.At, cut.At + cut.For, since, to)).ToArray();
-        var sound = shape
+        var healthy = shape
             .Topology.Nodes.Select(node => node.Id)
-            .Where(id => !IsDisturbed(faults, id, since, to) && !IsWithoutSeat(faults, id, since, to))
+            .Where(id => !IsDisturbed(faults, id, since, to) && !IsWithoutVote(faults, id, since, to))
             .ToArray();
-        return sound.Contains(master)
+        return healthy.Contains(master)
             && chronicle
                 .Groups.Between(since, to, chronicle.Log)
                 .Distinct()
                 .All(group =>
                 {
-                    var voters = sound.Where(group.Contains).ToArray();
+                    var voters = healthy.Where(group.Contains).ToArray();
                     return Sets(voters)
                         .Any(some =>
                             some.Length > group.Count / 2
@@ -93,19 +93,19 @@ internal static class Calm
 
     private static bool HasMajority(
         NodeSet group,
-        NodeId[] seated,
+        NodeId[] promoted,
         NodeId witness,
-        NodeId[] sound,
+        NodeId[] healthy,
         Fault.Cut[] cuts,
         Shape shape
     )
     {
-        var voters = seated.Where(group.Contains).ToArray();
+        var voters = promoted.Where(group.Contains).ToArray();
         return Sets(voters)
             .Any(some =>
                 some.Length > group.Count / 2
-                && some.All(a => some.All(b => Reaches(a, b, sound, cuts, shape)))
-                && some.Any(a => Reaches(witness, a, sound, cuts, shape))
+                && some.All(a => some.All(b => Reaches(a, b, healthy, cuts, shape)))
+                && some.Any(a => Reaches(witness, a, healthy, cuts, shape))
             );
     }
 
@@ -116,7 +116,7 @@ internal static class Calm
             .Select(set => voters.Where((_, place) => (set & (1 << place)) != 0).ToArray());
 
     /// <summary>A first start needs all of its voters (B3), so it needs a while in which nothing at all is wrong.</summary>
-    private static bool MayBeFounded(IReadOnlyList<Fault> faults, TimeSpan from)
+    private static bool MayBeBootstrapped(IReadOnlyList<Fault> faults, TimeSpan from)
     {
         var quietSince = TimeSpan.Zero;
         foreach (var fault in faults.OrderBy(fault => fault.At))
@@ -127,7 +127,7 @@ internal static class Calm
                 continue;
             }
 
-            if (fault.At - quietSince >= Founded)
+            if (fault.At - quietSince >= Bootstrapped)
             {
                 return true;
             }
@@ -135,15 +135,15 @@ internal static class Calm
             quietSince = ends > quietSince ? ends : quietSince;
         }
 
-        return from - quietSince >= Founded;
+        return from - quietSince >= Bootstrapped;
     }
 
-    private static bool Reaches(NodeId a, NodeId b, NodeId[] sound, Fault.Cut[] cuts, Shape shape) =>
+    private static bool Reaches(NodeId a, NodeId b, NodeId[] healthy, Fault.Cut[] cuts, Shape shape) =>
         a == b
-        || HasRoad(a, b, cuts, shape)
-        || sound.Any(relay => HasRoad(a, relay, cuts, shape) && HasRoad(relay, b, cuts, shape));
+        || HasRoute(a, b, cuts, shape)
+        || healthy.Any(relay => HasRoute(a, relay, cuts, shape) && HasRoute(relay, b, cuts, shape));
 
-    private static bool HasRoad(NodeId a, NodeId b, Fault.Cut[] cuts, Shape shape) =>
+    private static bool HasRoute(NodeId a, NodeId b, Fault.Cut[] cuts, Shape shape) =>
         Enumerable
             .Range(0, shape.DieCount)
             .Select(die => new Die(die))
@@ -157,11 +157,11 @@ internal static class Calm
             && Overlaps(fault.At, fault.At + unrest.For, since, to)
         );
 
-    private static bool IsWithoutSeat(IReadOnlyList<Fault> faults, NodeId node, TimeSpan since, TimeSpan to) =>
+    private static bool IsWithoutVote(IReadOnlyList<Fault> faults, NodeId node, TimeSpan since, TimeSpan to) =>
         faults.Any(fault =>
             fault.Unrest is var unrest
             && unrest.Nodes.Contains(node)
-            && Overlaps(fault.At, fault.At + unrest.SeatFor, since, to)
+            && Overlaps(fault.At, fault.At + unrest.PromotionFor, since, to)
         );
 
     private static bool Overlaps(TimeSpan begin, TimeSpan end, TimeSpan since, TimeSpan to) =>

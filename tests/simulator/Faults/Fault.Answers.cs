@@ -48,7 +48,7 @@ internal abstract partial record Fault
                     new Pause(
                         default,
                         next.Node,
-                        next.Left < NextWord.WindowMax && !IsFromNow ? next.Left + For : For,
+                        next.Left < NextReport.WindowMax && !IsFromNow ? next.Left + For : For,
                         BeforeEffects: true
                     )
                 )
@@ -75,7 +75,7 @@ internal abstract partial record Fault
 
         internal override bool Begin(Cluster cluster)
         {
-            if (cluster.Host(Node).Ask(WaitsForMemory, WindowMs) is not { } word)
+            if (cluster.Host(Node).Ask(WaitsForMemory, WindowMs) is not { } report)
             {
                 return false;
             }
@@ -85,7 +85,7 @@ internal abstract partial record Fault
                     cluster.Next.Release.Await(next =>
                         cluster.BeginNow(new Pause(default, next.Node, For, BeforeEffects: true))
                     );
-                    cluster.Host(Node).SayAgain(word);
+                    cluster.Host(Node).SayAgain(report);
                 }));
             return true;
         }

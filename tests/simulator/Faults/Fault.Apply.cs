@@ -8,7 +8,7 @@ internal abstract partial record Fault
     /// <summary>An operator applies a map in which one thing is changed, at whatever node answers. Who was removed goes on talking until
     /// it is added again. Where a node is to move, two people think it over and apply their maps at once.</summary>
     /// <param name="For">Until a removed one is added again, or a move is applied.</param>
-    internal sealed record Apply(TimeSpan At, NodeId? Node, MapAct Act, TimeSpan For) : OfNode(At, Node)
+    internal sealed record Apply(TimeSpan At, NodeId? Node, TopologyEditKind Act, TimeSpan For) : OfNode(At, Node)
     {
         private static readonly TimeSpan StartsIn = TimeSpan.FromMilliseconds(100);
 
@@ -26,33 +26,35 @@ internal abstract partial record Fault
 
         internal override string Kind => "apply";
 
-        internal override TimeSpan Lasts => Act == MapAct.Remove ? For : default;
+        internal override TimeSpan Lasts => Act == TopologyEditKind.Remove ? For : default;
 
         // Who runs on has no links until it is told of that map, and no time is promised for that.
         internal override Unrest Unrest =>
-            Act == MapAct.Remove ? UnrestUntilBack(StartsIn, RunsOn ? null : BackAfter) : Unrest.None;
+            Act == TopologyEditKind.Remove ? UnrestUntilBack(StartsIn, RunsOn ? null : BackAfter) : Unrest.None;
 
         protected override bool Begin(Cluster cluster, Host host)
         {
-            var newest = cluster.Operator.NewestMap;
+            var newest = cluster.Operator.NewestTopology;
             var begun =
-                Act == MapAct.Move && AskedAt is null
+                Act == TopologyEditKind.Move && AskedAt is null
                     ? cluster.Operator.ApplyTwice(host.Node, Act, cluster.EndOf(cluster.Now + For))
                     : cluster.Operator.Apply(host.Node, Act, AskedAt);
-            if (Act == MapAct.Remove && !StaysOut)
+            if (Act == TopologyEditKind.Remove && !StaysOut)
             {
                 cluster.Agenda.At(cluster.EndOf(At + For), () =>
-                    cluster.Operator.AddAgain(host.Node, begun ? newest : 0, map => Return(cluster, host, map))
+                    cluster.Operator.AddAgain(host.Node, begun ? newest : 0, topology =>
+                        Return(cluster, host, topology)
+                    )
                 );
             }
 
             return begun;
         }
 
-        private void Return(Cluster cluster, Host host, Topology map)
+        private void Return(Cluster cluster, Host host, Topology topology)
         {
             cluster.See(new Sighting.AddedAgain(cluster.Now, this));
-            host.File = map;
+            host.File = topology;
             if (RunsOn)
             {
                 return;

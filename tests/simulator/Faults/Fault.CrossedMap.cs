@@ -12,7 +12,7 @@ internal abstract partial record Fault
     {
         private const int FirstRail = 1;
         private static readonly TimeSpan CopyLate = TimeSpan.FromSeconds(2);
-        private static readonly TimeSpan WishRepeats = TimeSpan.FromMilliseconds(500);
+        private static readonly TimeSpan ProposalRepeats = TimeSpan.FromMilliseconds(500);
 
         internal override string Kind => "crossed map";
 
@@ -47,7 +47,7 @@ internal abstract partial record Fault
                 [
                     new Cut(
                         default,
-                        WishRepeats + chance.Below(Ms(2)),
+                        ProposalRepeats + chance.Below(Ms(2)),
                         lateCopy.To,
                         lateCopy.From,
                         Cut.BothRails,
@@ -61,7 +61,7 @@ internal abstract partial record Fault
                 cluster.BeginAfter(fault.At, fault);
             }
 
-            cluster.Agenda.After(default, () => cluster.Operator.Apply(asker, MapAct.Move, at: asker));
+            cluster.Agenda.After(default, () => cluster.Operator.Apply(asker, TopologyEditKind.Move, at: asker));
         }
     }
 }

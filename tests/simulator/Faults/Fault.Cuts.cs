@@ -82,14 +82,14 @@ internal abstract partial record Fault
 
         internal override bool Begin(Cluster cluster)
         {
-            cluster.Next.Snapshot.Await(road =>
+            cluster.Next.Snapshot.Await(route =>
                 cluster.BeginNow(
                     new Cut(
                         default,
                         For,
-                        NodeSet.One(road.From),
-                        NodeSet.One(road.Link.Peer),
-                        1 << road.Link.Die.Value,
+                        NodeSet.One(route.From),
+                        NodeSet.One(route.Link.Peer),
+                        1 << route.Link.Die.Value,
                         OneWay: false,
                         Holds: false
                     )

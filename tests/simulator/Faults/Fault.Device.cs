@@ -43,7 +43,7 @@ internal abstract partial record Fault
 
         internal override bool Begin(Cluster cluster)
         {
-            cluster.AwaitWord((witness, _) => cluster.BeginAfter(After, new DriverReload(default, witness.Node)));
+            cluster.AwaitReport((witness, _) => cluster.BeginAfter(After, new DriverReload(default, witness.Node)));
             return true;
         }
     }
@@ -55,14 +55,14 @@ internal abstract partial record Fault
     {
         internal override string Kind => "standstill to a window's end";
 
-        internal override TimeSpan Lasts => NextWord.WindowMax;
+        internal override TimeSpan Lasts => NextReport.WindowMax;
 
         // Whom it strikes is known by then only: that is a pause, which brings its own.
         internal override Unrest Unrest => Unrest.None;
 
         internal override bool Begin(Cluster cluster)
         {
-            cluster.AwaitWord(
+            cluster.AwaitReport(
                 (witness, ends) =>
                 {
                     var lasts = ends + Offset - After - cluster.Now;

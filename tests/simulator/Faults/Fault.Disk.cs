@@ -101,7 +101,7 @@ internal abstract partial record Fault
         internal override string Kind => "bit flip";
 
         // The node is back, its seat is not.
-        internal override Unrest Unrest => UnrestUntilBack(default, For) with { SeatFor = Unrest.ForGood };
+        internal override Unrest Unrest => UnrestUntilBack(default, For) with { PromotionFor = Unrest.ForGood };
 
         protected override bool Begin(Cluster cluster, Host host)
         {
@@ -128,7 +128,7 @@ internal abstract partial record Fault
 
         internal override TimeSpan Lasts => For;
 
-        internal override Unrest Unrest => UnrestUntilBack(default, For) with { SeatFor = Unrest.ForGood };
+        internal override Unrest Unrest => UnrestUntilBack(default, For) with { PromotionFor = Unrest.ForGood };
 
         protected override bool Begin(Cluster cluster, Host host)
         {

@@ -20,7 +20,7 @@ internal abstract partial record Fault
     ) : OfNode(At, Node)
     {
         private const int HandoverCount = 3;
-        private static readonly TimeSpan WishesWithin = TimeSpan.FromMilliseconds(500);
+        private static readonly TimeSpan ProposalsWithin = TimeSpan.FromMilliseconds(500);
         private static readonly TimeSpan HandoverEvery = TimeSpan.FromMilliseconds(600);
 
         internal override string Kind => "elected again";
@@ -50,7 +50,7 @@ internal abstract partial record Fault
             if (faithful.Count > 0 && chance.Chance(1, 2))
             {
                 cluster.BeginAfter(
-                    WishesWithin,
+                    ProposalsWithin,
                     new Cut(
                         default,
                         Lasts - (HandoverEvery * 2),
@@ -66,8 +66,8 @@ internal abstract partial record Fault
             // Words would be said again, and make the next log as long as the one that was cut. Wishes that are given up do not.
             for (var entry = 0; entry < EntryCount; entry++)
             {
-                var wish = new EntryPayload.ChannelDeclared($"on-trial-{entry}");
-                cluster.Agenda.After(chance.Below(WishesWithin), () => cluster.Operator.Try(wish, host.Node));
+                var proposal = new EntryPayload.ChannelDeclared($"on-trial-{entry}");
+                cluster.Agenda.After(chance.Below(ProposalsWithin), () => cluster.Operator.Try(proposal, host.Node));
             }
 
             for (var turn = 1; turn <= HandoverCount; turn++)

@@ -52,7 +52,9 @@ internal abstract partial record Fault
 
         internal override bool Begin(Cluster cluster)
         {
-            cluster.Next.Seat.Await(seated => cluster.BeginAfter(TimeSpan.Zero, new PowerCut(default, seated, For)));
+            cluster.Next.Voter.Await(promoted =>
+                cluster.BeginAfter(TimeSpan.Zero, new PowerCut(default, promoted, For))
+            );
             return true;
         }
     }
@@ -101,7 +103,7 @@ internal abstract partial record Fault
 
         internal override bool Begin(Cluster cluster)
         {
-            cluster.Next.Seat.Await(_ =>
+            cluster.Next.Voter.Await(_ =>
             {
                 foreach (var node in cluster.Topology.Nodes.Where(node => node.Id != cluster.ActingMaster()))
                 {

@@ -58,9 +58,9 @@ internal abstract partial record Fault
         internal override bool Begin(Cluster cluster)
         {
             var trial = new HandlerDeclaration("trial", [EventKind.Panic], Ms(500), false, true, false);
-            cluster.Operator.Wish(new EntryPayload.HandlerDeclared(trial));
+            cluster.Operator.Proposal(new EntryPayload.HandlerDeclared(trial));
             cluster.Agenda.At(cluster.EndOf(At + For), () =>
-                cluster.Operator.Wish(new EntryPayload.HandlerDropped(trial.Name))
+                cluster.Operator.Proposal(new EntryPayload.HandlerDropped(trial.Name))
             );
             return true;
         }

@@ -32,11 +32,11 @@ internal abstract partial record Fault
             return true;
         }
 
-        private static void LetGoAtEach(NextSight<NodeId> sight, Stragglers stragglers) =>
-            sight.Await(node =>
+        private static void LetGoAtEach(NextSighting<NodeId> next, Stragglers stragglers) =>
+            next.Await(node =>
             {
                 stragglers.LetSomeGo(node);
-                LetGoAtEach(sight, stragglers);
+                LetGoAtEach(next, stragglers);
             });
     }
 

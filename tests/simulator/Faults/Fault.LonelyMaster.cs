@@ -27,7 +27,7 @@ internal abstract partial record Fault
         {
             var chance = new Prng(Seed);
             cluster.BeginAfter(default, Cut.Isolate(cluster.Plan.Shape, host.Node, For, holds: chance.Chance(1, 4)));
-            for (var word = 0; word < WordCount; word++)
+            for (var report = 0; report < WordCount; report++)
             {
                 cluster.BeginAfter(chance.Below(LeadsFor), new Local(default, host.Node, EventKind.MemoryFault, 0));
             }

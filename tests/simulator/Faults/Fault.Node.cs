@@ -40,7 +40,7 @@ internal abstract partial record Fault
         protected override bool Begin(Cluster cluster, Host host)
         {
             var ran = host.Kernel is { Runs: true };
-            var fractionMs = host.Life.Tag < 500 ? 750 : 250;
+            var fractionMs = host.BootIdentity.Counter < 500 ? 750 : 250;
             host.Kernel?.Panic(WindowMs + (HasFraction ? fractionMs : 0), RebootAfter);
             return ran;
         }

@@ -131,8 +131,8 @@ internal abstract partial record Fault
         {
             cluster.BeginNow(new ForeignDisk(default, Foreign, For, Seed));
             cluster.BeginNow(new LostDisk(default, Empty, DiskChangeTakes));
-            cluster.Network.LosesFoundingOf = Foreign;
-            cluster.Agenda.At(cluster.EndOf(cluster.Now + For), () => cluster.Network.LosesFoundingOf = null);
+            cluster.Network.LosesBootstrapOf = Foreign;
+            cluster.Agenda.At(cluster.EndOf(cluster.Now + For), () => cluster.Network.LosesBootstrapOf = null);
             return true;
         }
     }

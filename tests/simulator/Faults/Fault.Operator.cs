@@ -17,9 +17,9 @@ internal abstract partial record Fault
         {
             foreach (var host in cluster.Topology.Nodes.Select(node => cluster.Host(node.Id)))
             {
-                if (host.Process?.Map?.Topology is { } map && map.FindNode(host.Node) is not null)
+                if (host.Process?.TopologyStatus?.Topology is { } topology && topology.FindNode(host.Node) is not null)
                 {
-                    host.File = map;
+                    host.File = topology;
                 }
             }
 
@@ -36,12 +36,12 @@ internal abstract partial record Fault
 
         protected override bool Begin(Cluster cluster, Host host)
         {
-            if (host.Process?.Map?.Topology is not { } map)
+            if (host.Process?.TopologyStatus?.Topology is not { } topology)
             {
                 return false;
             }
 
-            var whole = MapEdit.Wish(map, map, (ulong)At.Ticks);
+            var whole = TopologyEdit.Proposal(topology, topology, (ulong)At.Ticks);
             cluster.Operator.Try(whole with { Text = whole.Text[..(whole.Text.Length / 2)] }, host.Node);
             return true;
         }
@@ -60,7 +60,7 @@ internal abstract partial record Fault
 
         protected override bool Begin(Cluster cluster, Host host)
         {
-            if (host.Process is null || host.HasForeignMap)
+            if (host.Process is null || host.HasForeignTopology)
             {
                 return false;
             }
@@ -72,7 +72,7 @@ internal abstract partial record Fault
 
         private static void Restart(Host host, bool isForeign)
         {
-            host.HasForeignMap = isForeign;
+            host.HasForeignTopology = isForeign;
             host.KillAgent("another topology", closes: true);
             host.StartAgentAfter(StartsIn);
         }

@@ -94,8 +94,8 @@ internal abstract partial record Fault
 
         private void LoseTheChosen(Cluster cluster, NodeSet lost, TimeSpan until)
         {
-            var said = Left.Nodes().Select(node => cluster.Host(node).Process?.Survivor).OfType<SurvivorState>();
-            if (said.FirstOrDefault(static state => state.Epoch > 0) is not { } chosen)
+            var survivors = Left.Nodes().Select(node => cluster.Host(node).Process?.Survivor).OfType<SurvivorState>();
+            if (survivors.FirstOrDefault(static state => state.Epoch > 0) is not { } chosen)
             {
                 if (cluster.Now < until)
                 {

@@ -58,10 +58,10 @@ internal abstract partial record Fault
                     new Entry(
                         new LogIndex(1),
                         new Term(1),
-                        new EntryPayload.Founded(new ClusterId(chance.NextWide() | 1), [])
+                        new EntryPayload.Bootstrapped(new ClusterId(chance.NextWide() | 1), [])
                     )
                 ),
-                5 => new Message.Heartbeat(host.Life, []),
+                5 => new Message.Heartbeat(host.BootIdentity, []),
                 _ => new Message.LinkAck(),
             };
         }

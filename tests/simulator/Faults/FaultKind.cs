@@ -16,5 +16,5 @@ internal sealed record FaultKind(string Name, int Weight, Func<Dice, TimeSpan, F
     }
 
     /// <summary>Null: it can also begin before the cluster is founded. Else why not.</summary>
-    public string? NotBeforeFounding { get; init; }
+    public string? NotBeforeBootstrap { get; init; }
 }

@@ -17,7 +17,7 @@ internal static class FaultKinds
         .. NodeKinds.All,
         .. GroupKinds.All,
         .. HandlerKinds.All,
-        .. WordKinds.All,
+        .. ReportKinds.All,
         .. OperatorKinds.All,
     ];
 
@@ -29,8 +29,11 @@ internal static class FaultKinds
     [.. All, .. All.Where(static kind => !kind.Fits(new Shape(3, 3, 1, false))), .. DeviceKinds.All];
 
     /// <summary>What makes words: each life has some, however quiet it is.</summary>
-    public static ImmutableArray<FaultKind> Words { get; } =
-    [.. NodeKinds.All.Where(static kind => kind.Name is "panic" or "reboot" or "reboot, then panic"), .. WordKinds.All];
+    public static ImmutableArray<FaultKind> Reports { get; } =
+    [
+        .. NodeKinds.All.Where(static kind => kind.Name is "panic" or "reboot" or "reboot, then panic"),
+        .. ReportKinds.All,
+    ];
 
     /// <summary>One of these that fits, by weight.</summary>
     public static FaultKind Draw(ImmutableArray<FaultKind> kinds, Dice dice)

@@ -24,7 +24,7 @@ internal sealed record HandlerPlan(
 
 /// <summary>All that will happen to one simulated cluster. Made from the seed alone and always printed.</summary>
 /// <param name="StartAt">When each node's agent starts first.</param>
-/// <param name="Untagged">Nodes whose kernel was armed by somebody else: tag 0.</param>
+/// <param name="WithoutCounter">Nodes whose kernel was armed by somebody else: tag 0.</param>
 /// <param name="DelayMin">Least one-way delay of the network.</param>
 /// <param name="DelayMax">Most one-way delay while there is no noise.</param>
 /// <param name="FsyncMax">Most time that a sound disk takes.</param>
@@ -35,7 +35,7 @@ internal sealed record FaultPlan(
     ulong Seed,
     Shape Shape,
     ImmutableArray<TimeSpan> StartAt,
-    NodeSet Untagged,
+    NodeSet WithoutCounter,
     TimeSpan DelayMin,
     TimeSpan DelayMax,
     TimeSpan FsyncMax,
@@ -73,9 +73,10 @@ internal sealed record FaultPlan(
     public bool IsRetimed => Has<Fault.Retime>(Faults);
 
     /// <summary>What a node goes by that begins with this map.</summary>
-    public ProtocolOptions OptionsOf(NodeId node, Topology map)
+    public ProtocolOptions OptionsOf(NodeId node, Topology topology)
     {
-        var options = TimingProfile.Of(map.Tuning) == TimingProfile.Default ? Options : OptionsUnder(map.Tuning);
+        var options =
+            TimingProfile.Of(topology.Tuning) == TimingProfile.Default ? Options : OptionsUnder(topology.Tuning);
         return CompactsSoon.Contains(node)
             ? options with
             {
@@ -101,7 +102,7 @@ internal sealed record FaultPlan(
             culture,
             $"{DelayMax.TotalMilliseconds:0.###} ms; fsync up to {FsyncMax.TotalMilliseconds:0.###} ms"
         );
-        text.Append(culture, $"; untagged {Untagged}; faults until {FaultsEnd.TotalSeconds:0.000} s");
+        text.Append(culture, $"; untagged {WithoutCounter}; faults until {FaultsEnd.TotalSeconds:0.000} s");
         text.Append(culture, $"; end {End.TotalSeconds:0.000} s");
         text.Append(culture, $"; snapshot after {LogEntriesMax?.ToString(culture) ?? "many"} entries");
         text.Append(CompactsSoon == default ? "" : $", sooner at {CompactsSoon}");

@@ -12,16 +12,16 @@ internal sealed class FaultPlanner
 
     // Primes, so that each pair of a life goes round in another order.
     private static readonly ulong[] DueSteps = [1, 1009, 2003, 3001, 4001, 5003];
-    private const ulong GroupStorySalt = 0x6720_7570_5ea7_0001;
+    private const ulong GroupFaultsSalt = 0x6720_7570_5ea7_0001;
     private const ulong ProfileSalt = 0x9e0f_11e5_0fb3_a75;
-    private const ulong OperatorStorySalt = 0x6f70_6572_a702_0001;
-    private const ulong MinorityStorySalt = 0x6d69_6e6f_a717_0001;
-    private const ulong ClogStorySalt = 0x636c_6f67_6765_6401;
+    private const ulong OperatorFaultsSalt = 0x6f70_6572_a702_0001;
+    private const ulong MinorityFaultsSalt = 0x6d69_6e6f_a717_0001;
+    private const ulong ClogFaultsSalt = 0x636c_6f67_6765_6401;
     private const ulong FirstStartSalt = 0x6669_7273_a75a_0001;
-    private const ulong StrangerStorySalt = 0x7374_7261_6e67_0001;
-    private const ulong AnswerStorySalt = 0x616e_7377_6572_0001;
-    private const ulong DiskStorySalt = 0x6469_736b_5a75_0001;
-    private const ulong CrowdStorySalt = 0x6372_6f77_6465_0001;
+    private const ulong StrangerFaultsSalt = 0x7374_7261_6e67_0001;
+    private const ulong AnswerFaultsSalt = 0x616e_7377_6572_0001;
+    private const ulong DiskFaultsSalt = 0x6469_736b_5a75_0001;
+    private const ulong CrowdFaultsSalt = 0x6372_6f77_6465_0001;
     private const ulong WornRailSalt = 0x776f_726e_5a11_0001;
     private const ulong OutageSalt = 0x6f75_7461_6765_0001;
     private const ulong StormSalt = 0x7374_6f72_6d79_0001;
@@ -34,8 +34,8 @@ internal sealed class FaultPlanner
     private static readonly TimeSpan AfterMax = TimeSpan.FromMilliseconds(5);
 
     // Agents start within the first second, and with the last of them the cluster is founded.
-    private const int FoundingFromMs = 200;
-    private const int FoundingToMs = 1_100;
+    private const int BootstrapFromMs = 200;
+    private const int BootstrapToMs = 1_100;
     private static readonly MomentName[] Moments =
     [
         .. Enum.GetValues<MomentName>().Where(name => name != MomentName.GroupChange || GroupEntries.Exist),
@@ -61,7 +61,7 @@ internal sealed class FaultPlanner
     private FaultPlanner(Dice dice) => (this.dice, chance) = (dice, dice.Chance);
 
     /// <summary>They take their time to agree again: elections of seconds, doubled with each that fails.</summary>
-    public static TimeSpan SlowRhythmsSettleWithin => TimeSpan.FromSeconds(120);
+    public static TimeSpan SlowTimingsSettleWithin => TimeSpan.FromSeconds(120);
 
     /// <summary>The plan of this seed.</summary>
     /// <param name="nodeCount">2 to 32; null: drawn.</param>
@@ -99,7 +99,7 @@ internal sealed class FaultPlanner
         return plan with
         {
             Handlers = episode.Handlers ?? plan.Handlers,
-            Untagged = episode.Untagged ?? plan.Untagged,
+            WithoutCounter = episode.WithoutCounter ?? plan.WithoutCounter,
             Profile = episode.Profile ?? plan.Profile,
         };
     }
@@ -122,13 +122,13 @@ internal sealed class FaultPlanner
 
         if (chance.Chance(1, 5))
         {
-            AddWhileFounding(FaultKinds.All[(int)chance.Below(FaultKinds.All.Length)]);
+            AddDuringBootstrap(FaultKinds.All[(int)chance.Below(FaultKinds.All.Length)]);
         }
 
         var words = 1 + chance.Below(4);
         for (var i = 0L; i < words; i++)
         {
-            faults.Add(FaultKinds.Draw(FaultKinds.Words, dice).Draw(dice, Calm + chance.Below(length)));
+            faults.Add(FaultKinds.Draw(FaultKinds.Reports, dice).Draw(dice, Calm + chance.Below(length)));
         }
 
         if (!dice.Shape.HasCast)
@@ -136,30 +136,34 @@ internal sealed class FaultPlanner
             return Finish(seed, faultsEnd, null, null, isSlow: null);
         }
 
-        new GroupStory(new Dice(new Prng(seed ^ GroupStorySalt), dice.Shape), faults).Draw(Calm, length, !dice.HasLost);
-        new OperatorStory(new Dice(new Prng(seed ^ OperatorStorySalt), dice.Shape), faults).Draw(
+        new GroupFaults(new Dice(new Prng(seed ^ GroupFaultsSalt), dice.Shape), faults).Draw(
             Calm,
             length,
             !dice.HasLost
         );
-        var batches = new MinorityStory(new Dice(new Prng(seed ^ MinorityStorySalt), dice.Shape), faults).Draw(
+        new OperatorFaults(new Dice(new Prng(seed ^ OperatorFaultsSalt), dice.Shape), faults).Draw(
+            Calm,
+            length,
+            !dice.HasLost
+        );
+        var batches = new MinorityFaults(new Dice(new Prng(seed ^ MinorityFaultsSalt), dice.Shape), faults).Draw(
             Calm,
             length
         );
-        new ClogStory(new Dice(new Prng(seed ^ ClogStorySalt), dice.Shape), faults).Draw(Calm, length);
+        new ClogFaults(new Dice(new Prng(seed ^ ClogFaultsSalt), dice.Shape), faults).Draw(Calm, length);
         AddMissingAtFirst(new Dice(new Prng(seed ^ FirstStartSalt), dice.Shape));
-        new StrangerStory(new Dice(new Prng(seed ^ StrangerStorySalt), dice.Shape), faults).Draw(Calm, length);
-        new AnswerStory(new Dice(new Prng(seed ^ AnswerStorySalt), dice.Shape), faults).Draw(Calm, length);
-        new DiskStory(new Dice(new Prng(seed ^ DiskStorySalt), dice.Shape), faults).Draw(Calm, length, !dice.HasLost);
-        var tables = new CrowdStory(new Dice(new Prng(seed ^ CrowdStorySalt), dice.Shape), faults).Draw(Calm, length);
-        new WornRailStory(new Dice(new Prng(seed ^ WornRailSalt), dice.Shape), faults).Draw(Calm, length);
-        new OutageStory(new Dice(new Prng(seed ^ OutageSalt), dice.Shape), faults).Draw(Calm, length);
-        new LateCopyStory(new Dice(new Prng(seed ^ LateCopySalt), dice.Shape), faults).Draw(Calm, length);
+        new StrangerFaults(new Dice(new Prng(seed ^ StrangerFaultsSalt), dice.Shape), faults).Draw(Calm, length);
+        new AnswerFaults(new Dice(new Prng(seed ^ AnswerFaultsSalt), dice.Shape), faults).Draw(Calm, length);
+        new DiskFaults(new Dice(new Prng(seed ^ DiskFaultsSalt), dice.Shape), faults).Draw(Calm, length, !dice.HasLost);
+        var tables = new CrowdFaults(new Dice(new Prng(seed ^ CrowdFaultsSalt), dice.Shape), faults).Draw(Calm, length);
+        new WornRailFaults(new Dice(new Prng(seed ^ WornRailSalt), dice.Shape), faults).Draw(Calm, length);
+        new OutageFaults(new Dice(new Prng(seed ^ OutageSalt), dice.Shape), faults).Draw(Calm, length);
+        new LateCopyFaults(new Dice(new Prng(seed ^ LateCopySalt), dice.Shape), faults).Draw(Calm, length);
         AddSlowMaster(new Prng(seed ^ SlowMasterSalt), length);
         AddRetime(new Dice(new Prng(seed ^ RetimeSalt), dice.Shape), length);
         if ((tables ?? batches) is null)
         {
-            new StormStory(new Dice(new Prng(seed ^ StormSalt), dice.Shape), faults).Draw(Calm, length);
+            new StormFaults(new Dice(new Prng(seed ^ StormSalt), dice.Shape), faults).Draw(Calm, length);
         }
 
         return Finish(seed, faultsEnd, tables, batches, isSlow: null);
@@ -172,7 +176,7 @@ internal sealed class FaultPlanner
         faults.Sort(static (left, right) => left.At.CompareTo(right.At));
         var lastEnds = faults.Max(fault => EndsBy(fault, faultsEnd)) + TimeSpan.FromSeconds(12);
         var isCalm = profile == TimingProfile.Calm || FaultPlan.Has<Fault.Retime>(faults);
-        var quietEnd = faultsEnd + (isCalm ? SlowRhythmsSettleWithin : TimeSpan.FromSeconds(20));
+        var quietEnd = faultsEnd + (isCalm ? SlowTimingsSettleWithin : TimeSpan.FromSeconds(20));
         var end = lastEnds > quietEnd ? lastEnds : quietEnd;
         var fast = DrawFast(isSlow);
         var waitsForHandler = faults.Exists(fault => fault.When?.Name == MomentName.HandlersRun);
@@ -217,7 +221,7 @@ internal sealed class FaultPlanner
     // Who comes back with entries that never counted is sent a snapshot that ends among them, where the others make one soon.
     private int? EntriesBesideALonelyMaster(ulong seed) =>
         faults.Exists(static fault => fault is Fault.LonelyMaster)
-        && new Prng(seed ^ MinorityStorySalt ^ 1) is var own
+        && new Prng(seed ^ MinorityFaultsSalt ^ 1) is var own
         && own.Chance(1, 2)
             ? 3 + (int)own.Below(4)
             : null;
@@ -247,15 +251,15 @@ internal sealed class FaultPlanner
         }
         else
         {
-            AddWhileFounding(kind);
+            AddDuringBootstrap(kind);
         }
     }
 
-    private void AddWhileFounding(FaultKind kind)
+    private void AddDuringBootstrap(FaultKind kind)
     {
-        if (kind.NotBeforeFounding is null && kind.Fits(dice.Shape))
+        if (kind.NotBeforeBootstrap is null && kind.Fits(dice.Shape))
         {
-            faults.Add(kind.Draw(dice, dice.Between(FoundingFromMs, FoundingToMs)));
+            faults.Add(kind.Draw(dice, dice.Between(BootstrapFromMs, BootstrapToMs)));
         }
     }
 

@@ -32,7 +32,7 @@ internal static class OwnTiming
     /// <summary>The same faults under rhythms that its seed draws. A life whose timing changes stays as it is.</summary>
     public static FaultPlan Retime(FaultPlan plan)
     {
-        var quietEnd = plan.FaultsEnd + FaultPlanner.SlowRhythmsSettleWithin;
+        var quietEnd = plan.FaultsEnd + FaultPlanner.SlowTimingsSettleWithin;
         return plan.IsRetimed
             ? plan
             : plan with
@@ -62,7 +62,7 @@ internal static class OwnTiming
         var profile = new TimingProfile(name, "an operator's own", values.ToImmutableDictionary());
         try
         {
-            _ = MapEdit.Retimed(new Shape(3, 3, 1, false).Topology, profile.Tuning);
+            _ = TopologyEdit.Retimed(new Shape(3, 3, 1, false).Topology, profile.Tuning);
             return profile;
         }
         catch (ArgumentException)

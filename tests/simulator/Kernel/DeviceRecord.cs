@@ -39,20 +39,20 @@ internal sealed record DeviceRecord(
     public bool IsOver(Instant now) =>
         TimeoutMs is { } timeout && (now.Nanoseconds - (long)StartNs) / 1_000_000 > timeout;
 
-    public ReportId IdAt(Host host) => ReportId.ForDevice(host.Node, host.Life.Boot, Kind, Msgid, StartNs);
+    public ReportId IdAt(Host host) => ReportId.ForDevice(host.Node, host.BootIdentity.Id, Kind, Msgid, StartNs);
 
     /// <summary>What the agent of this machine makes of it.</summary>
     public Report ReportAt(Host host)
     {
         var isLocal = Eid is null;
         var start = new Instant((long)StartNs);
-        var words = new Words(
+        var report = new EventReport(
             IdAt(host),
             Eid,
             Cna,
             isLocal ? host.Node : null,
-            isLocal ? host.Life.Boot : default,
-            isLocal ? host.Life.Tag : (int)((TimeoutMs ?? 0) % 1000),
+            isLocal ? host.BootIdentity.Id : default,
+            isLocal ? host.BootIdentity.Counter : (int)((TimeoutMs ?? 0) % 1000),
             !IsWaitedFor ? Waiter.Nobody
                 : isLocal ? Waiter.StockLocal
                 : Waiter.StockRemote,
@@ -60,6 +60,6 @@ internal sealed record DeviceRecord(
             Detail
         );
         var ends = TimeoutMs is { } timeout ? start + TimeSpan.FromMilliseconds(timeout) : (Instant?)null;
-        return new Report(words, start, ends);
+        return new Report(report, start, ends);
     }
 }

@@ -115,7 +115,7 @@ internal sealed class HostKernel
     }
 
     /// <summary>A witness's kernel says that somebody has answered.</summary>
-    public void HearAck(EventKind kind, NodeId by, bool overUvb, Life meant)
+    public void HearAck(EventKind kind, NodeId by, bool overUvb, BootIdentity meant)
     {
         if (!HasEnded)
         {

@@ -15,7 +15,7 @@ internal sealed class LocalWork(Cluster cluster, Host host, HostKernel kernel)
     public void Tell(EventKind kind, int windowMs, bool isAsync)
     {
         var record = DeviceRecord.OfLocal(kind, driver.NewMsgid(), host.Clock, windowMs, isAsync);
-        cluster.See(new Sighting.Claimed(cluster.Now, host.Node, host.Life, kind, windowMs));
+        cluster.See(new Sighting.Claimed(cluster.Now, host.Node, host.BootIdentity, kind, windowMs));
         if (!record.IsWaitedFor)
         {
             driver.Enqueue(record);
@@ -43,7 +43,16 @@ internal sealed class LocalWork(Cluster cluster, Host host, HostKernel kernel)
 
             if (driver.TakeAnswer(record.Msgid, out _))
             {
-                cluster.See(new Sighting.Freed(cluster.Now, host.Node, host.Life, record.Kind, host.Node, host.Life));
+                cluster.See(
+                    new Sighting.Freed(
+                        cluster.Now,
+                        host.Node,
+                        host.BootIdentity,
+                        record.Kind,
+                        host.Node,
+                        host.BootIdentity
+                    )
+                );
             }
             else
             {

@@ -14,14 +14,14 @@ internal sealed class VictimWork(Cluster cluster, Host host, HostKernel kernel, 
     /// <summary>Begins a claim; <paramref name="then"/> follows the ack or the end of the window.</summary>
     public void Claim(EventKind kind, int windowMs, Action then)
     {
-        var timeoutMs = windowMs + (cluster.Plan.Untagged.Contains(host.Node) ? 0 : host.Life.Tag);
+        var timeoutMs = windowMs + (cluster.Plan.WithoutCounter.Contains(host.Node) ? 0 : host.BootIdentity.Counter);
         (claims, goesOn) = (kind, then);
-        cluster.See(new Sighting.Claimed(cluster.Now, host.Node, host.Life, kind, timeoutMs));
+        cluster.See(new Sighting.Claimed(cluster.Now, host.Node, host.BootIdentity, kind, timeoutMs));
         Round(kind, timeoutMs, timeoutMs / 1000);
     }
 
     /// <summary>An ack came. Panic over URMA checks each; all else shares a buffer that takes one, ever.</summary>
-    public void HearAck(EventKind kind, NodeId by, bool overUvb, Life meant)
+    public void HearAck(EventKind kind, NodeId by, bool overUvb, BootIdentity meant)
     {
         if (claims != EventKind.Panic || overUvb)
         {
@@ -35,7 +35,7 @@ internal sealed class VictimWork(Cluster cluster, Host host, HostKernel kernel, 
 
         if (goesOn is not null && kind == claims)
         {
-            cluster.See(new Sighting.Freed(cluster.Now, host.Node, host.Life, kind, by, meant));
+            cluster.See(new Sighting.Freed(cluster.Now, host.Node, host.BootIdentity, kind, by, meant));
             GoOn();
         }
     }
@@ -74,7 +74,17 @@ internal sealed class VictimWork(Cluster cluster, Host host, HostKernel kernel, 
         var self = cluster.Topology[host.Node];
         var cna = self.Cna ?? throw new System.Diagnostics.UnreachableException();
         var eid = self.Dies[die.Value].Eid;
-        var message = new VictimMessage(host.Node, host.Life, kind, randomId, timeoutMs, die, eid, cna, overUvb);
+        var message = new VictimMessage(
+            host.Node,
+            host.BootIdentity,
+            kind,
+            randomId,
+            timeoutMs,
+            die,
+            eid,
+            cna,
+            overUvb
+        );
         cluster.Network.SendBetweenKernels(host.Node, peer, die, () => cluster.Host(peer).Kernel?.Hear(message));
     }
 

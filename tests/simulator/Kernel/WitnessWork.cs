@@ -78,7 +78,7 @@ internal sealed class WitnessWork(Cluster cluster, Host host, HostKernel kernel)
 
         var by = host.Node;
         cluster.Network.SendBetweenKernels(by, message.Victim, message.Die, () =>
-            cluster.Host(message.Victim).Kernel?.HearAck(message.Kind, by, message.OverUvb, message.Life)
+            cluster.Host(message.Victim).Kernel?.HearAck(message.Kind, by, message.OverUvb, message.Boot)
         );
         cluster.Agenda.After(Grid, () => SendAck(slot, message, left - 1));
     }

@@ -18,19 +18,19 @@ internal sealed class PhaseWatch(Chronicle chronicle)
     private (Term Term, TimeSpan At) vote;
     private NodeSet rejoining;
 
-    public WordWatch Words { get; } = new(chronicle);
+    public ReportWatch Reports { get; } = new(chronicle);
 
     /// <summary>All phases of now.</summary>
     public Phase At(TimeSpan now)
     {
         if (chronicle.Log.Voters.Count == 0 || chronicle.Master is null)
         {
-            return Phase.Founding | Words.At(now);
+            return Phase.Founding | Reports.At(now);
         }
 
         var isElecting = vote.Term.CompareTo(chronicle.MasterTerm) > 0 && now - vote.At <= VoteFor;
         var phase =
-            Words.At(now)
+            Reports.At(now)
             | (isElecting ? Phase.Electing : Phase.None)
             | (rejoining.Count > 0 ? Phase.Rejoining : Phase.None)
             | (groupChanges.Count > 0 ? Phase.GroupChange : Phase.None)
@@ -43,30 +43,30 @@ internal sealed class PhaseWatch(Chronicle chronicle)
     /// <returns>True: a phase may have begun.</returns>
     public bool See(Sighting sighting)
     {
-        var words = Words.See(sighting);
+        var reports = Reports.See(sighting);
         switch (sighting)
         {
             case Sighting.Done { Effect: Effect.Send send }:
-                return Sent(sighting, send) || words;
+                return Sent(sighting, send) || reports;
             case Sighting.Done { Effect: Effect.StartHandler start }:
                 handlers[(sighting.Node, start.Call.Incident, start.Call.Handler)] = sighting.At;
                 return true;
             case Sighting.Took { Input: Input.HandlerAnswered answered }:
                 handlers.Remove((sighting.Node, answered.Incident, answered.Result.Handler));
-                return words;
+                return reports;
             case Sighting.Decided { Effect: Effect.Persist persist }:
-                return Append(persist.Write) || words;
+                return Append(persist.Write) || reports;
             case Sighting.Decided { Effect: Effect.Committed committed }:
                 Commit(committed);
-                return words;
+                return reports;
             case Sighting.Started:
                 rejoining = rejoining.With(sighting.Node);
                 return true;
             case Sighting.Stopped:
                 Stop(sighting.Node);
-                return words;
+                return reports;
             default:
-                return words;
+                return reports;
         }
     }
 
@@ -82,7 +82,7 @@ internal sealed class PhaseWatch(Chronicle chronicle)
 
     private bool Sent(Sighting sighting, Effect.Send send)
     {
-        var (message, to) = send.SaidBy(sighting.Node);
+        var (message, to) = send.ReportedBy(sighting.Node);
         switch (message)
         {
             case Message.RequestVote request when request.Term.CompareTo(vote.Term) >= 0:

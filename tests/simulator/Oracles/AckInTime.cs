@@ -41,8 +41,8 @@ internal sealed class AckInTime : IOracle
         }
 
         return
-            chronicle.Words.TryGetValue(release.Report, out var word)
-            && word.Report.WindowEnds is { } ends
+            chronicle.Reports.TryGetValue(release.Report, out var report)
+            && report.Report.WindowEnds is { } ends
             && ends < decided.Now
             ? $"{decided.Node} lets go {release.Report} {(decided.Now - ends).TotalMilliseconds} ms after its window"
             : null;

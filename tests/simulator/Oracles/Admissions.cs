@@ -10,12 +10,12 @@ internal sealed class Admissions : IOracle
     // So long what it has been told may not be on its disk.
     private static readonly TimeSpan KeptAfter = TimeSpan.FromSeconds(2);
 
-    private readonly RoadTable<Message.Hello> said = new();
-    private readonly RoadTable<bool> isLetIn = new();
+    private readonly RouteTable<Message.Hello> received = new();
+    private readonly RouteTable<bool> isLetIn = new();
     private readonly Dictionary<(NodeId Node, NodeId Peer), Message.Hello> letInLast = [];
     private readonly Dictionary<NodeId, Message.Hello> own = [];
-    private readonly HashSet<(NodeId Knows, Voter Seat)> lost = [];
-    private readonly Dictionary<Voter, TimeSpan> told = [];
+    private readonly HashSet<(NodeId Knows, Voter Voter)> lost = [];
+    private readonly Dictionary<Voter, TimeSpan> reported = [];
 
     // Who would have it on his disk, if that took anything.
     private readonly HashSet<NodeId> writes = [];
@@ -31,11 +31,11 @@ internal sealed class Admissions : IOracle
             case Sighting.Started started:
                 Start(started);
                 return null;
-            case Sighting.Stopped when SeatOf(sighting.Node, chronicle) is { } seat:
-                var isUnwritten = writes.Remove(sighting.Node) && chronicle.Disk(seat)?.HardState.RetiredBy == 0;
-                if (told.TryGetValue(seat, out var at) && (isUnwritten || sighting.At - at < KeptAfter))
+            case Sighting.Stopped when VoterOf(sighting.Node, chronicle) is { } voter:
+                var isUnwritten = writes.Remove(sighting.Node) && chronicle.Disk(voter)?.HardState.RetiredBy == 0;
+                if (reported.TryGetValue(voter, out var at) && (isUnwritten || sighting.At - at < KeptAfter))
                 {
-                    told.Remove(seat);
+                    reported.Remove(voter);
                 }
 
                 return null;
@@ -52,23 +52,25 @@ internal sealed class Admissions : IOracle
                 own[sighting.Node] = hello;
                 return null;
             case Sighting.Took { Hello: { } hello, Input: Input.Arrived arrived }:
-                isLetIn[sighting.Node, arrived.Link] &= said[sighting.Node, arrived.Link]?.Nonce == hello.Nonce;
-                said[sighting.Node, arrived.Link] = hello;
+                isLetIn[sighting.Node, arrived.Link] &= received[sighting.Node, arrived.Link]?.Nonce == hello.Nonce;
+                received[sighting.Node, arrived.Link] = hello;
                 Hear(sighting, hello, chronicle);
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp { Link: var link } } }
-                when said[sighting.Node, link] is { } hello:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.LinkUp { Link: var link } } }
+                when received[sighting.Node, link] is { } hello:
                 (isLetIn[sighting.Node, link], letInLast[(sighting.Node, link.Peer)]) = (true, hello);
                 return LetIn(sighting.Node, hello, chronicle);
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkDown down } }:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.LinkDown down } }:
                 isLetIn[sighting.Node, down.Link] = false;
                 return null;
             case Sighting.Decided { Effect: Effect.CloseLink close }:
                 isLetIn[sighting.Node, close.Link] = false;
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.RoleChanged { Role: RaftRole.PreCandidate } } }
-                when SeatOf(sighting.Node, chronicle) is { } seat && told.ContainsKey(seat):
-                return $"{seat.Node} stands with disk {seat.Disk}, and has been told that it was declared lost";
+            case Sighting.Decided
+            {
+                Effect: Effect.Note { Diagnostic: DiagnosticEvent.RoleChanged { Role: RaftRole.PreCandidate } }
+            } when VoterOf(sighting.Node, chronicle) is { } voter && reported.ContainsKey(voter):
+                return $"{voter.Node} stands with disk {voter.Disk}, and has been told that it was declared lost";
             default:
                 return null;
         }
@@ -78,7 +80,7 @@ internal sealed class Admissions : IOracle
     {
         // What answers its former process answers nothing.
         own.Remove(started.Node);
-        said.Clear(started.Node);
+        received.Clear(started.Node);
         isLetIn.Clear(started.Node);
         lost.RemoveWhere(known => known.Knows == started.Node);
         Learn(started.Node, started.State.Snapshot?.Entries ?? []);
@@ -88,7 +90,7 @@ internal sealed class Admissions : IOracle
     {
         foreach (var recovered in committed.Select(entry => entry.Payload).OfType<EntryPayload.Recovered>())
         {
-            lost.UnionWith(recovered.Lost.Select(seat => (node, seat)));
+            lost.UnionWith(recovered.Lost.Select(voter => (node, voter)));
         }
     }
 
@@ -100,11 +102,11 @@ internal sealed class Admissions : IOracle
             && hello.Answers == asked.Nonce
             && hello.TopologyDigest == asked.TopologyDigest
             && hello.Cluster == chronicle.Disk(heard.Node)?.HardState.Cluster
-            && SeatOf(heard.Node, chronicle) is { } seat
-            && hello.Recoveries.Any(mark => mark.Lost.Contains(seat))
+            && VoterOf(heard.Node, chronicle) is { } voter
+            && hello.Recoveries.Any(mark => mark.Lost.Contains(voter))
         )
         {
-            told.TryAdd(seat, heard.At);
+            reported.TryAdd(voter, heard.At);
         }
     }
 
@@ -141,6 +143,6 @@ internal sealed class Admissions : IOracle
         return null;
     }
 
-    private static Voter? SeatOf(NodeId node, Chronicle chronicle) =>
+    private static Voter? VoterOf(NodeId node, Chronicle chronicle) =>
         chronicle.Disk(node) is { } disk ? new Voter(node, disk.Disk) : null;
 }

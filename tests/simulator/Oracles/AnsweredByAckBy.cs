@@ -9,7 +9,7 @@ internal sealed class AnsweredByAckBy(RelayedCopies copies) : IOracle
     private static readonly TimeSpan TimersLate = TimeSpan.FromMilliseconds(50);
 
     private static readonly TimeSpan HeldFor = TimeSpan.FromMinutes(1);
-    private readonly ProcessTable<Desk> desks = new(static _ => new Desk());
+    private readonly ProcessTable<PendingAnswers> pending = new(static _ => new PendingAnswers());
 
     public string Name => "S7";
 
@@ -19,7 +19,7 @@ internal sealed class AnsweredByAckBy(RelayedCopies copies) : IOracle
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
-        if (desks.See(sighting) is not { } desk)
+        if (pending.See(sighting) is not { } pendingAnswers)
         {
             return null;
         }
@@ -27,23 +27,23 @@ internal sealed class AnsweredByAckBy(RelayedCopies copies) : IOracle
         switch (sighting)
         {
             case Sighting.Took took:
-                return Took(took, desk, chronicle);
-            case Sighting.Decided { Effect: Effect.Note { Fact: var fact } }:
-                desk.Note(fact);
+                return Took(took, pendingAnswers, chronicle);
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: var diagnostic } }:
+                pendingAnswers.Note(diagnostic);
                 return null;
             case Sighting.Decided { Effect: Effect.Committed committed } decided:
-                desk.Committed = committed.CommitIndex;
+                pendingAnswers.Committed = committed.CommitIndex;
 
                 // Who has told what became of an answer waits for no other.
-                desk.Asked.ExceptWith(
+                pendingAnswers.Asked.ExceptWith(
                     committed
                         .Entries.Select(entry => entry.Payload)
                         .OfType<EntryPayload.Released>()
                         .Select(one => one.Report)
                 );
-                if (desk.ReadySince is null && committed.Entries[^1].Term == desk.Leads)
+                if (pendingAnswers.ReadySince is null && committed.Entries[^1].Term == pendingAnswers.Leads)
                 {
-                    desk.BeReady(decided.Now, chronicle.Log);
+                    pendingAnswers.BeReady(decided.Now, chronicle.Log);
                 }
 
                 return null;
@@ -52,39 +52,43 @@ internal sealed class AnsweredByAckBy(RelayedCopies copies) : IOracle
         }
     }
 
-    private string? Took(Sighting.Took took, Desk desk, Chronicle chronicle)
+    private string? Took(Sighting.Took took, PendingAnswers pendingAnswers, Chronicle chronicle)
     {
         var message = copies.NewsIn(took);
-        desk.Step(took);
-        var reason = desk.Leads == chronicle.MasterTerm ? Late(took, desk, chronicle) : null;
-        if (message is Message.Reporting { Report: { WindowEnds: { } ends, Words.Waiter: not Waiter.Nobody } report })
+        pendingAnswers.Step(took);
+        var reason = pendingAnswers.Leads == chronicle.MasterTerm ? Late(took, pendingAnswers, chronicle) : null;
+        if (message is Message.Reporting { Report: { WindowEnds: { } ends, Event.Waiter: not Waiter.Nobody } report })
         {
-            desk.Ask(report.Id, ends - AckMargin.Of(report.Words.Waiter), took.Now, chronicle.Log);
+            pendingAnswers.Ask(report.Id, ends - AckMargin.Of(report.Event.Waiter), took.Now, chronicle.Log);
         }
 
         return reason;
     }
 
     // By the last step of an earlier instant: what came while it stood still is all taken at one, and only then its timers.
-    private static string? Late(Sighting.Took took, Desk desk, Chronicle chronicle)
+    private static string? Late(Sighting.Took took, PendingAnswers pendingAnswers, Chronicle chronicle)
     {
-        if (desk.ReadySince is not { } ready || desk.Asked.Count == 0)
+        if (pendingAnswers.ReadySince is not { } ready || pendingAnswers.Asked.Count == 0)
         {
             return null;
         }
 
-        foreach (var word in desk.Asked)
+        foreach (var reportId in pendingAnswers.Asked)
         {
-            var isAtOnce = NeedsNobody(word, chronicle.Log);
-            var due = Instant.Max(isAtOnce ? ready : desk.AckBy[word], Instant.Max(ready, desk.RunsSince)) + TimersLate;
+            var isAtOnce = NeedsNobody(reportId, chronicle.Log);
+            var due =
+                Instant.Max(
+                    isAtOnce ? ready : pendingAnswers.AckBy[reportId],
+                    Instant.Max(ready, pendingAnswers.RunsSince)
+                ) + TimersLate;
             if (
-                due < desk.SteppedAt
-                && chronicle.Log.Find(word) is { } place
-                && place.Index.CompareTo(desk.CommittedThen) <= 0
+                due < pendingAnswers.SteppedAt
+                && chronicle.Log.Find(reportId) is { } place
+                && place.Index.CompareTo(pendingAnswers.CommittedThen) <= 0
                 && !chronicle.Log.IsForgotten(place.Incident)
             )
             {
-                return $"{took.Node} has not answered {word} {(isAtOnce ? "at once" : $"by {desk.AckBy[word]}")}, and it is committed";
+                return $"{took.Node} has not answered {reportId} {(isAtOnce ? "at once" : $"by {pendingAnswers.AckBy[reportId]}")}, and it is committed";
             }
         }
 
@@ -92,14 +96,14 @@ internal sealed class AnsweredByAckBy(RelayedCopies copies) : IOracle
     }
 
     // H4: it has handlers, and none that is required.
-    private static bool NeedsNobody(ReportId word, CommittedLog log) =>
-        log.Find(word) is { } place
-        && !log.IsForgotten(word)
+    private static bool NeedsNobody(ReportId reportId, CommittedLog log) =>
+        log.Find(reportId) is { } place
+        && !log.IsForgotten(reportId)
         && log.Find(place.Incident) is { Opened.Handlers: { Count: > 0 } handlers }
         && !handlers.Any(static handler => handler.Required);
 
     /// <summary>What one process has been asked.</summary>
-    private sealed class Desk
+    private sealed class PendingAnswers
     {
         private readonly Dictionary<ReportId, Instant> heardAt = [];
         private ReportId askedLast;
@@ -136,36 +140,36 @@ internal sealed class AnsweredByAckBy(RelayedCopies copies) : IOracle
             nextWake = took.NextWake;
         }
 
-        public void Ask(ReportId word, Instant ackBy, Instant now, CommittedLog log)
+        public void Ask(ReportId reportId, Instant ackBy, Instant now, CommittedLog log)
         {
-            heardAt.TryAdd(word, now);
-            if (!Asked.Contains(word) && MayHaveForgotten(word, now, log))
+            heardAt.TryAdd(reportId, now);
+            if (!Asked.Contains(reportId) && MayHaveForgotten(reportId, now, log))
             {
                 // And its window too: a copy that was held on its way says more than is left, and nobody here knows better any more.
-                AckBy.Remove(word);
+                AckBy.Remove(reportId);
             }
 
-            ackByBefore = AckBy.TryGetValue(word, out var known) ? known : null;
-            AckBy[word] = ackByBefore is null ? ackBy : Instant.Min(known, ackBy);
-            Asked.Add(word);
-            askedLast = word;
+            ackByBefore = AckBy.TryGetValue(reportId, out var known) ? known : null;
+            AckBy[reportId] = ackByBefore is null ? ackBy : Instant.Min(known, ackBy);
+            Asked.Add(reportId);
+            askedLast = reportId;
         }
 
         public void BeReady(Instant now, CommittedLog log)
         {
             // What it forgot as a follower it is asked again, by whoever still waits.
-            Asked.RemoveWhere(word => MayHaveForgotten(word, now, log));
+            Asked.RemoveWhere(reportId => MayHaveForgotten(reportId, now, log));
             ReadySince = now;
         }
 
-        public void Note(Fact fact)
+        public void Note(DiagnosticEvent diagnostic)
         {
-            switch (fact)
+            switch (diagnostic)
             {
-                case Fact.RoleChanged role:
+                case DiagnosticEvent.RoleChanged role:
                     (Leads, ReadySince) = (role.Role == RaftRole.Leader ? role.Term : null, null);
                     break;
-                case Fact.FrameDropped:
+                case DiagnosticEvent.FrameDropped:
                     // Of a peer that is not let in, or of another lineage: nobody has asked.
                     Asked.Remove(askedLast);
                     if (ackByBefore is { } before)
@@ -178,7 +182,7 @@ internal sealed class AnsweredByAckBy(RelayedCopies copies) : IOracle
                     }
 
                     break;
-                case Fact.AnswerSent answer:
+                case DiagnosticEvent.AnswerSent answer:
                     Asked.Remove(answer.Report);
                     break;
                 default:
@@ -187,7 +191,7 @@ internal sealed class AnsweredByAckBy(RelayedCopies copies) : IOracle
         }
 
         /// <summary>What the log has is held for a minute; by a master that owes the answer, until it has answered.</summary>
-        private bool MayHaveForgotten(ReportId word, Instant now, CommittedLog log) =>
-            now - heardAt[word] > HeldFor && log.Find(word) is not null;
+        private bool MayHaveForgotten(ReportId reportId, Instant now, CommittedLog log) =>
+            now - heardAt[reportId] > HeldFor && log.Find(reportId) is not null;
     }
 }

@@ -23,7 +23,10 @@ internal sealed class AnsweringMajority(ProtocolOptions options, FollowerAnswers
                 return null;
             case Sighting.Decided
             {
-                Effect: Effect.Note { Fact: Fact.GroupChanging({ Cause: not GroupCause.Undone } change) }
+                Effect: Effect.Note
+                {
+                    Diagnostic: DiagnosticEvent.GroupChanging({ Cause: not GroupCause.Undone } change)
+                }
             } decided:
                 return Judge(decided, change, chronicle);
             default:
@@ -38,7 +41,8 @@ internal sealed class AnsweringMajority(ProtocolOptions options, FollowerAnswers
             voter == change.Changed || answers.HasAnswered(decided, voter.Node, options.BeatEvery * 3)
         );
         var leaver = change.Changed.Node;
-        var yields = change.Cause == GroupCause.Stopped && !stops.EverHadPlan(leaver) && !chronicle.Maps.WasOut(leaver);
+        var yields =
+            change.Cause == GroupCause.Stopped && !stops.EverHadPlan(leaver) && !chronicle.Topologies.WasOut(leaver);
         if (yields && count < change.Voters.Count)
         {
             return $"G8: {decided.Node} has {leaver} yield its seat, and only {count} of the {change.Voters.Count} others answer";

@@ -20,16 +20,19 @@ internal sealed class AwaitedReturns : IOracle
     public string? See(Sighting sighting, Chronicle chronicle) =>
         sighting switch
         {
-            Sighting.Decided { Effect: Effect.Committed } => NoteMaps(chronicle),
+            Sighting.Decided { Effect: Effect.Committed } => NoteTopologies(chronicle),
             Sighting.Decided { Effect: Effect.Persist persist } => Judge(sighting.Node, persist.Write.Append),
             _ => null,
         };
 
-    private string? NoteMaps(Chronicle chronicle)
+    private string? NoteTopologies(Chronicle chronicle)
     {
         foreach (var entry in chronicle.Log.Fresh)
         {
-            if (entry.Payload is EntryPayload.MapChanged change && chronicle.Maps.Find(change.Version) == change)
+            if (
+                entry.Payload is EntryPayload.TopologyChanged change
+                && chronicle.Topologies.Find(change.Version) == change
+            )
             {
                 foreach (var (node, known) in away.All)
                 {

@@ -23,10 +23,10 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
 
     private readonly HashSet<Entry> skipping = [];
     private readonly NodeTable<HashSet<ReportId>> outboxes = new();
-    private readonly RoadTable<CountBySecond>[] sent = [new(), new(), new(), new(), new(), new()];
+    private readonly RouteTable<CountBySecond>[] sent = [new(), new(), new(), new(), new(), new()];
 
     // Of all rails of a peer, in the place of the first one.
-    private readonly RoadTable<(TimeSpan Instant, int Taken, int Answered)> backlogs = new();
+    private readonly RouteTable<(TimeSpan Instant, int Taken, int Answered)> backlogs = new();
 
     // Whoever takes one more than may wait takes no other; and a master's first entry is never refused.
     private const int UnwrittenBeyondMax = 2;
@@ -52,7 +52,7 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
 
     public string Name => "S12";
 
-    public Topic Sees => Topic.Arrived | Topic.Said | Topic.Persist | Topic.Note | Topic.Stored;
+    public Topic Sees => Topic.Arrived | Topic.Sent | Topic.Persist | Topic.Note | Topic.Stored;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
@@ -87,14 +87,14 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
                 return null;
             case Sighting.Decided { Effect: Effect.Send send }:
                 return Sent(sighting, send, chronicle.Shape.NodeCount);
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.WordRaised } }:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.ReportRaised } }:
                 raised[sighting.Node.Value].Add(sighting.At);
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.MasterChanged changed } }:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.MasterChanged changed } }:
                 masters[sighting.Node] = changed.Master;
                 extraRounds[sighting.Node.Value].Add(sighting.At, changed.Master is null ? 0 : 1);
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp up } }
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.LinkUp up } }
                 when up.Link.Peer == masters.GetValueOrDefault(sighting.Node):
                 extraRounds[sighting.Node.Value].Add(sighting.At);
                 return null;
@@ -169,7 +169,7 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
         // A full outbox is said again twice a second, of which half a second more may fall into one of the clock's. Each word is answered as often.
         // What a small one sheds is read and said again; that is far below what is taken for a storm of anything else.
         var full = options.OutboxMax * (int)Math.Ceiling(1.5 / options.ResendEvery.TotalSeconds);
-        var words = Math.Max(full, FramesToOnePeerPerSecondMax);
+        var reports = Math.Max(full, FramesToOnePeerPerSecondMax);
         var outOfTurn = options.OutboxMax * extraRounds[sighting.Node.Value].At(sighting.At);
         // Who may send a few entries at once sends a whole log in as many more frames.
         var others = FramesToOnePeerPerSecondMax * (options.EntriesPerAppendMax < FewEntries ? 5 : 1);
@@ -180,10 +180,10 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
                 ForwardedToOnePeerPerSecondMax
             ),
             Message.Reporting or Message.Relayed { Inner: Message.Reporting } => (
-                Load.Words,
-                words + outOfTurn + (raised[sighting.Node.Value].At(sighting.At) * (nodeCount - 2))
+                Load.Reports,
+                reports + outOfTurn + (raised[sighting.Node.Value].At(sighting.At) * (nodeCount - 2))
             ),
-            Message.Answering or Message.Relayed { Inner: Message.Answering } => (Load.Answers, words),
+            Message.Answering or Message.Relayed { Inner: Message.Answering } => (Load.Answers, reports),
             // One messenger may have to carry each entry to all the others.
             Message.Relayed { Inner: Message.AppendEntries { Entries.Count: > 0 } } => (
                 Load.EntriesForOthers,
@@ -194,7 +194,7 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
         return Count(sighting, send.Link, load, most)
             ?? (
                 send.Frame.Message is Message.Reporting
-                    ? Count(sighting, send.Link, Load.DirectWords, words + outOfTurn)
+                    ? Count(sighting, send.Link, Load.DirectReports, reports + outOfTurn)
                     : null
             );
     }
@@ -220,10 +220,10 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
     private enum Load
     {
         Other,
-        Words,
+        Reports,
         Answers,
         Forwarded,
         EntriesForOthers,
-        DirectWords,
+        DirectReports,
     }
 }

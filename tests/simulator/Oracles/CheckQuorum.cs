@@ -19,7 +19,7 @@ internal sealed class CheckQuorum(ProtocolOptions options) : IOracle
     {
         switch (sighting)
         {
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.RoleChanged changed } }:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.RoleChanged changed } }:
                 leaderships.Remove(sighting.Node);
                 if (changed.Role == RaftRole.Leader)
                 {

@@ -40,7 +40,7 @@ internal sealed class ConfirmedLog : IOracle
             case Sighting.Took took:
                 follower.Take(took);
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.FrameDropped dropped } }:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.FrameDropped dropped } }:
                 follower.Forget(sighting.At, dropped.Link);
                 return null;
             case Sighting.Decided { Effect: Effect.Restored restored }:
@@ -48,22 +48,22 @@ internal sealed class ConfirmedLog : IOracle
                 return null;
             case Sighting.Decided { Effect: Effect.Committed committed }:
                 follower.Committed = committed.CommitIndex;
-                return follower.IsTold && committed.CommitIndex.CompareTo(follower.Confirmed.Index) > 0
+                return follower.IsReported && committed.CommitIndex.CompareTo(follower.Confirmed.Index) > 0
                     ? $"{sighting.Node} calls {committed.CommitIndex} committed, and its master of term {follower.Confirmed.Term} has confirmed its log up to {follower.Confirmed.Index}"
                     : null;
             case Sighting.Decided { Effect: Effect.Persist persist }:
                 _ = follower.Log.Apply(persist.Write);
                 return null;
             case Sighting.Decided { Effect: Effect.Send send }:
-                return send.SaidBy(sighting.Node).Message is Message.AppendEntriesReply { Accepted: true } reply
-                    ? Said(sighting.Node, reply, follower, chronicle)
+                return send.ReportedBy(sighting.Node).Message is Message.AppendEntriesReply { Accepted: true } reply
+                    ? Reported(sighting.Node, reply, follower, chronicle)
                     : null;
             default:
                 return null;
         }
     }
 
-    private static string? Said(
+    private static string? Reported(
         NodeId node,
         Message.AppendEntriesReply reply,
         Follower follower,
@@ -93,12 +93,12 @@ internal sealed class ConfirmedLog : IOracle
         public (Term Term, LogIndex Index) Confirmed { get; private set; }
 
         /// <summary>What it does now it does by a word of its master.</summary>
-        public bool IsTold { get; private set; }
+        public bool IsReported { get; private set; }
 
         public void Take(Sighting.Took took)
         {
             var arrived = took.Input as Input.Arrived;
-            (before, last, IsTold) = (Confirmed, (took.At, arrived?.Link), false);
+            (before, last, IsReported) = (Confirmed, (took.At, arrived?.Link), false);
             switch (arrived?.HeardBy(took.Node).Message)
             {
                 case Message.AppendEntries append:
@@ -118,7 +118,7 @@ internal sealed class ConfirmedLog : IOracle
         {
             if (last == (at, link))
             {
-                (Confirmed, IsTold) = (before, false);
+                (Confirmed, IsReported) = (before, false);
             }
         }
 
@@ -126,7 +126,7 @@ internal sealed class ConfirmedLog : IOracle
         {
             if (term.CompareTo(Confirmed.Term) >= 0)
             {
-                IsTold = true;
+                IsReported = true;
                 Confirmed = (term, term == Confirmed.Term ? LogIndex.Max(Confirmed.Index, upTo) : upTo);
             }
         }

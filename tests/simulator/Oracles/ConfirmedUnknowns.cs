@@ -8,7 +8,7 @@ namespace ClusterRas.Simulator.Oracles;
 internal sealed class ConfirmedUnknowns(FollowerAnswers answers) : IOracle
 {
     // Not a process's own words, nor those that came with a vote.
-    private readonly ProcessTable<Dictionary<ReportId, Instant>> words = new(static _ => []);
+    private readonly ProcessTable<Dictionary<ReportId, Instant>> reports = new(static _ => []);
 
     public string Name => "S2";
 
@@ -18,7 +18,7 @@ internal sealed class ConfirmedUnknowns(FollowerAnswers answers) : IOracle
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
-        if (words.See(sighting) is not { } firstHeardAt)
+        if (reports.See(sighting) is not { } firstHeardAt)
         {
             return null;
         }
@@ -31,7 +31,7 @@ internal sealed class ConfirmedUnknowns(FollowerAnswers answers) : IOracle
                 return null;
             case Sighting.Decided
             {
-                Effect: Effect.Note { Fact: Fact.AnswerSent { Verdict: Verdict.UnknownVictim } answer }
+                Effect: Effect.Note { Diagnostic: DiagnosticEvent.AnswerSent { Verdict: Verdict.UnknownVictim } answer }
             }
                 when firstHeardAt.TryGetValue(answer.Report, out var came)
                     && !IsConfirmed(sighting.Node, came, chronicle):

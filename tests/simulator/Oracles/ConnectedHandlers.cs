@@ -21,8 +21,11 @@ internal sealed class ConnectedHandlers : IOracle
 
         switch (rosters.See(sighting), sighting)
         {
-            case ({ } here, Sighting.Took { Input: Input.Asked { Wish: EntryPayload.HandlerDeclared wish } asked }):
-                here.Asked[asked.Nonce] = wish.Handler.Name;
+            case (
+                { } here,
+                Sighting.Took { Input: Input.Asked { Proposal: EntryPayload.HandlerDeclared proposal } asked }
+            ):
+                here.Asked[asked.Nonce] = proposal.Handler.Name;
                 break;
             case ({ } here, Sighting.Took { Input: Input.HandlersPresent present }):
                 here.Connected = present.Names;
@@ -41,7 +44,7 @@ internal sealed class ConnectedHandlers : IOracle
     private string? Judge(Sighting.Settled settled, Chronicle chronicle)
     {
         var declared = chronicle.Log.HandlersAt(chronicle.Log.Last);
-        foreach (var node in settled.Running.Nodes().Where(chronicle.Maps.IsUpToDate))
+        foreach (var node in settled.Running.Nodes().Where(chronicle.Topologies.IsUpToDate))
         {
             if (
                 rosters.Of(node) is { } here

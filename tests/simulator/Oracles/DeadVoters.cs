@@ -30,7 +30,7 @@ internal sealed class DeadVoters(ProtocolOptions options, Hearing hearing) : IOr
             if (entry.Payload is EntryPayload.GroupChanged { Cause: GroupCause.Died, Incident: { } id } change)
             {
                 var dead = change.Changed.Node;
-                var reason = WhyNotTold(id, chronicle) ?? WhoHears(here, dead, change.Voters, sighting.Node);
+                var reason = WhyNotReported(id, chronicle) ?? WhoHears(here, dead, change.Voters, sighting.Node);
                 if (reason is not null)
                 {
                     return $"G3: {sighting.Node} removes {dead} as dead, but {reason}";
@@ -41,8 +41,8 @@ internal sealed class DeadVoters(ProtocolOptions options, Hearing hearing) : IOr
         return null;
     }
 
-    private static string? WhyNotTold(IncidentId id, Chronicle chronicle) =>
-        chronicle.Log.HasWords(id) ? null : $"nobody has said anything of its death in incident {id}";
+    private static string? WhyNotReported(IncidentId id, Chronicle chronicle) =>
+        chronicle.Log.HasReports(id) ? null : $"nobody has said anything of its death in incident {id}";
 
     private string? WhoHears(Hearing.Ears here, NodeId dead, EquatableArray<Voter> left, NodeId master)
     {
@@ -59,7 +59,9 @@ internal sealed class DeadVoters(ProtocolOptions options, Hearing hearing) : IOr
     }
 
     private bool HeardLately(Hearing.Ears here, NodeId other, NodeId dead) =>
-        here.Told.TryGetValue(other, out var told)
-        && here.Ran - told.At <= options.HeartbeatEvery + Hearing.Blur
-        && told.Vector.Any(said => said.Node == dead && said.AgoMs >= 0 && said.AgoMs < silentAfter.TotalMilliseconds);
+        here.Vectors.TryGetValue(other, out var reported)
+        && here.Ran - reported.At <= options.HeartbeatEvery + Hearing.Blur
+        && reported.Vector.Any(heard =>
+            heard.Node == dead && heard.AgoMs >= 0 && heard.AgoMs < silentAfter.TotalMilliseconds
+        );
 }

@@ -12,14 +12,14 @@ internal sealed class DeathWatch(TimeSpan within, TimeSpan every)
     // A master that beats goes on leading: one that has lost its majority stops before this.
     private static readonly TimeSpan Missed = TimeSpan.FromSeconds(1);
 
-    private readonly Dictionary<NodeId, Life> lives = [];
-    private readonly Dictionary<NodeId, (Life Life, TimeSpan At)> off = [];
+    private readonly Dictionary<NodeId, BootIdentity> boots = [];
+    private readonly Dictionary<NodeId, (BootIdentity Boot, TimeSpan At)> off = [];
     private readonly Dictionary<NodeId, TimeSpan> withoutAgent = [];
     private (Term Term, TimeSpan Since, TimeSpan BeatAt) led;
     private TimeSpan nextLook = TimeSpan.MaxValue;
 
     /// <summary>The lives that have ended last, of machines that have not booted again, and when.</summary>
-    public IReadOnlyDictionary<NodeId, (Life Life, TimeSpan At)> Off => off;
+    public IReadOnlyDictionary<NodeId, (BootIdentity Boot, TimeSpan At)> Off => off;
 
     /// <returns>True: it is time to look, and the same master has led for as long as it has.</returns>
     public bool See(Sighting sighting, Chronicle chronicle)
@@ -27,7 +27,7 @@ internal sealed class DeathWatch(TimeSpan within, TimeSpan every)
         switch (sighting)
         {
             case Sighting.Booted booted:
-                lives[booted.Node] = booted.Life;
+                boots[booted.Node] = booted.Boot;
                 off.Remove(booted.Node);
                 return false;
             case Sighting.Stopped:
@@ -36,8 +36,8 @@ internal sealed class DeathWatch(TimeSpan within, TimeSpan every)
             case Sighting.Started:
                 withoutAgent.Remove(sighting.Node);
                 return false;
-            case Sighting.Off when lives.TryGetValue(sighting.Node, out var life):
-                off[sighting.Node] = (life, sighting.At);
+            case Sighting.Off when boots.TryGetValue(sighting.Node, out var boot):
+                off[sighting.Node] = (boot, sighting.At);
                 nextLook = nextLook < sighting.At + within ? nextLook : sighting.At + within;
                 return false;
             case Sighting.Done { Effect: Effect.Send { Frame.Message: Message.AppendEntries beat } }

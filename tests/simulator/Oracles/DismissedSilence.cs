@@ -45,8 +45,8 @@ internal sealed class DismissedSilence : IOracle
     {
         switch (entry.Payload)
         {
-            case EntryPayload.FellSilent fell when log.Find(fell.Incident) is { } story:
-                silent[story.Id] = story.Opened.Victim;
+            case EntryPayload.FellSilent fell when log.Find(fell.Incident) is { } incident:
+                silent[incident.Id] = incident.Opened.Victim;
                 return null;
             case EntryPayload.Closed { Reason: CloseReason.Operator } closed
                 when silent.TryGetValue(closed.Incident, out var victim) && off.Contains(victim):

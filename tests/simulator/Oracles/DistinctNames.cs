@@ -6,13 +6,13 @@ namespace ClusterRas.Simulator.Oracles;
 /// <summary>S8: two events never have one id, two boots of a node are never one life, and two of its processes never relay under one number.</summary>
 internal sealed class DistinctNames : IOracle
 {
-    private readonly Dictionary<ReportId, Words> words = [];
-    private readonly HashSet<Life> lives = [];
+    private readonly Dictionary<ReportId, EventReport> reports = [];
+    private readonly HashSet<BootIdentity> boots = [];
     private readonly Dictionary<(NodeId Origin, ulong Number), int> relayed = [];
     private readonly Dictionary<IncidentId, ReportId> calls = [];
 
     // A copy may have come on the other rail, and then names its victim by that rail's eid.
-    private static Words Event(Words said) => said with { VictimEid = null };
+    private static EventReport Event(EventReport report) => report with { VictimEid = null };
 
     public string Name => "S8";
 
@@ -23,14 +23,14 @@ internal sealed class DistinctNames : IOracle
         switch (sighting)
         {
             case Sighting.Took { Input: Input.Raised raised }:
-                var said = raised.Report.Words;
-                if (!words.TryGetValue(said.Id, out var before))
+                var report = raised.Report.Event;
+                if (!reports.TryGetValue(report.Id, out var before))
                 {
-                    words.Add(said.Id, said);
+                    reports.Add(report.Id, report);
                 }
-                else if (Event(before) != Event(said))
+                else if (Event(before) != Event(report))
                 {
-                    return $"{said.Id} is the id of {before} and of {said}";
+                    return $"{report.Id} is the id of {before} and of {report}";
                 }
 
                 return null;
@@ -45,16 +45,16 @@ internal sealed class DistinctNames : IOracle
                     : $"{sighting.Node} relays under the number {frame.Sequence}, as a process before it did";
             case Sighting.Decided
             {
-                Effect: Effect.StartHandler { Call: { Incident: { Index.Value: < 0 } call, Words.Id: var task } }
+                Effect: Effect.StartHandler { Call: { Incident: { Index.Value: < 0 } call, Report.Id: var task } }
             }:
                 // A handler takes a number that it has seen for work that it has done.
                 return calls.TryAdd(call, task) || calls[call] == task
                     ? null
                     : $"handlers are called under one number for {calls[call]} and for {task}";
             case Sighting.Booted booted:
-                return lives.Add(booted.Life)
+                return boots.Add(booted.Boot)
                     ? null
-                    : $"{booted.Node} boots into the life {booted.Life}, which was there before";
+                    : $"{booted.Node} boots into the life {booted.Boot}, which was there before";
             default:
                 return null;
         }

@@ -4,12 +4,12 @@ namespace ClusterRas.Simulator.Oracles;
 /// <remarks>Machines and oracles together are more code than a processor keeps at hand, so each side works for a while alone. The world goes on that
 /// much beyond a violation, which changes nothing of what came before.</remarks>
 /// <param name="waitingMax">1: each is judged as it comes.</param>
-internal sealed class Docket(Judges judges, int waitingMax)
+internal sealed class Docket(OracleSet oracles, int waitingMax)
 {
     private readonly List<Sighting> waiting = new(waitingMax);
 
     /// <summary>Of what has been judged; null: all promises were kept.</summary>
-    public Violation? Violation => judges.Violation;
+    public Violation? Violation => oracles.Violation;
 
     public void Put(Sighting sighting)
     {
@@ -27,7 +27,7 @@ internal sealed class Docket(Judges judges, int waitingMax)
         {
             foreach (var sighting in waiting)
             {
-                judges.See(sighting);
+                oracles.See(sighting);
             }
         }
         finally

@@ -27,7 +27,7 @@ internal sealed class ElectionRules : IOracle
         switch (sighting)
         {
             case Sighting.Decided { Effect: Effect.Send send }:
-                return Said(sighting.Node, send, chronicle);
+                return Reported(sighting.Node, send, chronicle);
             case Sighting.Took { Input: Input.Arrived arrived }:
                 Heard(sighting.Node, arrived, chronicle);
                 return null;
@@ -46,9 +46,9 @@ internal sealed class ElectionRules : IOracle
         }
     }
 
-    private string? Said(NodeId node, Effect.Send send, Chronicle chronicle)
+    private string? Reported(NodeId node, Effect.Send send, Chronicle chronicle)
     {
-        switch (send.SaidBy(node).Message)
+        switch (send.ReportedBy(node).Message)
         {
             case Message.RequestVote request:
                 asked[(node, request.Term)] = (request.LastTerm, request.LastIndex);

@@ -9,7 +9,7 @@ internal sealed class EndedProcesses : IOracle
     /// <summary>Of each hello that has left, the number of its agent's run.</summary>
     private readonly Dictionary<ulong, int> runs = [];
 
-    private readonly RoadTable<Greeting?> greetings = new();
+    private readonly RouteTable<Greeting?> greetings = new();
 
     /// <summary>The run of each peer that was let in last.</summary>
     private readonly ProcessTable<NodeTable<int>> admitted = new(static _ => new NodeTable<int>());
@@ -37,7 +37,7 @@ internal sealed class EndedProcesses : IOracle
                 return frame.Process.Value == unchecked((uint)own.Nonce)
                     ? null
                     : $"the frames of {sighting.Node} do not name its process";
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp up } }
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.LinkUp up } }
                 when greetings[sighting.Node, up.Link] is { } last:
                 var before = here.GetValueOrDefault(up.Link.Peer);
                 here[up.Link.Peer] = last.Run;
@@ -50,7 +50,7 @@ internal sealed class EndedProcesses : IOracle
             case Sighting.Decided { Effect: Effect.CloseLink close }:
                 greetings[sighting.Node, close.Link] = null;
                 return null;
-            case Sighting.Decided { Effect: Effect.MapTaken }:
+            case Sighting.Decided { Effect: Effect.TopologyTaken }:
                 greetings.Clear(sighting.Node);
                 return null;
             default:

@@ -26,8 +26,8 @@ internal sealed class EndedWindows : IOracle
             case Sighting.Decided { Effect: Effect.WindowOver over, Now: var now }
                 when witness.Ends.TryGetValue(over.Report, out var end) && now < end:
                 return $"{sighting.Node} calls the window of {over.Report} over, {(end - now).TotalMilliseconds} ms before its end";
-            case Sighting.Decided decided when EndedBy(decided.Effect) is { } word:
-                witness.Waiting.Remove(word);
+            case Sighting.Decided decided when EndedBy(decided.Effect) is { } reportId:
+                witness.Waiting.Remove(reportId);
                 return null;
             default:
                 return null;
@@ -39,8 +39,8 @@ internal sealed class EndedWindows : IOracle
         {
             Effect.WindowOver over => over.Report,
             Effect.Release release => release.Report,
-            Effect.Note { Fact: Fact.ReleaseDone done } => done.Report,
-            Effect.Note { Fact: Fact.OutboxShed shed } => shed.Report,
+            Effect.Note { Diagnostic: DiagnosticEvent.ReleaseDone done } => done.Report,
+            Effect.Note { Diagnostic: DiagnosticEvent.OutboxShed shed } => shed.Report,
             _ => null,
         };
 
@@ -58,11 +58,11 @@ internal sealed class EndedWindows : IOracle
 
         public string? Take(Sighting.Took took)
         {
-            foreach (var (word, ends) in Waiting)
+            foreach (var (reportId, ends) in Waiting)
             {
                 if (ends < steppedAt)
                 {
-                    return $"{took.Node} does not tell that the window of {word} is over, which nobody has answered";
+                    return $"{took.Node} does not tell that the window of {reportId} is over, which nobody has answered";
                 }
             }
 

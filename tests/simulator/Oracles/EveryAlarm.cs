@@ -23,7 +23,7 @@ internal sealed class EveryAlarm : IOracle
 
         switch (sighting)
         {
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.RoleChanged changed } }:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.RoleChanged changed } }:
                 herald.Leads = changed.Role == RaftRole.Leader ? changed.Term : null;
                 return null;
             case Sighting.Decided { Effect: Effect.Persist persist }:

@@ -24,7 +24,7 @@ internal sealed class ExactRelease : IOracle
         switch (sighting)
         {
             case Sighting.Booted booted:
-                Boot(booted.Node, booted.Life);
+                Boot(booted.Node, booted.Boot);
                 return null;
             case Sighting.Started:
                 Start(sighting.Node);
@@ -62,9 +62,9 @@ internal sealed class ExactRelease : IOracle
         }
     }
 
-    private void Boot(NodeId node, Life life)
+    private void Boot(NodeId node, BootIdentity boot)
     {
-        boots[node] = life.Boot;
+        boots[node] = boot.Id;
         ackedHere.RemoveWhere(acked => acked.Node == node);
     }
 
@@ -90,7 +90,7 @@ internal sealed class ExactRelease : IOracle
 
     private string? Released(NodeId node, Effect.Release release, Chronicle chronicle)
     {
-        if (!chronicle.Words.TryGetValue(release.Report, out var word) || word.Node != node)
+        if (!chronicle.Reports.TryGetValue(release.Report, out var report) || report.Node != node)
         {
             return $"{node} lets go {release.Report}, which was never caught there";
         }
@@ -100,8 +100,8 @@ internal sealed class ExactRelease : IOracle
             return $"{node} lets go {release.Report}, which is of another boot";
         }
 
-        return word.Run == chronicle.Run(node) && word.Device != release.Device
-            ? $"{node} lets go {release.Report} at {release.Device}, but it came from {word.Device}"
+        return report.Run == chronicle.Run(node) && report.Device != release.Device
+            ? $"{node} lets go {release.Report} at {release.Device}, but it came from {report.Device}"
             : null;
     }
 
@@ -126,7 +126,7 @@ internal sealed class ExactRelease : IOracle
 
     private string? WasAnswered(Sighting.Freed freed, Chronicle chronicle)
     {
-        if (freed.Meant != freed.Life)
+        if (freed.Meant != freed.Boot)
         {
             // A stock witness repeats its ack for 10 s and names no life in it: a victim that boots and panics again
             // within that time is freed by the old ack, whatever user space does.
@@ -142,26 +142,31 @@ internal sealed class ExactRelease : IOracle
 
         // All claims of one boot have one number at a witness: an answer that its kernel never fetched for the reboot
         // frees the panic that follows. Whether the ack itself was right is judged where it is written (D2).
-        var said = chronicle.Words.Values.Any(word =>
-            word.Node == freed.By
-            && word.Report.Words.Kind.IsFatal()
-            && (chronicle.TagOf(word.Report.Words) == 0 || word.Report.Words.Tag == freed.Life.Tag)
-            && IsAbout(word.Report.Words, freed.Node, chronicle)
+        var reported = chronicle.Reports.Values.Any(report =>
+            report.Node == freed.By
+            && report.Report.Event.Kind.IsFatal()
+            && (
+                chronicle.BootCounterOf(report.Report.Event) == 0
+                || report.Report.Event.BootCounter == freed.Boot.Counter
+            )
+            && IsAbout(report.Report.Event, freed.Node, chronicle)
             // While it was in no map its word was about nobody, and was answered so (F5).
-            && (IsCommitted(word.Report.Id, freed.Node, chronicle) || chronicle.WasNobodys(word.Report.Id))
+            && (IsCommitted(report.Report.Id, freed.Node, chronicle) || chronicle.WasNobodys(report.Report.Id))
         );
-        return said
+        return reported
             ? null
             : $"{freed.Node} goes on from {freed.Kind} by {freed.By}, but no such word of {freed.By} is committed";
     }
 
     // A full incident stands for words that it does not store.
-    private static bool IsCommitted(ReportId word, NodeId victim, Chronicle chronicle) =>
-        chronicle.Log.Find(word) is not null
-        || chronicle.Log.Incidents.Any(story => chronicle.Log.IsFull(story.Id) && story.Opened.Victim == victim);
+    private static bool IsCommitted(ReportId reportId, NodeId victim, Chronicle chronicle) =>
+        chronicle.Log.Find(reportId) is not null
+        || chronicle.Log.Incidents.Any(incident =>
+            chronicle.Log.IsFull(incident.Id) && incident.Opened.Victim == victim
+        );
 
-    private static bool IsAbout(Words words, NodeId victim, Chronicle chronicle) =>
-        words.VictimEid is { } eid && chronicle.Shape.Topology.FindDie(eid)?.Node.Id == victim;
+    private static bool IsAbout(EventReport report, NodeId victim, Chronicle chronicle) =>
+        report.VictimEid is { } eid && chronicle.Shape.Topology.FindDie(eid)?.Node.Id == victim;
 
     // What has been queued of a record since it was acked.
     private sealed class Trail

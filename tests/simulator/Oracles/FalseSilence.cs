@@ -7,12 +7,12 @@ namespace ClusterRas.Simulator.Oracles;
 /// long as that takes; nor whose machine answers that its agent is down.</summary>
 internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : IOracle
 {
-    private readonly RoadTable<LinkLoss?> lost = new();
+    private readonly RouteTable<LinkLoss?> lost = new();
     private readonly NodeTable<EquatableArray<LinkId>> links = new();
     private readonly NodeTable<TimeSpan> startedAt = new();
 
     // What a peer's process before had said last, when its connection ended or the next one's began: read late, it is true all the same.
-    private readonly Dictionary<(NodeId Hearer, NodeId Peer), Hearing.Said> former = [];
+    private readonly Dictionary<(NodeId Hearer, NodeId Peer), Hearing.PeerVector> former = [];
 
     // A process is heard only after its hello: what comes before that, the network has held of the one before.
     private readonly Dictionary<(NodeId Hearer, NodeId Peer), TimeSpan> greetedAt = [];
@@ -28,7 +28,7 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
-        NoteRoads(sighting);
+        NoteRoutes(sighting);
         if (
             sighting is not Sighting.Decided { Effect: Effect.Persist persist }
             || !chronicle.IsMaster(sighting.Node)
@@ -68,7 +68,7 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
             _ => null,
         };
 
-    private void NoteRoads(Sighting sighting)
+    private void NoteRoutes(Sighting sighting)
     {
         switch (sighting)
         {
@@ -91,7 +91,7 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
                 lost[sighting.Node, opened.Link] = null;
                 NoteFormer(sighting.Node, opened.Link.Peer);
                 break;
-            case Sighting.Decided { Effect: Effect.MapTaken taken }:
+            case Sighting.Decided { Effect: Effect.TopologyTaken taken }:
                 // What a link was told before its peer left the map says nothing to the one that is there since it is back.
                 var before = links.GetValueOrDefault(sighting.Node);
                 foreach (var link in before.Count > 0 ? taken.Links.Except(before) : [])
@@ -108,25 +108,25 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
 
     private void NoteFormer(NodeId hearer, NodeId peer)
     {
-        if (hearing.Of(hearer) is { } ears && ears.Told.TryGetValue(peer, out var told))
+        if (hearing.Of(hearer) is { } ears && ears.Vectors.TryGetValue(peer, out var reported))
         {
-            former[(hearer, peer)] = told;
+            former[(hearer, peer)] = reported;
         }
     }
 
     // What it does not hear yet is no silence, if it is of the map. Its former process may have said something that is on its way.
     private string? WhoHasJustStarted(NodeId hearer, Hearing.Ears here, NodeId victim, TimeSpan at, Chronicle chronicle)
     {
-        foreach (var (other, said) in here.Told.All)
+        foreach (var (other, reported) in here.Vectors.All)
         {
             if (
                 other != victim
-                && !chronicle.Maps.IsOut(other)
-                && !(former.TryGetValue((hearer, other), out var before) && before == said)
-                && here.Ran - said.At <= options.HeartbeatEvery
+                && !chronicle.Topologies.IsOut(other)
+                && !(former.TryGetValue((hearer, other), out var before) && before == reported)
+                && here.Ran - reported.At <= options.HeartbeatEvery
                 && startedAt.TryGetValue(other, out var started)
                 && greetedAt.GetValueOrDefault((hearer, other)) > started
-                && said.TakenAt > started + Hearing.Blur
+                && reported.TakenAt > started + Hearing.Blur
                 && at - started < options.SilentAfter - Hearing.Blur
                 && !IsInRestartLoop((hearer, other), here, victim, at)
             )
@@ -153,7 +153,7 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
     private bool IsInRestartLoop((NodeId Hearer, NodeId Peer) pair, Hearing.Ears here, NodeId victim, TimeSpan at) =>
         processesMet
             .GetValueOrDefault(pair)
-            ?.FindAll(met => !here.Told.TryGetValue(victim, out var last) || met > last.TakenAt)
+            ?.FindAll(met => !here.Vectors.TryGetValue(victim, out var last) || met > last.TakenAt)
             is [var first, _, _, ..]
         && at - first > (options.SilentAfter * 3) - Hearing.Blur;
 
@@ -176,8 +176,8 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
     // Of whom somebody has told it may still be news.
     private static string? WhoLeft(NodeId master, Entry entry, NodeId victim, Chronicle chronicle) =>
         entry.Payload is EntryPayload.Opened
-        && chronicle.Maps.IsOut(victim)
-        && chronicle.Maps.VersionAt(master) == chronicle.Maps.Newest?.Version
+        && chronicle.Topologies.IsOut(victim)
+        && chronicle.Topologies.VersionAt(master) == chronicle.Topologies.Newest?.Version
             ? "it was removed from the map, and may be switched off"
             : null;
 
@@ -189,23 +189,23 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
             return Say($"heard it {ago.TotalMilliseconds:0} ms ago itself");
         }
 
-        foreach (var (other, (at, vector)) in here.Told.All)
+        foreach (var (other, (at, vector)) in here.Vectors.All)
         {
             // Older ones stand for a peer that is not heard either. Nobody waits for the next word of who is out of the map.
-            var isNewest = options.HeartbeatEvery + (chronicle.Maps.IsOut(other) ? TimeSpan.Zero : Hearing.Blur);
+            var isNewest = options.HeartbeatEvery + (chronicle.Topologies.IsOut(other) ? TimeSpan.Zero : Hearing.Blur);
             if (other == victim || here.Ran - at > isNewest)
             {
                 continue;
             }
 
-            foreach (var said in vector)
+            foreach (var heard in vector)
             {
-                if (said.Node == victim && said.AgoMs >= 0 && said.AgoMs < silentAfter.TotalMilliseconds)
+                if (heard.Node == victim && heard.AgoMs >= 0 && heard.AgoMs < silentAfter.TotalMilliseconds)
                 {
-                    return Say($"{other} heard it {said.AgoMs} ms before it last said so");
+                    return Say($"{other} heard it {heard.AgoMs} ms before it last said so");
                 }
 
-                if (said.Node == victim && said.Refused && !chronicle.Maps.WasOut(other))
+                if (heard.Node == victim && heard.Refused && !chronicle.Topologies.WasOut(other))
                 {
                     return $"its machine refuses the connections of {other}, so its agent alone is down";
                 }
@@ -225,13 +225,13 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
         Chronicle chronicle
     )
     {
-        foreach (var (other, (at, _)) in here.Told.All)
+        foreach (var (other, (at, _)) in here.Vectors.All)
         {
             var ago = here.Ran - at;
             if (
                 other != victim
                 && other != master
-                && !chronicle.Maps.IsOut(other)
+                && !chronicle.Topologies.IsOut(other)
                 && ago > (options.HeartbeatEvery * 2) + Hearing.Blur
                 && ago < options.SilentAfter - Hearing.Blur
                 && !IsInRestartLoop((master, other), here, victim, now)
@@ -249,8 +249,8 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
         var count = voters.Count(voter =>
             voter.Node == master
             || (
-                here.Told.TryGetValue(voter.Node, out var told)
-                && here.Ran - told.At < options.SilentAfter + Hearing.Blur
+                here.Vectors.TryGetValue(voter.Node, out var reported)
+                && here.Ran - reported.At < options.SilentAfter + Hearing.Blur
             )
         );
         return count > voters.Count / 2 ? null : Say($"hears {count} of {voters.Count} voters");

@@ -15,7 +15,7 @@ internal sealed class FirstStart(ProtocolOptions options, Hearing hearing) : IOr
     private readonly ProcessTable<Dictionary<LinkId, TimeSpan?>> links = new(static _ => []);
 
     // Whether the last hello on each road has named a cluster.
-    private readonly RoadTable<bool> namesCluster = new();
+    private readonly RouteTable<bool> namesCluster = new();
 
     public string Name => "B3";
 
@@ -35,10 +35,10 @@ internal sealed class FirstStart(ProtocolOptions options, Hearing hearing) : IOr
             case Sighting.Took { Hello: { } hello, Input: Input.Arrived arrived }:
                 namesCluster[sighting.Node, arrived.Link] = !hello.Cluster.IsNone;
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp up } }:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.LinkUp up } }:
                 known[up.Link] = null;
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkDown down } }
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.LinkDown down } }
                 when known.ContainsKey(down.Link):
                 known[down.Link] = now;
                 return null;
@@ -52,36 +52,41 @@ internal sealed class FirstStart(ProtocolOptions options, Hearing hearing) : IOr
         }
     }
 
-    private string? Judge(NodeId founder, TimeSpan now, Dictionary<LinkId, TimeSpan?> known, Chronicle chronicle) =>
+    private string? Judge(
+        NodeId bootstrapper,
+        TimeSpan now,
+        Dictionary<LinkId, TimeSpan?> known,
+        Chronicle chronicle
+    ) =>
         chronicle
             .Groups.Fresh.Select(entry => entry.Payload)
-            .OfType<EntryPayload.Founded>()
-            .Select(founded => Judge(founder, now, founded, known, chronicle.Shape.Topology))
+            .OfType<EntryPayload.Bootstrapped>()
+            .Select(bootstrapped => Judge(bootstrapper, now, bootstrapped, known, chronicle.Shape.Topology))
             .FirstOrDefault(reason => reason is not null);
 
     private string? Judge(
-        NodeId founder,
+        NodeId bootstrapper,
         TimeSpan now,
-        EntryPayload.Founded founded,
+        EntryPayload.Bootstrapped bootstrapped,
         Dictionary<LinkId, TimeSpan?> known,
-        Topology map
+        Topology topology
     )
     {
-        if (known.Any(link => link.Value is null && namesCluster[founder, link.Key]))
+        if (known.Any(link => link.Value is null && namesCluster[bootstrapper, link.Key]))
         {
-            return $"{founder} founds a cluster beside a peer that has one";
+            return $"{bootstrapper} founds a cluster beside a peer that has one";
         }
 
         var here = known
             .Where(link => link.Value is not { } gone || now - gone <= heardFor)
             .Select(link => link.Key.Peer)
-            .Append(founder)
+            .Append(bootstrapper)
             .ToHashSet();
-        var missing = map.ControlGroup.Where(control => !here.Contains(control)).ToArray();
-        return here.Count * 2 <= map.Nodes.Length
-                ? $"{founder} founds a cluster, and hears {here.Count} of {map.Nodes.Length} nodes"
-            : founded.Warrant is null && missing.Length > 0
-                ? $"{founder} founds a cluster without {string.Join(' ', missing)}, and nobody has ordered it"
+        var missing = topology.ControlGroup.Where(control => !here.Contains(control)).ToArray();
+        return here.Count * 2 <= topology.Nodes.Length
+                ? $"{bootstrapper} founds a cluster, and hears {here.Count} of {topology.Nodes.Length} nodes"
+            : bootstrapped.Audit is null && missing.Length > 0
+                ? $"{bootstrapper} founds a cluster without {string.Join(' ', missing)}, and nobody has ordered it"
             : null;
     }
 }

@@ -11,7 +11,7 @@ internal sealed class FreshDeaths : IOracle
     private static readonly TimeSpan Slack = TimeSpan.FromSeconds(2) + Hearing.Blur;
 
     private readonly FirstContacts contacts = new();
-    private readonly HashSet<Life> registered = [];
+    private readonly HashSet<BootIdentity> registered = [];
     private readonly HashSet<(LogIndex Index, Term Term)> judged = [];
     private readonly Dictionary<
         (IncidentId Incident, Term Term),
@@ -31,7 +31,7 @@ internal sealed class FreshDeaths : IOracle
             {
                 if (entry.Payload is EntryPayload.Joined joined)
                 {
-                    registered.Add(joined.Life);
+                    registered.Add(joined.Boot);
                 }
             }
         }
@@ -52,32 +52,32 @@ internal sealed class FreshDeaths : IOracle
     private string? Judge(Sighting appends, Entry entry, Chronicle chronicle)
     {
         if (
-            AgedWords.Of(entry) is not var (words, age)
-            || !words.Kind.IsFatal()
+            AgedReports.Of(entry) is not var (report, age)
+            || !report.Kind.IsFatal()
             || !judged.Add((entry.Index, entry.Term))
         )
         {
             return null;
         }
 
-        var saidAt = appends.At - age;
+        var reportedAt = appends.At - age;
         // Words on a life that is not registered are given its name.
-        if (entry.Payload is EntryPayload.Opened opened && registered.Contains(opened.Life))
+        if (entry.Payload is EntryPayload.Opened opened && registered.Contains(opened.Boot))
         {
-            var repeatsFor = ClaimWindow.Of(words) + Slack + (chronicle.Shape.Uvb ? ClaimWindow.UvbSlack : default);
-            claims[(new IncidentId(entry.Index), entry.Term)] = (opened, saidAt + repeatsFor);
+            var repeatsFor = RepeatWindow.Of(report) + Slack + (chronicle.Shape.Uvb ? RepeatWindow.UvbSlack : default);
+            claims[(new IncidentId(entry.Index), entry.Term)] = (opened, reportedAt + repeatsFor);
         }
 
         // A life that is over takes all as evidence (F4), and of a word that was kept through a reboot nobody knows the age.
         return
             entry.Payload is EntryPayload.Reported { Incident: var incident }
-            && chronicle.TagOf(words) == 0
-            && words.VictimBoot == default
+            && chronicle.BootCounterOf(report) == 0
+            && report.VictimBoot == default
             && claims.TryGetValue((incident, entry.Term), out var claim)
-            && saidAt > claim.EndsAt + Doubt(appends, words.Id.Witness, chronicle)
-            && chronicle.LastBoot(claim.Opened.Victim)?.Life == claim.Opened.Life
-            && chronicle.LastBoot(words.Id.Witness)?.Life.Boot == words.Id.Boot
-            ? $"{appends.Node} puts {words.Id} to incident {incident}, whose victim cannot be repeating itself any more"
+            && reportedAt > claim.EndsAt + Doubt(appends, report.Id.Witness, chronicle)
+            && chronicle.LastBoot(claim.Opened.Victim)?.Boot == claim.Opened.Boot
+            && chronicle.LastBoot(report.Id.Witness)?.Boot.Id == report.Id.Boot
+            ? $"{appends.Node} puts {report.Id} to incident {incident}, whose victim cannot be repeating itself any more"
             : null;
     }
 

@@ -12,9 +12,9 @@ internal sealed class FreshDecisions(ProtocolOptions options) : IOracle
 
     public string? See(Sighting sighting, Chronicle chronicle) =>
         sighting is Sighting.Done { Effect: Effect.Send send } done
-        && DecidedAt(send.SaidBy(done.Node).Message) is { } decided
+        && DecidedAt(send.ReportedBy(done.Node).Message) is { } decided
         && done.Now - decided > options.ElectionTimeoutMin
-            ? $"{done.Node} sends {send.SaidBy(done.Node).Message!.GetType().Name} {(done.Now - decided).TotalMilliseconds} ms after it was decided"
+            ? $"{done.Node} sends {send.ReportedBy(done.Node).Message!.GetType().Name} {(done.Now - decided).TotalMilliseconds} ms after it was decided"
             : null;
 
     private static Instant? DecidedAt(Message? message) =>

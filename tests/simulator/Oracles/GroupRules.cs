@@ -62,8 +62,8 @@ internal sealed class GroupRules(ProtocolOptions options) : IOracle
         return change.Cause == GroupCause.Undone
             ? Undone(decided, change, view, place)
             : IsOpen(before, chronicle)
-                ?? Founded(decided, change, voters, chronicle)
-                ?? Lives(decided, change, chronicle);
+                ?? Bootstrapped(decided, change, voters, chronicle)
+                ?? Boots(decided, change, chronicle);
     }
 
     private static string? Undone(
@@ -81,7 +81,7 @@ internal sealed class GroupRules(ProtocolOptions options) : IOracle
             ? null
             : $"G2: a change is appended while the one at {before.Index} is not committed";
 
-    private string? Founded(
+    private string? Bootstrapped(
         Sighting.Decided decided,
         EntryPayload.GroupChanged change,
         EquatableArray<Voter> voters,
@@ -109,8 +109,8 @@ internal sealed class GroupRules(ProtocolOptions options) : IOracle
                 }
 
                 return
-                    chronicle.Log.Incidents.FirstOrDefault(story =>
-                        IsEnd(story, node) || AsksToGo(story, node, chronicle)
+                    chronicle.Log.Incidents.FirstOrDefault(incident =>
+                        IsEnd(incident, node) || AsksToGo(incident, node, chronicle)
                     )
                         is { } open
                     ? $"G4: {node} is seated while incident {open.Id} about it is open"
@@ -120,21 +120,21 @@ internal sealed class GroupRules(ProtocolOptions options) : IOracle
         }
     }
 
-    private static bool IsEnd(IncidentStory story, NodeId node) =>
-        story.Closed is null
-        && story.Opened.Victim == node
-        && !story.IsDrill
-        && story.Opened.Kind is EventKind.Panic or EventKind.KernelReboot;
+    private static bool IsEnd(LoggedIncident incident, NodeId node) =>
+        incident.Closed is null
+        && incident.Opened.Victim == node
+        && !incident.IsDrill
+        && incident.Opened.Kind is EventKind.Panic or EventKind.KernelReboot;
 
     // A power-off of its present life, of which nothing has come yet.
-    private static bool AsksToGo(IncidentStory story, NodeId node, Chronicle chronicle) =>
-        story is { Closed: null, Answered: null, IsDrill: false, Opened.Kind: EventKind.PowerOff }
-        && story.Opened.Life == chronicle.Running(node)?.Life
+    private static bool AsksToGo(LoggedIncident incident, NodeId node, Chronicle chronicle) =>
+        incident is { Closed: null, Answered: null, IsDrill: false, Opened.Kind: EventKind.PowerOff }
+        && incident.Opened.Boot == chronicle.Running(node)?.Boot
         && !chronicle
-            .Log.From(story.Entry.Index)
-            .Any(entry => (entry.Payload as EntryPayload.Released)?.Incident == story.Id);
+            .Log.From(incident.Entry.Index)
+            .Any(entry => (entry.Payload as EntryPayload.Released)?.Incident == incident.Id);
 
-    private string? Lives(Sighting.Decided decided, EntryPayload.GroupChanged change, Chronicle chronicle)
+    private string? Boots(Sighting.Decided decided, EntryPayload.GroupChanged change, Chronicle chronicle)
     {
         var live = change.Voters.Where(voter => MayLive(voter, decided.At, chronicle)).ToArray();
         return live.Length > change.Voters.Count / 2

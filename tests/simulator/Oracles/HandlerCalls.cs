@@ -11,7 +11,7 @@ internal sealed class HandlerCalls : IOracle
     private static readonly TimeSpan PresenceLasts = TimeSpan.FromSeconds(6);
 
     // By the copies that this run of an agent has heard; another one knows nothing of them.
-    private readonly Dictionary<(NodeId Node, int Run, ReportId Word), Instant> ackBy = [];
+    private readonly Dictionary<(NodeId Node, int Run, ReportId Report), Instant> ackBy = [];
 
     private readonly HashSet<IncidentId> silent = [];
 
@@ -19,7 +19,7 @@ internal sealed class HandlerCalls : IOracle
     private readonly Dictionary<(NodeId Master, int Run, NodeId Node), Instant> present = [];
 
     // What the newest copy has changed: it may yet be dropped at the door, in the same instant.
-    private ((NodeId Node, int Run, ReportId Word) Word, Instant? Before, TimeSpan At)? newest;
+    private ((NodeId Node, int Run, ReportId Report) Report, Instant? Before, TimeSpan At)? newest;
 
     public string Name => "H";
 
@@ -42,7 +42,7 @@ internal sealed class HandlerCalls : IOracle
             } when relayed.Destination == sighting.Node:
                 Note(sighting, reporting.Report, chronicle);
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.FrameDropped } }:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.FrameDropped } }:
                 Unhear(sighting);
                 return null;
             case Sighting.Decided { Effect: Effect.Committed }:
@@ -77,40 +77,40 @@ internal sealed class HandlerCalls : IOracle
     {
         if (report.WindowEnds is { } ends)
         {
-            var word = (heard.Node, chronicle.Run(heard.Node), report.Id);
-            var by = ends - AckMargin.Of(report.Words.Waiter);
-            newest = (word, ackBy.TryGetValue(word, out var known) ? known : null, heard.At);
-            ackBy[word] = newest.Value.Before is { } before ? Instant.Min(before, by) : by;
+            var eventReport = (heard.Node, chronicle.Run(heard.Node), report.Id);
+            var by = ends - AckMargin.Of(report.Event.Waiter);
+            newest = (eventReport, ackBy.TryGetValue(eventReport, out var known) ? known : null, heard.At);
+            ackBy[eventReport] = newest.Value.Before is { } before ? Instant.Min(before, by) : by;
         }
     }
 
     private void Unhear(Sighting dropped)
     {
-        if (newest is { } copy && (copy.Word.Node, copy.At) == (dropped.Node, dropped.At))
+        if (newest is { } copy && (copy.Report.Node, copy.At) == (dropped.Node, dropped.At))
         {
             newest = null;
             if (copy.Before is { } before)
             {
-                ackBy[copy.Word] = before;
+                ackBy[copy.Report] = before;
             }
             else
             {
-                ackBy.Remove(copy.Word);
+                ackBy.Remove(copy.Report);
             }
         }
     }
 
     // Another node may have it too, and be there.
     private string? Gone(HandlerCall call, Sighting.Decided decided, NodeId at, Chronicle chronicle) =>
-        present.TryGetValue((decided.Node, chronicle.Run(decided.Node), at), out var said)
-        && decided.Now - said > PresenceLasts
+        present.TryGetValue((decided.Node, chronicle.Run(decided.Node), at), out var reported)
+        && decided.Now - reported > PresenceLasts
             ? FormattableString.Invariant(
-                $"H1: {call.Handler} is started at {at}, which has not said for {(decided.Now - said).TotalSeconds:0.0} s that it is there"
+                $"H1: {call.Handler} is started at {at}, which has not said for {(decided.Now - reported).TotalSeconds:0.0} s that it is there"
             )
             : null;
 
     private string? TooLong(HandlerCall call, Sighting.Decided decided, Chronicle chronicle) =>
-        chronicle.Log.Find(call.Incident) is { Answered: null, Opened: { Words: { } first } opened }
+        chronicle.Log.Find(call.Incident) is { Answered: null, Opened: { Report: { } first } opened }
         && opened.Handlers.Any(handler => handler.Required && handler.Name == call.Handler)
         && ackBy.TryGetValue((decided.Node, chronicle.Run(decided.Node), first.Id), out var by)
         && by > decided.Now
@@ -138,19 +138,19 @@ internal sealed class HandlerCalls : IOracle
     // Against who is back, or heard again where silence was the reason, nothing may be started any more. What its handler has answered is asked
     // for all the same, by a start without time.
     private static bool MayOnlyAsk(HandlerCall call, Chronicle chronicle) =>
-        chronicle.Log.Find(call.Incident) is { Opened: { Life: var ended } opened } story
+        chronicle.Log.Find(call.Incident) is { Opened: { Boot: var ended } opened } incident
         && (
-            story.Closed is { Reason: not CloseReason.Noted }
+            incident.Closed is { Reason: not CloseReason.Noted }
             || opened.Kind == EventKind.Silent
             || opened.Handlers.Any(handler => handler.NeedsSilence && handler.Name == call.Handler)
             // Of a life that never registered the master has heard nothing, and maybe of one before it that did not either.
-            || ended.Boot == default
-            || (chronicle.LastBoot(call.Victim) is { } boot && boot.Life != ended)
+            || ended.Id == default
+            || (chronicle.LastBoot(call.Victim) is { } boot && boot.Boot != ended)
         );
 
     private string? Untrue(HandlerCall call, Chronicle chronicle)
     {
-        if (chronicle.Log.Find(call.Incident) is not { Opened: var opened } story)
+        if (chronicle.Log.Find(call.Incident) is not { Opened: var opened } incident)
         {
             return null;
         }
@@ -165,13 +165,13 @@ internal sealed class HandlerCalls : IOracle
                 ? $"H5: {call.Handler} is given {call.Deadline.TotalMilliseconds} ms for incident {call.Incident}, and wants {declared.Deadline.TotalMilliseconds}"
             : declared is { NeedsSilence: true } && opened.Kind != EventKind.Silent && !silent.Contains(call.Incident)
                 ? $"H1: {call.Handler} is started for incident {call.Incident}, and its victim has not fallen silent"
-            : !story.CalledBy(chronicle.Log.Last).Any(handler => handler.Name == call.Handler)
+            : !incident.CalledBy(chronicle.Log.Last).Any(handler => handler.Name == call.Handler)
                 ? $"H5: {call.Handler} is started for incident {call.Incident}, whose kind it does not react to"
             : call.Kind < opened.Kind
                 ? $"H5: {call.Handler} is told that incident {call.Incident} is a {call.Kind}, and it began as a {opened.Kind}"
-            : !story.Kinds.Exists(was => was.Kind <= call.Kind && declared!.Kinds.Contains(was.Kind))
+            : !incident.Kinds.Exists(was => was.Kind <= call.Kind && declared!.Kinds.Contains(was.Kind))
                 ? $"H5: {call.Handler} is told that incident {call.Incident} is a {call.Kind}, and is called for something graver"
-            : opened.Words is { } first && call.Words != first
+            : opened.Report is { } first && call.Report != first
                 ? $"H: {call.Handler} is not told the words that incident {call.Incident} began with"
             : null;
     }

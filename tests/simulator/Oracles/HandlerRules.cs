@@ -70,7 +70,7 @@ internal sealed class HandlerRules : IOracle
             declared.Values.FirstOrDefault(handler =>
                 handler.Kinds.Any(kind => MayBecome(opened.Kind, kind))
                 && !opened.Handlers.Contains(handler)
-                && !IsAskedThere(opened.Words, handler.Name)
+                && !IsAskedThere(opened.Report, handler.Name)
             )
                 is { } missing
             ? $"H2: {missing.Name} will not be asked about incident {entry.Index}, a {opened.Kind}, whatever becomes of it"
@@ -78,8 +78,8 @@ internal sealed class HandlerRules : IOracle
     }
 
     // A task that waits for memory is answered by the handlers of its own node, and the cluster asks those of others alone.
-    private bool IsAskedThere(Words? words, string handler) =>
-        words is { Detail: EventDetail.OutOfMemory { Sync: true }, Id.Witness: var witness }
+    private bool IsAskedThere(EventReport? report, string handler) =>
+        report is { Detail: EventDetail.OutOfMemory { Sync: true }, Id.Witness: var witness }
         && connected.Contains((witness, handler));
 
     private static bool MayBecome(EventKind kind, EventKind other) =>
@@ -98,29 +98,29 @@ internal sealed class HandlerRules : IOracle
             return null;
         }
 
-        var said = answered.Results.Select(result => result.Result).ToArray();
+        var reported = answered.Results.Select(result => result.Result).ToArray();
         var result =
-            kind == EventKind.OutOfMemory ? said.Aggregate(0UL, (sum, one) => sum + one)
+            kind == EventKind.OutOfMemory ? reported.Aggregate(0UL, (sum, one) => sum + one)
             : kind == EventKind.PowerOff && !handlers.Any(handler => handler.Required) ? 0UL
-            : said.Append(0UL).Max();
+            : reported.Append(0UL).Max();
         var isVeto = kind == EventKind.PowerOff && answered.Verdict == Verdict.Failed && result == 0;
         return answered.Result == result || (isVeto && answered.Result == 1)
             ? null
-            : $"the result of incident {answered.Incident}, a {kind}, is {answered.Result} by entry {entry.Index}, where its handlers said {string.Join(' ', said)}";
+            : $"the result of incident {answered.Incident}, a {kind}, is {answered.Result} by entry {entry.Index}, where its handlers said {string.Join(' ', reported)}";
     }
 
     // Any other result than 0 vetoes, and so does a required handler that did not do its part.
     private static string? LetGo(Effect.Release release, Chronicle chronicle)
     {
-        if (release.Incident is not { } id || chronicle.Log.Find(id) is not { } story)
+        if (release.Incident is not { } id || chronicle.Log.Find(id) is not { } incident)
         {
             return null;
         }
 
-        var required = story.Opened.Handlers.Where(handler => handler.Required).ToArray();
+        var required = incident.Opened.Handlers.Where(handler => handler.Required).ToArray();
         return
             required.FirstOrDefault(handler =>
-                story.Answered?.Results.FirstOrDefault(result => result.Handler == handler.Name)
+                incident.Answered?.Results.FirstOrDefault(result => result.Handler == handler.Name)
                     is not { Outcome: HandlerOutcome.Done, Result: 0 }
             )
                 is { } against

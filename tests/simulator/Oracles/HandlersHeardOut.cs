@@ -83,7 +83,7 @@ internal sealed class HandlersHeardOut : IOracle
             && present[master].Contains(result.Handler)
             && !asked.Contains((answered.Incident, result.Handler))
             && (
-                (opened.Kind == EventKind.Silent && chronicle.Running(opened.Victim)?.Life != opened.Life)
+                (opened.Kind == EventKind.Silent && chronicle.Running(opened.Victim)?.Boot != opened.Boot)
                 || !opened.Handlers.Any(handler => handler.Name == result.Handler && handler.NeedsSilence)
             )
         )
@@ -94,14 +94,14 @@ internal sealed class HandlersHeardOut : IOracle
     // Its witness may have been answered long before: the victim is dead all the same.
     private string? Impatient(Entry entry, TimeSpan at, Chronicle chronicle) =>
         entry.Payload is EntryPayload.Answered answered
-        && chronicle.Log.Find(answered.Incident) is { Closed: null, Opened.Kind: not EventKind.Silent } story
+        && chronicle.Log.Find(answered.Incident) is { Closed: null, Opened.Kind: not EventKind.Silent } incident
         && !silent.Contains(answered.Incident)
-        && story.Opened.Handlers.FirstOrDefault(handler =>
+        && incident.Opened.Handlers.FirstOrDefault(handler =>
             handler.NeedsSilence
             && answered.Results.Any(result =>
                 result.Handler == handler.Name && result.Outcome == HandlerOutcome.TimedOut
             )
-            && !story.CalledBy(chronicle.Log.LastAt(at - handler.Deadline + Blur)).Contains(handler)
+            && !incident.CalledBy(chronicle.Log.LastAt(at - handler.Deadline + Blur)).Contains(handler)
         )
             is { } early
             ? $"H1: {early.Name} is given up for incident {answered.Incident} by entry {entry.Index}, and had time left to wait for its victim's silence"
@@ -134,12 +134,12 @@ internal sealed class HandlersHeardOut : IOracle
     {
         var longCommitted = chronicle.Log.LastAt(settled.At - Lately);
         return
-            chronicle.Log.Incidents.FirstOrDefault(story =>
-                story.Closed is null
-                && !chronicle.Log.IsForgotten(story.Id)
-                && story.Answered is null
-                && story.CalledBy(longCommitted).Any()
-                && story.Entry.Index.CompareTo(longCommitted) <= 0
+            chronicle.Log.Incidents.FirstOrDefault(incident =>
+                incident.Closed is null
+                && !chronicle.Log.IsForgotten(incident.Id)
+                && incident.Answered is null
+                && incident.CalledBy(longCommitted).Any()
+                && incident.Entry.Index.CompareTo(longCommitted) <= 0
             )
                 is { } waiting
             ? $"H1: incident {waiting.Id} still waits for the verdict of its handlers at the end"

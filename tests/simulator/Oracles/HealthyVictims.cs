@@ -11,8 +11,10 @@ internal sealed class HealthyVictims(ProtocolOptions options, Hearing hearing) :
     // Far less than the time after which nobody counts as heard.
     private readonly TimeSpan heardWithin = options.SilentAfter * 0.3;
 
-    private readonly HashSet<(NodeId Node, Life Life)> boots = [];
-    private readonly ProcessTable<Dictionary<NodeId, (Life Said, Life? Told)>> lives = new(static _ => []);
+    private readonly HashSet<(NodeId Node, BootIdentity Boot)> boots = [];
+    private readonly ProcessTable<Dictionary<NodeId, (BootIdentity Reported, BootIdentity? Announced)>> nodeBoots = new(
+        static _ => []
+    );
 
     public string Name => "S6";
 
@@ -22,18 +24,18 @@ internal sealed class HealthyVictims(ProtocolOptions options, Hearing hearing) :
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
-        var here = lives.See(sighting);
+        var here = nodeBoots.See(sighting);
         switch (sighting)
         {
             case Sighting.Booted booted:
-                boots.Add((booted.Node, booted.Life));
+                boots.Add((booted.Node, booted.Boot));
                 return null;
             case Sighting.Took { Input: Input.Arrived { Frame.Message: Message.Hello hello } } when here is not null:
-                here[hello.Node] = (hello.Life, here.GetValueOrDefault(hello.Node).Told);
+                here[hello.Node] = (hello.Boot, here.GetValueOrDefault(hello.Node).Announced);
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp { Link.Peer: var peer } } }
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.LinkUp { Link.Peer: var peer } } }
                 when here is not null && here.TryGetValue(peer, out var heard):
-                here[peer] = (heard.Said, heard.Said);
+                here[peer] = (heard.Reported, heard.Reported);
                 return null;
             case Sighting.Decided { Effect: Effect.StartHandler { Call: var call } } when here is not null:
                 return Judge(sighting.Node, call, here, chronicle);
@@ -49,17 +51,17 @@ internal sealed class HealthyVictims(ProtocolOptions options, Hearing hearing) :
     private string? Judge(
         NodeId master,
         HandlerCall call,
-        Dictionary<NodeId, (Life Said, Life? Told)> told,
+        Dictionary<NodeId, (BootIdentity Reported, BootIdentity? Announced)> announced,
         Chronicle chronicle
     ) =>
         chronicle.IsMaster(master)
-        && chronicle.Log.Find(call.Incident) is { Opened: { Victim: var victim, Life: var ended } opened }
+        && chronicle.Log.Find(call.Incident) is { Opened: { Victim: var victim, Boot: var ended } opened }
         && opened.Kind.IsFatal()
-        && chronicle.Running(victim) is { Life: var life }
-        && told.GetValueOrDefault(victim).Told == life
-        && (ended != life || opened.Handlers.Any(handler => handler.NeedsSilence && handler.Name == call.Handler))
+        && chronicle.Running(victim) is { Boot: var boot }
+        && announced.GetValueOrDefault(victim).Announced == boot
+        && (ended != boot || opened.Handlers.Any(handler => handler.NeedsSilence && handler.Name == call.Handler))
         && boots.Contains((victim, ended))
         && hearing.Of(master)?.HeardAgo(victim) <= heardWithin
-            ? $"{master} starts {call.Handler} for the end of {victim} in {ended}, and hears it in {life}"
+            ? $"{master} starts {call.Handler} for the end of {victim} in {ended}, and hears it in {boot}"
             : null;
 }

@@ -27,12 +27,18 @@ internal sealed class HeardThroughPeers(ProtocolOptions options, RelayedCopies c
                 when copies.NewsIn(took) is not null:
                 here[passed.Origin] = took.Now;
                 return null;
-            case Sighting.Decided { Effect: Effect.MapTaken or Effect.Note { Fact: Fact.FrameDropped } }:
+            case Sighting.Decided
+            {
+                Effect: Effect.TopologyTaken or Effect.Note { Diagnostic: DiagnosticEvent.FrameDropped }
+            }:
                 here.Clear();
                 return null;
             case Sighting.Decided
             {
-                Effect: Effect.Note { Fact: Fact.GroupChanging({ Cause: GroupCause.Died, Changed.Node: var dead }) }
+                Effect: Effect.Note
+                {
+                    Diagnostic: DiagnosticEvent.GroupChanging({ Cause: GroupCause.Died, Changed.Node: var dead })
+                }
             } decided when here.TryGetValue(dead, out var at) && decided.Now - at <= options.SilentAfter:
                 return $"G3: {decided.Node} removes {dead} as dead, and has just heard of it through a peer";
             default:

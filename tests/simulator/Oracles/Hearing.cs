@@ -35,11 +35,11 @@ internal sealed class Hearing(ProtocolOptions options) : IRegister
             case Sighting.Took took:
                 here.Take(took);
                 break;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.FrameDropped } }:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.FrameDropped } }:
                 // A stranger's, or of a peer that is not let in yet: nobody was heard by it.
                 here.Unhear();
                 break;
-            case Sighting.Decided { Effect: Effect.MapTaken taken }:
+            case Sighting.Decided { Effect: Effect.TopologyTaken taken }:
                 // Who has no link any more says nothing here.
                 here.Keep([.. taken.Links.Select(link => link.Peer)]);
                 break;
@@ -50,7 +50,7 @@ internal sealed class Hearing(ProtocolOptions options) : IRegister
 
     /// <summary>Whom a peer said that it hears.</summary>
     /// <param name="At">By the time in which the listener ran.</param>
-    public readonly record struct Said(TimeSpan At, EquatableArray<Heard> Vector)
+    public readonly record struct PeerVector(TimeSpan At, EquatableArray<Heard> Vector)
     {
         /// <summary>Since the world began.</summary>
         public TimeSpan TakenAt { get; init; }
@@ -62,7 +62,7 @@ internal sealed class Hearing(ProtocolOptions options) : IRegister
         private readonly RailTable<bool> accepted = new();
         private readonly NodeTable<TimeSpan?> spokeAt = new();
         private TimeSpan lastAt = startedAt;
-        private (LinkId Link, TimeSpan? Heard, Said? Told)? last;
+        private (LinkId Link, TimeSpan? Heard, PeerVector? Reported)? last;
 
         public TimeSpan Ran { get; private set; }
 
@@ -73,7 +73,7 @@ internal sealed class Hearing(ProtocolOptions options) : IRegister
         public RailTable<TimeSpan> CameAt { get; } = new();
 
         /// <summary>What each peer last said of whom it hears, and when; be it late.</summary>
-        public NodeTable<Said> Told { get; } = new();
+        public NodeTable<PeerVector> Vectors { get; } = new();
 
         /// <summary>For how long nothing of a peer was heard on any rail; null: nothing ever was.</summary>
         public TimeSpan? HeardAgo(NodeId peer)
@@ -125,20 +125,20 @@ internal sealed class Hearing(ProtocolOptions options) : IRegister
 
         public void Unhear()
         {
-            if (last is not var (link, heard, told))
+            if (last is not var (link, heard, vectors))
             {
                 return;
             }
 
             last = null;
             Heard[link] = heard;
-            if (told is { } before)
+            if (vectors is { } before)
             {
-                Told[link.Peer] = before;
+                Vectors[link.Peer] = before;
             }
             else
             {
-                Told.Remove(link.Peer);
+                Vectors.Remove(link.Peer);
             }
         }
 
@@ -147,14 +147,14 @@ internal sealed class Hearing(ProtocolOptions options) : IRegister
             foreach (var gone in NodeSet.All(Limits.NodeCountMax).Nodes().Except(peers))
             {
                 Heard.Of(gone).Clear();
-                Told.Remove(gone);
+                Vectors.Remove(gone);
             }
         }
 
         private void Hear(LinkId link, Message.Heartbeat beat)
         {
-            last = (link, Heard[link], Told.TryGetValue(link.Peer, out var before) ? before : null);
-            Told[link.Peer] = new Said(Ran, beat.Vector) { TakenAt = lastAt };
+            last = (link, Heard[link], Vectors.TryGetValue(link.Peer, out var before) ? before : null);
+            Vectors[link.Peer] = new PeerVector(Ran, beat.Vector) { TakenAt = lastAt };
 
             // The first may come before its hello is accepted.
             Heard[link] = accepted[link] ? Ran : Heard[link];

@@ -32,11 +32,11 @@ internal sealed class HeldAges : IOracle
                 zeroAt[took.Node] = took.At - (took.Now - Instant.Zero);
                 Take(took, here, chronicle);
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp up } } when !here.IsQuick:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.LinkUp up } } when !here.IsQuick:
                 // The hellos before the one that is let in were not timed.
                 here.QuickAt.Remove(up.Link);
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.FrameDropped dropped } }:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.FrameDropped dropped } }:
                 here.QuickAt.Remove(dropped.Link);
                 if (here.Last is { } unheard)
                 {
@@ -48,15 +48,16 @@ internal sealed class HeldAges : IOracle
             {
                 Effect: Effect.Send
                 {
-                    Frame.Message: Message.Relayed { Inner: Message.Reporting { Report: var word } } passed
+                    Frame.Message: Message.Relayed { Inner: Message.Reporting { Report: var report } } passed
                 }
-            } sent when passed.Origin != sent.Node && sent.Now - word.RaisedAt < here.HeldFor - Blur:
-                return $"{sent.Node} passes {word.Id} on as younger than it was held on its way";
+            } sent when passed.Origin != sent.Node && sent.Now - report.RaisedAt < here.HeldFor - Blur:
+                return $"{sent.Node} passes {report.Id} on as younger than it was held on its way";
             // Its witness's clock has begun anew since.
             case Sighting.Decided { Effect: Effect.Send send }
-                when send.SaidBy(sighting.Node).Message is Message.Reporting { Report: { AgeIsAtLeast: false } kept }
+                when send.ReportedBy(sighting.Node).Message
+                    is Message.Reporting { Report: { AgeIsAtLeast: false } kept }
                     && kept.Id.Witness == sighting.Node
-                    && kept.Id.Boot != chronicle.LastBoot(sighting.Node)?.Life.Boot:
+                    && kept.Id.Boot != chronicle.LastBoot(sighting.Node)?.Boot.Id:
                 return $"{sighting.Node} has kept {kept.Id} through a reboot, and tells its age as if it knew";
             case Sighting.Decided { Effect: Effect.Persist persist }:
                 foreach (var entry in persist.Write.Append)
@@ -86,10 +87,10 @@ internal sealed class HeldAges : IOracle
             return;
         }
 
-        if (frame.Message is Message.Hello hello && hello.Life.Boot != here.Boots.GetValueOrDefault(link))
+        if (frame.Message is Message.Hello hello && hello.Boot.Id != here.Boots.GetValueOrDefault(link))
         {
             // Another boot has another clock.
-            here.Boots[link] = hello.Life.Boot;
+            here.Boots[link] = hello.Boot.Id;
             here.QuickAt.Remove(link);
         }
 
@@ -101,12 +102,12 @@ internal sealed class HeldAges : IOracle
         here.HeldFor = isTimed ? took.At - sentAt : default;
         if (
             isTimed
-            && frame.Message is Message.Reporting { Report.Id: var word }
-            && word.Kind.IsFatal()
-            && here.Timed.Add(word)
+            && frame.Message is Message.Reporting { Report.Id: var reportId }
+            && reportId.Kind.IsFatal()
+            && here.Timed.Add(reportId)
         )
         {
-            here.Last = word;
+            here.Last = reportId;
         }
 
         here.IsQuick = (took.At - sentAt).Duration() < Quick;
@@ -117,14 +118,14 @@ internal sealed class HeldAges : IOracle
     }
 
     private string? Judge(Sighting appends, Entry entry, Memory here, Chronicle chronicle) =>
-        AgedWords.Of(entry) is var (words, age)
+        AgedReports.Of(entry) is var (eventReport, age)
         && judged.Add((entry.Index, entry.Term))
-        && here.Timed.Contains(words.Id)
-        && chronicle.Words.TryGetValue(words.Id, out var word)
-        && appends.At - chronicle.LatestSaidAt(word) is var least
+        && here.Timed.Contains(eventReport.Id)
+        && chronicle.Reports.TryGetValue(eventReport.Id, out var report)
+        && appends.At - chronicle.LatestReportedAt(report) is var least
         && age < least - Blur
             ? FormattableString.Invariant(
-                $"entry {entry.Index} of {appends.Node} says that {words.Id} is {age.TotalMilliseconds:0} ms old, which was held on its way and is {least.TotalMilliseconds:0}"
+                $"entry {entry.Index} of {appends.Node} says that {eventReport.Id} is {age.TotalMilliseconds:0} ms old, which was held on its way and is {least.TotalMilliseconds:0}"
             )
             : null;
 

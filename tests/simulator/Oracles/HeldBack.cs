@@ -41,11 +41,11 @@ internal sealed class HeldBack(RelayedCopies copies) : IOracle
                 }
 
                 break;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.OutboxShed shed } }:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.OutboxShed shed } }:
                 // It has no place for it, and so nobody to let go.
                 answered.Add((sighting.Node, chronicle.Run(sighting.Node), shed.Report));
                 break;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.FrameDropped } }
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.FrameDropped } }
                 when due.Remove(sighting.Node, out var dropped):
                 // Its hello was lost on this road, so nothing that comes on it counts yet.
                 answered.Remove((sighting.Node, chronicle.Run(sighting.Node), dropped.Report));
@@ -81,10 +81,10 @@ internal sealed class HeldBack(RelayedCopies copies) : IOracle
 
         if (
             copies.NewsIn(took) is Message.Answering { Report: { Kind: not EventKind.OutOfMemory } id } answer
-            && chronicle.Words.TryGetValue(id, out var word)
-            && !IsByAnotherMap(took.Node, answer, word, chronicle)
-            && IsFirstTakenHere(word, took, chronicle)
-            && LeftOf(word, took) is { } left
+            && chronicle.Reports.TryGetValue(id, out var report)
+            && !IsByAnotherTopology(took.Node, answer, report, chronicle)
+            && IsFirstTakenHere(report, took, chronicle)
+            && LeftOf(report, took) is { } left
             && answered.Add((took.Node, chronicle.Run(took.Node), id))
         )
         {
@@ -92,7 +92,7 @@ internal sealed class HeldBack(RelayedCopies copies) : IOracle
         }
         else if (
             took.Input is Input.Returned { Effect: Effect.Release { Report: var returned } }
-            && chronicle.Words.TryGetValue(returned, out var again)
+            && chronicle.Reports.TryGetValue(returned, out var again)
             && LeftOf(again, took) is { } leftAgain
         )
         {
@@ -104,25 +104,29 @@ internal sealed class HeldBack(RelayedCopies copies) : IOracle
     }
 
     // The node knows the victim, and so does not believe that it is nobody's (M5).
-    private static bool IsByAnotherMap(NodeId node, Message.Answering answer, CaughtWord word, Chronicle chronicle) =>
-        answer.Verdict == Verdict.UnknownVictim && chronicle.Maps.KnowsVictim(node, word.Report.Words);
+    private static bool IsByAnotherTopology(
+        NodeId node,
+        Message.Answering answer,
+        CaughtReport report,
+        Chronicle chronicle
+    ) => answer.Verdict == Verdict.UnknownVictim && chronicle.Topologies.KnowsVictim(node, report.Report.Event);
 
     // By this process, which took the first copy of the record itself (D1).
-    private bool IsFirstTakenHere(CaughtWord word, Sighting.Took took, Chronicle chronicle) =>
-        word.Run == chronicle.Run(took.Node)
-        && (word.Device is { KeepsCopies: false } || word.Report.RaisedAt >= startedAt[took.Node.Value]);
+    private bool IsFirstTakenHere(CaughtReport report, Sighting.Took took, Chronicle chronicle) =>
+        report.Run == chronicle.Run(took.Node)
+        && (report.Device is { KeepsCopies: false } || report.Report.RaisedAt >= startedAt[took.Node.Value]);
 
     // Null: nobody waits for it any more, or its kernel does not stand by the record (D1, D2).
-    private TimeSpan? LeftOf(CaughtWord word, Sighting.Took took) =>
-        word.Report.WindowEnds is { } ends
+    private TimeSpan? LeftOf(CaughtReport report, Sighting.Took took) =>
+        report.Report.WindowEnds is { } ends
         && took.Now <= ends
-        && word.Node == took.Node
-        && word.Report.Words.Waiter != Waiter.Nobody
+        && report.Node == took.Node
+        && report.Report.Event.Waiter != Waiter.Nobody
         && (
-            word.Device is not { } device
+            report.Device is not { } device
             || (
-                device.Epoch == openings.GetValueOrDefault((took.Node, word.Run, device.Source), 1)
-                && lastRead.GetValueOrDefault((took.Node, device.Source, word.Report.Id.High)) == word.Report.Id
+                device.Epoch == openings.GetValueOrDefault((took.Node, report.Run, device.Source), 1)
+                && lastRead.GetValueOrDefault((took.Node, device.Source, report.Report.Id.High)) == report.Report.Id
             )
         )
             ? ends - took.Now

@@ -18,15 +18,15 @@ internal sealed class InheritedRecords : IOracle
     {
         switch (sighting)
         {
-            case Sighting.Took { Input: Input.Raised { Device: not null, Report.Id: var word } } took:
+            case Sighting.Took { Input: Input.Raised { Device: not null, Report.Id: var reportId } } took:
                 var run = chronicle.Run(took.Node);
-                if (!read.TryAdd(word, (run, null)) && read[word].Run != run)
+                if (!read.TryAdd(reportId, (run, null)) && read[reportId].Run != run)
                 {
-                    read[word] = (run, took.Now);
+                    read[reportId] = (run, took.Now);
                 }
 
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.Paused paused } } woke:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.Paused paused } } woke:
                 StandStill(woke, paused.For);
                 return null;
             case Sighting.Decided { Effect: Effect.Release { Device: not null } release } decided
@@ -40,9 +40,9 @@ internal sealed class InheritedRecords : IOracle
     // What it reads now may have been shown before it stood still.
     private void StandStill(Sighting.Decided woke, TimeSpan pause)
     {
-        foreach (var (word, (run, at)) in read.Where(one => one.Key.Witness == woke.Node).ToArray())
+        foreach (var (reportId, (run, at)) in read.Where(one => one.Key.Witness == woke.Node).ToArray())
         {
-            read[word] = (run, at < woke.Now ? at + pause : at);
+            read[reportId] = (run, at < woke.Now ? at + pause : at);
         }
     }
 }

@@ -6,16 +6,16 @@ namespace ClusterRas.Simulator.Oracles;
 /// <summary>L3 for people, while a fault lasts: a node that is not reached on one of its rails is not called up for long, and an agent that is
 /// heard on one is not called down.</summary>
 /// <remarks>At the end all is mended; who looks at a dead rail looks before that.</remarks>
-internal sealed class KnownHealth(ProtocolOptions options, OpenRoads roads, Hearing hearing) : IOracle
+internal sealed class KnownHealth(ProtocolOptions options, OpenRoutes routes, Hearing hearing) : IOracle
 {
     // It is told each two seconds, and a rail may have been heard until it went down.
-    private readonly TimeSpan toldWithin = TimeSpan.FromSeconds(2.5) + options.RailSilentAfter;
-    private readonly RoadTable<TimeSpan?> downSince = new();
-    private readonly Dictionary<(NodeId By, int Run, NodeId Node), NodeHealth> told = [];
+    private readonly TimeSpan reportedWithin = TimeSpan.FromSeconds(2.5) + options.RailSilentAfter;
+    private readonly RouteTable<TimeSpan?> downSince = new();
+    private readonly Dictionary<(NodeId By, int Run, NodeId Node), NodeHealth> reported = [];
 
     public string Name => "L3";
 
-    public IReadOnlyList<IRegister> Reads { get; } = [roads, hearing];
+    public IReadOnlyList<IRegister> Reads { get; } = [routes, hearing];
 
     public Topic Sees => Topic.Note;
 
@@ -26,18 +26,18 @@ internal sealed class KnownHealth(ProtocolOptions options, OpenRoads roads, Hear
             case Sighting.Started:
                 downSince.Clear(sighting.Node);
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.HealthChanged changed } }:
-                told[(sighting.Node, chronicle.Run(sighting.Node), changed.Node)] = changed.Health;
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.HealthChanged changed } }:
+                reported[(sighting.Node, chronicle.Run(sighting.Node), changed.Node)] = changed.Health;
                 return
                     changed.Health == NodeHealth.AgentDown
-                    && roads.HasRoad(sighting.Node, changed.Node, sighting.At)
+                    && routes.HasRoute(sighting.Node, changed.Node, sighting.At)
                     && hearing.Of(sighting.Node)?.HeardAgo(changed.Node) < options.SuspectAfter
                     ? $"{sighting.Node} calls the agent of {changed.Node} down, and hears it on a rail that is up"
                     : null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkDown down } }:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.LinkDown down } }:
                 downSince[sighting.Node, down.Link] = hearing.Of(sighting.Node)?.Ran;
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp up } }:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.LinkUp up } }:
                 var since = downSince[sighting.Node, up.Link];
                 downSince[sighting.Node, up.Link] = null;
                 return since is { } at ? Judge(sighting.Node, up.Link, at, chronicle) : null;
@@ -48,9 +48,9 @@ internal sealed class KnownHealth(ProtocolOptions options, OpenRoads roads, Hear
 
     // As it comes up again: whatever was told last was told while it was down. Who leaves the map is told of no more.
     private string? Judge(NodeId node, LinkId link, TimeSpan since, Chronicle chronicle) =>
-        hearing.Of(node)?.Ran - since > toldWithin
-        && told.GetValueOrDefault((node, chronicle.Run(node), link.Peer)) == NodeHealth.Up
-        && chronicle.Maps.Newest is null
+        hearing.Of(node)?.Ran - since > reportedWithin
+        && reported.GetValueOrDefault((node, chronicle.Run(node), link.Peer)) == NodeHealth.Up
+        && chronicle.Topologies.Newest is null
             ? FormattableString.Invariant(
                 $"{node} calls {link.Peer} up, and {link} was down for {(hearing.Of(node)!.Ran - since).TotalSeconds:0.0} s"
             )

@@ -35,13 +35,13 @@ internal sealed class LaterTerms(RelayedCopies copies) : IOracle
 
                 here.Read = copies.NewsIn(took);
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.RoleChanged changed } }:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.RoleChanged changed } }:
                 here.Term = changed.Term;
                 return null;
             case Sighting.Decided { Effect: Effect.Persist { Write.HardState: { } state } }:
                 here.Term = state.Term;
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.FrameDropped } }:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.FrameDropped } }:
                 here.Read = null;
                 return null;
             default:

@@ -37,10 +37,10 @@ internal sealed class LeastMissed : IOracle
 
                 outbox.Kept.ExceptWith(persist.Write.OutboxDrop);
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.ReleaseDone done } }:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.ReleaseDone done } }:
                 outbox.Ended[done.Report] = sighting.At;
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.OutboxShed shed } }:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.OutboxShed shed } }:
                 outbox.Kept.Remove(shed.Report);
                 return outbox.KeptForLess(shed.Report) is { } kept
                     ? $"{sighting.Node} gives up {shed.Report} for want of room, and keeps {kept}"
@@ -66,9 +66,9 @@ internal sealed class LeastMissed : IOracle
             return null;
         }
 
-        private int Weight(ReportId word) =>
-            word.Kind is EventKind.OutOfMemory or EventKind.LinkChange or EventKind.MemoryFault ? 0
-            : Ended.ContainsKey(word) ? 1
+        private int Weight(ReportId reportId) =>
+            reportId.Kind is EventKind.OutOfMemory or EventKind.LinkChange or EventKind.MemoryFault ? 0
+            : Ended.ContainsKey(reportId) ? 1
             : 2;
     }
 }

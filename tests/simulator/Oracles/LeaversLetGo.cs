@@ -32,9 +32,9 @@ internal sealed class LeaversLetGo(ProtocolOptions options, Hearing hearing) : I
 
         switch (sighting)
         {
-            case Sighting.Decided { Effect: Effect.MapTaken taken }:
+            case Sighting.Decided { Effect: Effect.TopologyTaken taken }:
                 Take(sighting.Node, taken, since);
-                here.Digest = taken.Map.Digest.ToString();
+                here.Digest = taken.Topology.Digest.ToString();
                 here.AlikeSince.Clear();
                 return null;
             case Sighting.Took { Hello: { } hello }:
@@ -44,13 +44,14 @@ internal sealed class LeaversLetGo(ProtocolOptions options, Hearing hearing) : I
                     here.AlikeSince.Remove(hello.Node);
                 }
 
-                if (!here.IsLastAlike && hello.Answers != 0 && hello.MapKin.Contains(here.Digest!))
+                if (!here.IsLastAlike && hello.Answers != 0 && hello.RelatedDigests.Contains(here.Digest!))
                 {
                     here.GreetedAt[hello.Node] = hearing.Of(sighting.Node)!.Ran;
                 }
 
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp up } } when here.IsLastAlike:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.LinkUp up } }
+                when here.IsLastAlike:
                 here.AlikeSince.TryAdd(up.Link.Peer, hearing.Of(sighting.Node)!.Ran);
                 return null;
             case Sighting.Took { Input: Input.Woke } when since.Count > 0:
@@ -60,7 +61,7 @@ internal sealed class LeaversLetGo(ProtocolOptions options, Hearing hearing) : I
         }
     }
 
-    private void Take(NodeId node, Effect.MapTaken taken, Dictionary<NodeId, TimeSpan> since)
+    private void Take(NodeId node, Effect.TopologyTaken taken, Dictionary<NodeId, TimeSpan> since)
     {
         since.Clear();
         foreach (var former in taken.Former)
@@ -78,8 +79,8 @@ internal sealed class LeaversLetGo(ProtocolOptions options, Hearing hearing) : I
         foreach (var (leaver, from) in since)
         {
             if (
-                HasSeat(leaver, chronicle.Groups.ViewOf(node), chronicle.CommitIndex(node))
-                || (leaver == node && WaitsForMap(node, chronicle))
+                HasVote(leaver, chronicle.Groups.ViewOf(node), chronicle.CommitIndex(node))
+                || (leaver == node && WaitsForTopology(node, chronicle))
             )
             {
                 since[leaver] = ears.Ran;
@@ -104,8 +105,8 @@ internal sealed class LeaversLetGo(ProtocolOptions options, Hearing hearing) : I
     }
 
     // M8: only its peers can tell it the newer one, and without a master that takes long.
-    private static bool WaitsForMap(NodeId node, Chronicle chronicle) =>
-        chronicle.Maps.Newest?.Version > chronicle.Maps.VersionAt(node);
+    private static bool WaitsForTopology(NodeId node, Chronicle chronicle) =>
+        chronicle.Topologies.Newest?.Version > chronicle.Topologies.VersionAt(node);
 
     private bool IsHeard(NodeId leaver, Hearing.Ears ears, Peers here) =>
         ears.HeardAgo(leaver) < within
@@ -113,7 +114,7 @@ internal sealed class LeaversLetGo(ProtocolOptions options, Hearing hearing) : I
         || (here.GreetedAt.TryGetValue(leaver, out var greeted) && ears.Ran - greeted < within);
 
     // In any group from the newest back to the one that it knows to be committed.
-    private static bool HasSeat(
+    private static bool HasVote(
         NodeId leaver,
         IReadOnlyList<(Entry Entry, EquatableArray<Voter> Voters)> view,
         LogIndex committed

@@ -10,7 +10,7 @@ internal sealed class LeavingVoters : IOracle
     public Topic Sees => Topic.Note;
 
     public string? See(Sighting sighting, Chronicle chronicle) =>
-        sighting is Sighting.Decided { Effect: Effect.Note { Fact: Fact.PeerRefused refused } }
+        sighting is Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.PeerRefused refused } }
         && refused.Reason.Contains("is not a peer in topology", StringComparison.Ordinal)
         && chronicle.Groups.Of(sighting.Node).Select(static voter => voter.Node).Contains(refused.Link.Peer)
             ? $"{sighting.Node} refuses {refused.Link.Peer} as a stranger, who has a seat by its own log"

@@ -19,13 +19,16 @@ internal sealed class ListeningVoters(ProtocolOptions options) : IOracle
             case Sighting.Started:
                 started[sighting.Node] = (sighting.At, default);
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp { Link.Peer: var peer } } }
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.LinkUp { Link.Peer: var peer } } }
                 when started.TryGetValue(peer, out var process):
                 started[peer] = (process.At, process.MetBy.With(sighting.Node));
                 return null;
             case Sighting.Decided
             {
-                Effect: Effect.Note { Fact: Fact.GroupChanging({ Cause: GroupCause.Died, Voters.Count: > 1 } change) }
+                Effect: Effect.Note
+                {
+                    Diagnostic: DiagnosticEvent.GroupChanging({ Cause: GroupCause.Died, Voters.Count: > 1 } change)
+                }
             }:
                 return Judge(sighting, change);
             default:

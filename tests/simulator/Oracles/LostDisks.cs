@@ -133,7 +133,7 @@ internal sealed class LostDisks(ProtocolOptions options) : IOracle
             }
             else if (entry.Payload is EntryPayload.Recovered recovered)
             {
-                lost.UnionWith(recovered.Lost.Select(seat => (node, seat.Disk)));
+                lost.UnionWith(recovered.Lost.Select(voter => (node, voter.Disk)));
             }
         }
     }
@@ -141,7 +141,7 @@ internal sealed class LostDisks(ProtocolOptions options) : IOracle
     // A node that leaves the map is forgotten, with what its disk had; it may come back with the next one.
     private void ForgetWhoLeft(NodeId master, EquatableArray<Entry> committed)
     {
-        if (committed.Any(entry => entry.Payload is EntryPayload.MapChanged))
+        if (committed.Any(entry => entry.Payload is EntryPayload.TopologyChanged))
         {
             foreach (var known in acknowledged.Keys.Where(known => known.Master == master).ToArray())
             {
@@ -190,8 +190,8 @@ internal sealed class LostDisks(ProtocolOptions options) : IOracle
                 .FirstOrDefault(change =>
                     change.Cause == GroupCause.Seated && lost.Contains((node, change.Changed.Disk))
                 )
-                is { } seated
-            ? $"{node} gives {seated.Changed.Node} a seat with disk {seated.Changed.Disk}, which is lost"
+                is { } promoted
+            ? $"{node} gives {promoted.Changed.Node} a seat with disk {promoted.Changed.Disk}, which is lost"
             : null;
     }
 
@@ -205,11 +205,11 @@ internal sealed class LostDisks(ProtocolOptions options) : IOracle
         var voters = chronicle.Groups.Of(node);
         foreach (var entry in chronicle.Log.Fresh.Where(entry => entry.Term == chronicle.MasterTerm))
         {
-            var sound = voters.Where(voter =>
+            var healthy = voters.Where(voter =>
                 !(chronicle.HasGoneBack(voter.Disk) && found.Contains((node, entry.Term, voter.Disk)))
                 && chronicle.Disk(voter)?.Holds(entry) == true
             );
-            if (sound.Count() <= voters.Count / 2)
+            if (healthy.Count() <= voters.Count / 2)
             {
                 return $"{node} commits {entry.Index} by the copy of a disk that it has called lost";
             }

@@ -24,28 +24,28 @@ internal sealed class MeantStarts : IOracle
         {
             case Sighting.Took { Input: Input.Returned { Effect: Effect.StartHandler { Call: var call } } }:
                 here.Begun.Remove((call.Incident, call.Handler));
-                here.Told = null;
+                here.Start = null;
                 return null;
             case Sighting.Took took:
-                here.Told = (took.Input as Input.Arrived)?.HeardBy(took.Node).Message as Message.HandlerStart;
+                here.Start = (took.Input as Input.Arrived)?.HeardBy(took.Node).Message as Message.HandlerStart;
                 return null;
             case Sighting.Decided { Effect: Effect.Send { Frame.Message: Message.Hello hello } }:
                 here.Nonce = hello.Nonce;
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.RoleChanged changed } }:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.RoleChanged changed } }:
                 here.LeadsIn = changed.Role == RaftRole.Leader ? changed.Term : null;
                 here.LedIn = here.LeadsIn ?? here.LedIn;
                 return null;
             case Sighting.Decided { Effect: Effect.StartHandler { Call: var call } }
-                when here.Told is { } told && NameOf(told.Call) == NameOf(call):
-                var wrong = WhatIsWrong(told, here);
+                when here.Start is { } start && NameOf(start.Call) == NameOf(call):
+                var wrong = WhatIsWrong(start, here);
                 here.Begun[(call.Incident, call.Handler)] = call.Term;
                 return wrong is null
                     ? null
                     : $"H3: {sighting.Node} starts {call.Handler} for incident {call.Incident} on a word of term {call.Term}, {wrong}";
             case Sighting.Decided { Effect: Effect.Send send }
-                when here.Told is { Call: var call }
-                    && send.SaidBy(sighting.Node).Message is Message.HandlerAnswer answer
+                when here.Start is { Call: var call }
+                    && send.ReportedBy(sighting.Node).Message is Message.HandlerAnswer answer
                     && (answer.Incident, answer.Result.Handler) == (call.Incident, call.Handler)
                     && answer.Term != call.Term:
                 return $"H3: {sighting.Node} answers the start of {call.Handler} in term {call.Term} with what was said to the one in term {answer.Term}";
@@ -56,12 +56,12 @@ internal sealed class MeantStarts : IOracle
 
     private static (IncidentId, string, Term) NameOf(HandlerCall call) => (call.Incident, call.Handler, call.Term);
 
-    private static string? WhatIsWrong(Message.HandlerStart told, Starter here) =>
-        told.Process != here.Nonce ? "which is meant for another process"
-        : here.LeadsIn is { } own && own != told.Call.Term ? $"and leads itself in term {own}"
-        : here.LedIn.CompareTo(told.Call.Term) > 0 ? $"and has led since, in term {here.LedIn}"
-        : here.Begun.TryGetValue((told.Call.Incident, told.Call.Handler), out var term)
-        && term.CompareTo(told.Call.Term) >= 0
+    private static string? WhatIsWrong(Message.HandlerStart start, Starter here) =>
+        start.Process != here.Nonce ? "which is meant for another process"
+        : here.LeadsIn is { } own && own != start.Call.Term ? $"and leads itself in term {own}"
+        : here.LedIn.CompareTo(start.Call.Term) > 0 ? $"and has led since, in term {here.LedIn}"
+        : here.Begun.TryGetValue((start.Call.Incident, start.Call.Handler), out var term)
+        && term.CompareTo(start.Call.Term) >= 0
             ? $"and has started it on one of term {term}"
         : null;
 
@@ -76,7 +76,7 @@ internal sealed class MeantStarts : IOracle
         public Term LedIn { get; set; }
 
         /// <summary>In this step; null: no start.</summary>
-        public Message.HandlerStart? Told { get; set; }
+        public Message.HandlerStart? Start { get; set; }
 
         /// <summary>The term of the last word that was carried out.</summary>
         public Dictionary<(IncidentId Incident, string Handler), Term> Begun { get; } = [];

@@ -16,7 +16,7 @@ internal sealed class NoMinorityActs : IOracle
     public string? See(Sighting sighting, Chronicle chronicle) =>
         sighting switch
         {
-            Sighting.Decided { Effect: Effect.Send send } => Said(sighting.Node, send.Frame.Message, chronicle),
+            Sighting.Decided { Effect: Effect.Send send } => Reported(sighting.Node, send.Frame.Message, chronicle),
             Sighting.Decided { Effect: Effect.Alarm alarm } => Acted(
                 sighting.Node,
                 "alarms",
@@ -27,10 +27,10 @@ internal sealed class NoMinorityActs : IOracle
             _ => null,
         };
 
-    private static string? Said(NodeId node, Message message, Chronicle chronicle) =>
+    private static string? Reported(NodeId node, Message message, Chronicle chronicle) =>
         message switch
         {
-            Message.Relayed relayed when relayed.Origin == node => Said(node, relayed.Inner, chronicle),
+            Message.Relayed relayed when relayed.Origin == node => Reported(node, relayed.Inner, chronicle),
             Message.Answering { Incident: { } incident } answering => Acted(
                 node,
                 "answers",

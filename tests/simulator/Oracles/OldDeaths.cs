@@ -10,7 +10,7 @@ internal sealed class OldDeaths : IOracle
     private static readonly TimeSpan Slack = TimeSpan.FromSeconds(2) + Hearing.Blur;
 
     private readonly HashSet<(LogIndex Index, Term Term)> judged = [];
-    private readonly RoadTable<Life> greeted = new();
+    private readonly RouteTable<BootIdentity> greeted = new();
     private readonly ProcessTable<Memory> memories = new(static _ => new Memory());
 
     public string Name => "S6";
@@ -23,12 +23,12 @@ internal sealed class OldDeaths : IOracle
         switch (sighting)
         {
             case Sighting.Took { Input: Input.Arrived { Frame.Message: Message.Hello hello } arrived }:
-                greeted[sighting.Node, arrived.Link] = hello.Life;
+                greeted[sighting.Node, arrived.Link] = hello.Boot;
                 return null;
             case Sighting.Took { Input: Input.Arrived arrived } took:
                 here?.Hear(arrived.HeardBy(took.Node).Message, took);
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp up } }:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.LinkUp up } }:
                 here?.Met.Add(greeted[sighting.Node, up.Link]);
                 return null;
             case Sighting.Decided { Effect: Effect.Persist persist }
@@ -55,45 +55,45 @@ internal sealed class OldDeaths : IOracle
         if (entry.Payload is EntryPayload.Joined joined)
         {
             // Be it by what peers have passed on.
-            here.Met.Add(joined.Life);
+            here.Met.Add(joined.Boot);
         }
 
         return
-            entry.Payload is EntryPayload.Opened { Words: { } words, Victim: var victim, Life: var life }
-            && words.Kind.IsFatal()
+            entry.Payload is EntryPayload.Opened { Report: { } eventReport, Victim: var victim, Boot: var bootIdentity }
+            && eventReport.Kind.IsFatal()
             // A write that failed is made again, when more may be known than at its decision.
             && judged.Add((entry.Index, entry.Term))
             // What an earlier life has told is forgotten with the next one.
             && chronicle.LastBoot(victim) is { } boot
-            && life == boot.Life
-            && (victim == master || here.Met.Contains(life))
-            && chronicle.Words.TryGetValue(words.Id, out var word)
-            && word.Report.Words is { Tag: 0 } said
-            && said.VictimBoot == default
-            && chronicle.LatestSaidAt(word) + Slack < boot.At
-            && here.LatestSaidAt.GetValueOrDefault(words.Id) + Slack < boot.At
-            ? $"{master} opens incident {entry.Index} on the life {life} of {victim}, which began {(boot.At - word.SaidAt).TotalSeconds:0.0} s after {words.Id} was said"
+            && bootIdentity == boot.Boot
+            && (victim == master || here.Met.Contains(bootIdentity))
+            && chronicle.Reports.TryGetValue(eventReport.Id, out var reported)
+            && reported.Report.Event is { BootCounter: 0 } report
+            && report.VictimBoot == default
+            && chronicle.LatestReportedAt(reported) + Slack < boot.At
+            && here.LatestReportedAt.GetValueOrDefault(eventReport.Id) + Slack < boot.At
+            ? $"{master} opens incident {entry.Index} on the life {bootIdentity} of {victim}, which began {(boot.At - reported.ReportedAt).TotalSeconds:0.0} s after {eventReport.Id} was said"
             : null;
     }
 
     private sealed class Memory
     {
         /// <summary>The lives that this process has let in or registered.</summary>
-        public HashSet<Life> Met { get; } = [];
+        public HashSet<BootIdentity> Met { get; } = [];
 
         /// <summary>When words were said if no frame was held on its way, by the copy that makes them youngest.</summary>
-        public Dictionary<ReportId, TimeSpan> LatestSaidAt { get; } = [];
+        public Dictionary<ReportId, TimeSpan> LatestReportedAt { get; } = [];
 
         public void Hear(Message? message, Sighting.Took took)
         {
             if (
                 message is Message.Reporting { Report: var report }
-                && report.Words.Kind.IsFatal()
-                && took.At - (took.Now - report.RaisedAt) is var saidAt
-                && saidAt > LatestSaidAt.GetValueOrDefault(report.Id)
+                && report.Event.Kind.IsFatal()
+                && took.At - (took.Now - report.RaisedAt) is var reportedAt
+                && reportedAt > LatestReportedAt.GetValueOrDefault(report.Id)
             )
             {
-                LatestSaidAt[report.Id] = saidAt;
+                LatestReportedAt[report.Id] = reportedAt;
             }
         }
     }

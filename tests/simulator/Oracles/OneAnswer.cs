@@ -55,7 +55,7 @@ internal sealed class OneAnswer : IOracle
             return $"{report} is answered {verdict} in incident {incident}: {reason}";
         }
 
-        if (verdict == Verdict.UnknownVictim && chronicle.Maps.Newest is not null)
+        if (verdict == Verdict.UnknownVictim && chronicle.Topologies.Newest is not null)
         {
             // Of a node that was in no map then: once it is in one again, its words are somebody's. A witness that has
             // answered its kernel so before goes on to do so: to that kernel it is the same answer.
@@ -107,12 +107,12 @@ internal sealed class OneAnswer : IOracle
         if (verdict == Verdict.UnknownVictim)
         {
             return incident is not null ? "an unknown victim has no incident"
-                : chronicle.Words.ContainsKey(report) && !chronicle.WasNobodys(report)
+                : chronicle.Reports.ContainsKey(report) && !chronicle.WasNobodys(report)
                     ? "its victim is in every map since it was said"
                 : null;
         }
 
-        if (incident is not { } id || chronicle.Log.Find(id) is not { } story)
+        if (incident is not { } id || chronicle.Log.Find(id) is not { } logged)
         {
             return "no such incident is committed";
         }
@@ -131,15 +131,15 @@ internal sealed class OneAnswer : IOracle
             return null;
         }
 
-        var wasClosed = story.Closed is { } closed && closed.Index.CompareTo(place.Index) < 0;
+        var wasClosed = logged.Closed is { } closed && closed.Index.CompareTo(place.Index) < 0;
         return verdict switch
         {
             Verdict.Closed => wasClosed ? null : "it was not closed before the word",
             _ when wasClosed => "it was closed before the word",
             Verdict.Recorded => null,
-            Verdict.Handled or Verdict.Failed => story.Answered?.Verdict == verdict
+            Verdict.Handled or Verdict.Failed => logged.Answered?.Verdict == verdict
                 ? null
-                : $"the committed verdict is {story.Answered?.Verdict.ToString() ?? "none"}",
+                : $"the committed verdict is {logged.Answered?.Verdict.ToString() ?? "none"}",
             _ => "this is no verdict",
         };
     }

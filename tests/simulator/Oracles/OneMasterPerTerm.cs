@@ -18,18 +18,20 @@ internal sealed class OneMasterPerTerm : IOracle
     public string? See(Sighting sighting, Chronicle chronicle) =>
         sighting switch
         {
-            Sighting.Done { Effect: Effect.Send send } => Said(sighting.Node, send, chronicle),
+            Sighting.Done { Effect: Effect.Send send } => Reported(sighting.Node, send, chronicle),
             Sighting.Done { Effect: Effect.Alarm alarm } => Led(sighting.Node, alarm.Decision.Term),
-            Sighting.Decided { Effect: Effect.Note { Fact: Fact.MasterChanged { Master: { } master } changed } }
-                when master != sighting.Node && masters.GetValueOrDefault(changed.Term, sighting.Node) != master =>
+            Sighting.Decided
+            {
+                Effect: Effect.Note { Diagnostic: DiagnosticEvent.MasterChanged { Master: { } master } changed }
+            } when master != sighting.Node && masters.GetValueOrDefault(changed.Term, sighting.Node) != master =>
                 $"{sighting.Node} follows {master} in term {changed.Term}, which has not led it",
             Sighting.Stored { Write.HardState: { } state } => Stored(sighting.Node, state, chronicle),
             _ => null,
         };
 
-    private string? Said(NodeId node, Effect.Send send, Chronicle chronicle)
+    private string? Reported(NodeId node, Effect.Send send, Chronicle chronicle)
     {
-        var (message, to) = send.SaidBy(node);
+        var (message, to) = send.ReportedBy(node);
         var onDisk = chronicle.Disk(node)?.HardState;
         switch (message)
         {

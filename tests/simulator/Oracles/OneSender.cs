@@ -8,12 +8,12 @@ internal sealed class OneSender : IOracle
 {
     private readonly Dictionary<(NodeId Node, ulong Nonce), EntryPayload.Notified> asked = [];
     private readonly Dictionary<
-        (IncidentId Incident, string Channel, NoticeMoment Moment, int Attempt),
+        (IncidentId Incident, string Channel, NotificationMoment Moment, int Attempt),
         NodeId
     > started = [];
-    private readonly Dictionary<(IncidentId Incident, string Channel, NoticeMoment Moment), NodeId> ended = [];
+    private readonly Dictionary<(IncidentId Incident, string Channel, NotificationMoment Moment), NodeId> ended = [];
 
-    private readonly HashSet<(IncidentId Incident, string Channel, NoticeMoment Moment)> appended = [];
+    private readonly HashSet<(IncidentId Incident, string Channel, NotificationMoment Moment)> appended = [];
 
     public string Name => "S6";
 
@@ -23,8 +23,8 @@ internal sealed class OneSender : IOracle
     {
         switch (sighting)
         {
-            case Sighting.Took { Input: Input.Asked { Wish: EntryPayload.Notified wish } ask }:
-                asked[(sighting.Node, ask.Nonce)] = wish;
+            case Sighting.Took { Input: Input.Asked { Proposal: EntryPayload.Notified proposal } ask }:
+                asked[(sighting.Node, ask.Nonce)] = proposal;
                 return null;
             case Sighting.Decided { Effect: Effect.Persist persist }:
                 foreach (var entry in persist.Write.Append)
@@ -37,33 +37,33 @@ internal sealed class OneSender : IOracle
 
                 return null;
             case Sighting.Decided { Effect: Effect.Granted granted }
-                when asked.Remove((sighting.Node, granted.Nonce), out var wish):
-                return granted.Refusal.Length > 0 ? Untold(wish, granted.Refusal)
-                    : wish.Stage == NoticeStage.Started ? Started(wish)
-                    : Ended(wish);
+                when asked.Remove((sighting.Node, granted.Nonce), out var proposal):
+                return granted.Refusal.Length > 0 ? Unnotified(proposal, granted.Refusal)
+                    : proposal.Stage == NotificationStage.Started ? Started(proposal)
+                    : Ended(proposal);
             default:
                 return null;
         }
     }
 
     // A later attempt may begin before the one before has ended: who began that may be dead. The same one may not.
-    private string? Started(EntryPayload.Notified wish)
+    private string? Started(EntryPayload.Notified proposal)
     {
-        var attempt = (wish.Incident, wish.Channel, wish.Moment, wish.Attempt);
-        return started.TryAdd(attempt, wish.By)
+        var attempt = (proposal.Incident, proposal.Channel, proposal.Moment, proposal.Attempt);
+        return started.TryAdd(attempt, proposal.By)
             ? null
-            : $"attempt {wish.Attempt} to tell {wish.Channel} of incident {wish.Incident} is granted to two, "
-                + $"first at {started[attempt]} and then at {wish.By}";
+            : $"attempt {proposal.Attempt} to tell {proposal.Channel} of incident {proposal.Incident} is granted to two, "
+                + $"first at {started[attempt]} and then at {proposal.By}";
     }
 
-    private string? Untold(EntryPayload.Notified wish, string refusal) =>
+    private string? Unnotified(EntryPayload.Notified proposal, string refusal) =>
         refusal.Contains("has already ended", StringComparison.Ordinal)
-        && !appended.Contains((wish.Incident, wish.Channel, wish.Moment))
-            ? $"{wish.Channel} is not told that incident {wish.Incident} is {wish.Moment}, as if somebody had done so"
+        && !appended.Contains((proposal.Incident, proposal.Channel, proposal.Moment))
+            ? $"{proposal.Channel} is not told that incident {proposal.Incident} is {proposal.Moment}, as if somebody had done so"
             : null;
 
-    private string? Ended(EntryPayload.Notified wish) =>
-        ended.TryAdd((wish.Incident, wish.Channel, wish.Moment), wish.By)
+    private string? Ended(EntryPayload.Notified proposal) =>
+        ended.TryAdd((proposal.Incident, proposal.Channel, proposal.Moment), proposal.By)
             ? null
-            : $"{wish.Channel} is told of incident {wish.Incident} by {ended[(wish.Incident, wish.Channel, wish.Moment)]}, and then by {wish.By}";
+            : $"{proposal.Channel} is told of incident {proposal.Incident} by {ended[(proposal.Incident, proposal.Channel, proposal.Moment)]}, and then by {proposal.By}";
 }

@@ -19,11 +19,14 @@ internal sealed class OneViewAtTheEnd(ProtocolOptions options) : IOracle
     {
         switch (sighting)
         {
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.RoleChanged { Role: not RaftRole.Leader } } }:
+            case Sighting.Decided
+            {
+                Effect: Effect.Note { Diagnostic: DiagnosticEvent.RoleChanged { Role: not RaftRole.Leader } }
+            }:
                 // What it has said as master may take another road yet.
                 deposed.Add(sighting.Node);
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.RoleChanged } }:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.RoleChanged } }:
                 deposed.Remove(sighting.Node);
                 return null;
             case Sighting.Done { Effect: Effect.Send { Frame.Message: Message.AppendEntries append } }

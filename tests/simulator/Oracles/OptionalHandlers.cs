@@ -43,13 +43,13 @@ internal sealed class OptionalHandlers : IOracle
 
     private string? HeldUp(Sighting master, EntryPayload.Answered verdict, Chronicle chronicle)
     {
-        if (chronicle.Log.Find(verdict.Incident) is not { } story)
+        if (chronicle.Log.Find(verdict.Incident) is not { } incident)
         {
             return null;
         }
 
         var appendedAgo = master.At - appendedLastAt.GetValueOrDefault(master.Node);
-        var byNeed = story.Opened.Handlers.ToLookup(handler => handler.Required, handler => handler.Name);
+        var byNeed = incident.Opened.Handlers.ToLookup(handler => handler.Required, handler => handler.Name);
         return
             byNeed[true].Any()
             && byNeed[true].All(name => IsDone(name) && HeardAgo(name) > appendedAgo)

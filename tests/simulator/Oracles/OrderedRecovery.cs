@@ -9,8 +9,8 @@ namespace ClusterRas.Simulator.Oracles;
 internal sealed class OrderedRecovery : IOracle
 {
     private readonly Dictionary<ulong, RecoveryOrder> orders = [];
-    private readonly HashSet<Warrant> written = [];
-    private readonly HashSet<(Warrant Warrant, NodeId Node, int Run)> withdrawn = [];
+    private readonly HashSet<AuditDetails> written = [];
+    private readonly HashSet<(AuditDetails Audit, NodeId Node, int Run)> withdrawn = [];
 
     public string Name => "R";
 
@@ -24,11 +24,11 @@ internal sealed class OrderedRecovery : IOracle
                 orders[ordered.Nonce] = ordered.Order;
                 return null;
             case Sighting.Took { Input: Input.Withdrawn gone }
-                when orders.TryGetValue(gone.Nonce, out var order) && !written.Contains(order.Warrant):
-                withdrawn.Add((order.Warrant, sighting.Node, chronicle.Run(sighting.Node)));
+                when orders.TryGetValue(gone.Nonce, out var order) && !written.Contains(order.Audit):
+                withdrawn.Add((order.Audit, sighting.Node, chronicle.Run(sighting.Node)));
                 return null;
             case Sighting.Stored stored when orders.Count > 0:
-                written.UnionWith(Recoveries(stored.Write.Append).Select(static recovery => recovery.Warrant));
+                written.UnionWith(Recoveries(stored.Write.Append).Select(static recovery => recovery.Audit));
                 return null;
             case Sighting.Decided { Effect: Effect.Persist } when orders.Count > 0:
                 return Appended(sighting.Node, chronicle);
@@ -44,15 +44,14 @@ internal sealed class OrderedRecovery : IOracle
 
     private string? Appended(NodeId node, Chronicle chronicle) =>
         Recoveries(chronicle.Groups.Fresh).FirstOrDefault() is { } recovery
-        && orders.Values.FirstOrDefault(order => order.Warrant == recovery.Warrant) is { } order
+        && orders.Values.FirstOrDefault(order => order.Audit == recovery.Audit) is { } order
         && WhatIsWrong(node, recovery, order, chronicle) is { } wrong
             ? $"{node} recovers the cluster, and {wrong}"
             : null;
 
     // A crash may take the cut of the log, and leave the recovery to the next process.
     private string? Committed(NodeId node, Chronicle chronicle) =>
-        Recoveries(chronicle.Log.Fresh)
-            .Any(recovery => withdrawn.Contains((recovery.Warrant, node, chronicle.Run(node))))
+        Recoveries(chronicle.Log.Fresh).Any(recovery => withdrawn.Contains((recovery.Audit, node, chronicle.Run(node))))
             ? $"R3: {node} commits a recovery that nobody waited for any more before it was written"
             : null;
 
@@ -63,41 +62,44 @@ internal sealed class OrderedRecovery : IOracle
         Chronicle chronicle
     )
     {
-        var map = chronicle.Shape.Topology;
-        var named = order.Said.Select(state => state.Node).Concat(order.Lost);
-        var nodes = map.Nodes.Select(one => one.Id).Where(one => chronicle.Maps.Knows(node, one));
+        var topology = chronicle.Shape.Topology;
+        var named = order.Survivors.Select(state => state.Node).Concat(order.Lost);
+        var nodes = topology.Nodes.Select(one => one.Id).Where(one => chronicle.Topologies.Knows(node, one));
         if (nodes.Except(named).ToArray() is [var unnamed, ..])
         {
             return $"nobody has said whether {unnamed} survives (R1)";
         }
 
-        var own = order.Said.First(state => state.Node == node);
-        if (order.Said.FirstOrDefault(state => Place(state).CompareTo(Place(own)) > 0) is { } newer)
+        var own = order.Survivors.First(state => state.Node == node);
+        if (order.Survivors.FirstOrDefault(state => Place(state).CompareTo(Place(own)) > 0) is { } newer)
         {
             return $"the log of {newer.Node} is newer (R1)";
         }
 
-        if (order.Said.FirstOrDefault(state => state.EpochHeard > own.Epoch) is { } told)
+        if (order.Survivors.FirstOrDefault(state => state.EpochHeard > own.Epoch) is { } reported)
         {
-            return $"{told.Node} has heard of a recovery that this log lacks (R1)";
+            return $"{reported.Node} has heard of a recovery that this log lacks (R1)";
         }
 
         // Others hear also one that stays alone of two, and leads nobody by its own word.
         NodeId? harmless = own.Master is null ? node : null;
-        if (order.Said.FirstOrDefault(state => state.Master is not null && state.Master != harmless) is { } follower)
+        if (
+            order.Survivors.FirstOrDefault(state => state.Master is not null && state.Master != harmless) is
+            { } follower
+        )
         {
             return $"{follower.Node} hears {follower.Master} as master (R1)";
         }
 
-        var unheld = own.Voters.Except(order.Said.Select(state => new Voter(state.Node, state.Disk)));
+        var unheld = own.Voters.Except(order.Survivors.Select(state => new Voter(state.Node, state.Disk)));
         if (!unheld.ToHashSet().SetEquals(recovery.Lost))
         {
-            return $"declares lost [{string.Join(' ', recovery.Lost.Select(seat => seat.Node))}], and gone are [{string.Join(' ', unheld.Select(seat => seat.Node))}] (R5)";
+            return $"declares lost [{string.Join(' ', recovery.Lost.Select(voter => voter.Node))}], and gone are [{string.Join(' ', unheld.Select(voter => voter.Node))}] (R5)";
         }
 
         // What is shown to be confirmed is the product's to say.
         return
-            RecoveryPlan.Draw(map, order.Said, order.Lost).Plan is { } shown
+            RecoveryPlan.Draw(topology, order.Survivors, order.Lost).Plan is { } shown
             && (shown.Confirmation, shown.Chosen.Node) != (order.Confirmation, node)
             ? "that is not what was confirmed (R2)"
             : null;

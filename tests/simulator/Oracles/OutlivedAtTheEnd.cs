@@ -49,19 +49,19 @@ internal sealed class OutlivedAtTheEnd(ProtocolOptions options) : IOracle
     }
 
     private string? Judge(Sighting.Settled settled, Chronicle chronicle) =>
-        chronicle.Log.Incidents.FirstOrDefault(story => IsOutlived(story, settled, chronicle)) is { } outlived
+        chronicle.Log.Incidents.FirstOrDefault(incident => IsOutlived(incident, settled, chronicle)) is { } outlived
             ? $"{outlived.Opened.Victim} runs, and by incident {outlived.Id} it is still dead"
             : null;
 
-    private bool IsOutlived(IncidentStory story, Sighting.Settled settled, Chronicle chronicle)
+    private bool IsOutlived(LoggedIncident incident, Sighting.Settled settled, Chronicle chronicle)
     {
-        var victim = story.Opened.Victim;
+        var victim = incident.Opened.Victim;
         if (
-            story.Closed is not null
-            || !EndsALife(story, chronicle)
+            incident.Closed is not null
+            || !EndsABoot(incident, chronicle)
             || !settled.Running.Contains(victim)
-            || chronicle.Running(victim)?.Life != story.Opened.Life
-            || !chronicle.Maps.IsUpToDate(victim)
+            || chronicle.Running(victim)?.Boot != incident.Opened.Boot
+            || !chronicle.Topologies.IsUpToDate(victim)
         )
         {
             return false;
@@ -71,27 +71,33 @@ internal sealed class OutlivedAtTheEnd(ProtocolOptions options) : IOracle
         var started = startedAt.Values.Max();
         return started < settled.At - lately
             && chronicle
-                .Log.WordsOf(story.Id)
-                .All(said => IsLongOver(said.Words, said.Index, started, settled.At - lately, chronicle));
+                .Log.ReportsOf(incident.Id)
+                .All(reported => IsLongOver(reported.Reports, reported.Index, started, settled.At - lately, chronicle));
     }
 
     // A power-off that was vetoed is over; one that was let go, or that nobody waited for, may happen or not.
-    private static bool EndsALife(IncidentStory story, Chronicle chronicle) =>
-        story.Opened.Kind.IsFatal()
+    private static bool EndsABoot(LoggedIncident incident, Chronicle chronicle) =>
+        incident.Opened.Kind.IsFatal()
         || (
-            story.Opened.Kind == EventKind.PowerOff
+            incident.Opened.Kind == EventKind.PowerOff
             && chronicle
-                .Log.From(story.Id.Index)
+                .Log.From(incident.Id.Index)
                 .Select(entry => entry.Payload)
                 .OfType<EntryPayload.Released>()
-                .FirstOrDefault(released => released.Incident == story.Id)
+                .FirstOrDefault(released => released.Incident == incident.Id)
                 is var first
-            && (first is null || EveryWordEnds.LetsGo(first, chronicle))
+            && (first is null || EveryReportEnds.LetsGo(first, chronicle))
         );
 
     // An entry says how old a word was when it was appended, and is counted from when it was read: that may be much later.
-    private bool IsLongOver(Words words, LogIndex index, TimeSpan started, TimeSpan by, Chronicle chronicle) =>
-        chronicle.Words.TryGetValue(words.Id, out var word)
-        && (word.SaidAt > started ? word.SaidAt : started) + ClaimWindow.BelievedFor(words) < by
-        && readAt.GetValueOrDefault(index) + ClaimWindow.BelievedFor(words) < by;
+    private bool IsLongOver(
+        EventReport eventReport,
+        LogIndex index,
+        TimeSpan started,
+        TimeSpan by,
+        Chronicle chronicle
+    ) =>
+        chronicle.Reports.TryGetValue(eventReport.Id, out var report)
+        && (report.ReportedAt > started ? report.ReportedAt : started) + RepeatWindow.BelievedFor(eventReport) < by
+        && readAt.GetValueOrDefault(index) + RepeatWindow.BelievedFor(eventReport) < by;
 }

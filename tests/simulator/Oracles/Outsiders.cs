@@ -7,13 +7,13 @@ namespace ClusterRas.Simulator.Oracles;
 internal sealed class Outsiders : IOracle
 {
     // Nonces of the peers' processes.
-    private readonly RoadTable<ulong?> letIn = new();
-    private readonly RoadTable<ulong> said = new();
+    private readonly RouteTable<ulong?> letIn = new();
+    private readonly RouteTable<ulong> reported = new();
     private readonly LinkId?[] outside = new LinkId?[Limits.NodeCountMax];
 
     public string Name => "S11";
 
-    public Topic Sees => Topic.Taken | Topic.Said | Topic.Persist | Topic.Note | Topic.Act;
+    public Topic Sees => Topic.Taken | Topic.Sent | Topic.Persist | Topic.Note | Topic.Act;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
@@ -25,11 +25,11 @@ internal sealed class Outsiders : IOracle
             case Sighting.Took took:
                 Took(took);
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp up } }:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.LinkUp up } }:
                 outside[sighting.Node.Value] = null;
-                letIn[sighting.Node, up.Link] = said[sighting.Node, up.Link];
+                letIn[sighting.Node, up.Link] = reported[sighting.Node, up.Link];
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkDown down } }:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.LinkDown down } }:
                 letIn[sighting.Node, down.Link] = null;
                 return null;
             case Sighting.Decided { Effect: Effect.CloseLink close }:
@@ -56,7 +56,7 @@ internal sealed class Outsiders : IOracle
         if (took.Hello is { } hello)
         {
             // Another process of the peer is let in anew.
-            said[took.Node, arrived.Link] = hello.Nonce;
+            reported[took.Node, arrived.Link] = hello.Nonce;
             accepted = accepted == hello.Nonce ? accepted : null;
         }
         else if (accepted is null)
@@ -70,8 +70,8 @@ internal sealed class Outsiders : IOracle
         effect switch
         {
             Effect.Persist { Write.HardState: not null } => true,
-            Effect.Note { Fact: Fact.RoleChanged or Fact.MasterChanged } => true,
-            Effect.Note { Fact: Fact.WordReceived word } => word.Witness != here,
+            Effect.Note { Diagnostic: DiagnosticEvent.RoleChanged or DiagnosticEvent.MasterChanged } => true,
+            Effect.Note { Diagnostic: DiagnosticEvent.ReportReceived report } => report.Witness != here,
             Effect.Send send when send.Link == link => send.Frame.Message is not Message.Hello,
             _ => false,
         };

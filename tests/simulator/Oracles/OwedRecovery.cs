@@ -16,12 +16,12 @@ internal sealed class OwedRecovery : IOracle
 
     private static bool IsOwed(Sighting.NoRecovery look, int nodeCount)
     {
-        var held = look.Said.Select(state => new Voter(state.Node, state.Disk)).ToHashSet();
-        return look.Said.Count + look.Lost.Count == nodeCount
-            && look.Said.Select(state => state.Cluster).Where(cluster => !cluster.IsNone).Distinct().Count() == 1
-            && look.Said.All(state =>
+        var held = look.Reported.Select(state => new Voter(state.Node, state.Disk)).ToHashSet();
+        return look.Reported.Count + look.Lost.Count == nodeCount
+            && look.Reported.Select(state => state.Cluster).Where(cluster => !cluster.IsNone).Distinct().Count() == 1
+            && look.Reported.All(state =>
                 state is { Master: null, IsRetired: false }
-                && look.Said.Any(other => other.Epoch >= state.EpochHeard)
+                && look.Reported.Any(other => other.Epoch >= state.EpochHeard)
                 && !state.Hears.Any(look.Lost.Contains)
                 && state.Voters.Count(held.Contains) <= state.Voters.Count / 2
             );

@@ -33,11 +33,15 @@ internal sealed class OwedReleases : IOracle
                 {
                     Effect: Effect.Note
                     {
-                        Fact: Fact.ReleaseDone { Outcome: ReleaseOutcome.Overtaken, Report: var word }
+                        Diagnostic: DiagnosticEvent.ReleaseDone
+                        {
+                            Outcome: ReleaseOutcome.Overtaken,
+                            Report: var reportId
+                        }
                     }
                 }
-            && here.IsOwed(word)
-            ? $"{sighting.Node} gives {word} up as overtaken, which is the last that its device has shown under that number"
+            && here.IsOwed(reportId)
+            ? $"{sighting.Node} gives {reportId} up as overtaken, which is the last that its device has shown under that number"
             : null;
     }
 
@@ -48,16 +52,16 @@ internal sealed class OwedReleases : IOracle
         private Instant? runsSince;
         private Instant wake = Instant.Never;
         private Instant pausedUntil;
-        private bool isToldByRunner;
+        private bool isReportedByRunner;
 
-        public bool IsOwed(ReportId word) => !isToldByRunner && waiterByMsgid.ContainsValue(word);
+        public bool IsOwed(ReportId reportId) => !isReportedByRunner && waiterByMsgid.ContainsValue(reportId);
 
         public void Take(Sighting.Took took)
         {
             runsSince ??= took.Now;
             pausedUntil = took.Now - Hearing.StoodStill > wake ? took.Now : pausedUntil;
             wake = took.NextWake;
-            isToldByRunner = took.Input is Input.Released;
+            isReportedByRunner = took.Input is Input.Released;
             if (took.Input is Input.DeviceReopened reopened)
             {
                 Forget(reopened.Device.Source);

@@ -31,7 +31,7 @@ internal sealed class OwnLineage(RelayedCopies copies) : IOracle
             case Sighting.Decided { Effect: Effect.Send send }
                 when here.Read is var (read, lineage)
                     && LineageOf(send.Frame) != lineage
-                    && Answers(send.SaidBy(sighting.Node).Message, read):
+                    && Answers(send.ReportedBy(sighting.Node).Message, read):
                 return $"{sighting.Node} answers {read.GetType().Name} of another lineage";
             default:
                 return null;
@@ -40,8 +40,8 @@ internal sealed class OwnLineage(RelayedCopies copies) : IOracle
 
     private static Lineage LineageOf(Frame frame) => (frame.Message as Message.Relayed)?.Lineage ?? frame.Lineage;
 
-    private static bool Answers(Message? said, Message read) =>
-        (read, said)
+    private static bool Answers(Message? message, Message read) =>
+        (read, message)
             is
                 (Message.AppendEntries or Message.InstallSnapshot, Message.AppendEntriesReply)
                 or

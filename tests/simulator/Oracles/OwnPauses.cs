@@ -33,22 +33,22 @@ internal sealed class OwnPauses(Hearing hearing) : IOracle
 
     private static string? Excess(Hearing.Ears here, EquatableArray<Heard> vector)
     {
-        foreach (ref readonly var said in vector.AsSpan())
+        foreach (ref readonly var contact in vector.AsSpan())
         {
-            if (here.Heard[said.Node, said.Die] is not { } heard)
+            if (here.Heard[contact.Node, contact.Die] is not { } heard)
             {
                 continue;
             }
 
-            if (said.AgoMs < 0)
+            if (contact.AgoMs < 0)
             {
-                return $"that it never heard {said.Node} on {said.Die}, and has";
+                return $"that it never heard {contact.Node} on {contact.Die}, and has";
             }
 
-            if (said.AgoMs > (here.Ran - heard + Hearing.Blur).TotalMilliseconds)
+            if (contact.AgoMs > (here.Ran - heard + Hearing.Blur).TotalMilliseconds)
             {
                 return FormattableString.Invariant(
-                    $"that it heard {said.Node} on {said.Die} {said.AgoMs} ms ago, and ran for {(here.Ran - heard).TotalMilliseconds:0} ms since"
+                    $"that it heard {contact.Node} on {contact.Die} {contact.AgoMs} ms ago, and ran for {(here.Ran - heard).TotalMilliseconds:0} ms since"
                 );
             }
         }

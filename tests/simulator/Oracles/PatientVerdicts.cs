@@ -10,7 +10,7 @@ internal sealed class PatientVerdicts(ProtocolOptions options) : IOracle
     private static readonly TimeSpan Blur = TimeSpan.FromMilliseconds(20);
 
     private readonly Dictionary<(IncidentId Incident, string Handler, Term Term), TimeSpan> due = [];
-    private readonly HashSet<(IncidentId Incident, string Handler, HandlerOutcome Outcome)> said = [];
+    private readonly HashSet<(IncidentId Incident, string Handler, HandlerOutcome Outcome)> reported = [];
     private readonly HashSet<(IncidentId Incident, string Handler, Term Term)> started = [];
     private readonly Dictionary<(LogIndex Index, Term Term), TimeSpan> appendedAt = [];
 
@@ -30,11 +30,11 @@ internal sealed class PatientVerdicts(ProtocolOptions options) : IOracle
         switch (sighting)
         {
             case Sighting.Took { Input: Input.HandlerAnswered answered }:
-                said.Add((answered.Incident, answered.Result.Handler, answered.Result.Outcome));
+                reported.Add((answered.Incident, answered.Result.Handler, answered.Result.Outcome));
                 return null;
             case Sighting.Took { Input: Input.Arrived arrived }
                 when arrived.HeardBy(sighting.Node).Message is Message.HandlerAnswer answer:
-                said.Add((answer.Incident, answer.Result.Handler, answer.Result.Outcome));
+                reported.Add((answer.Incident, answer.Result.Handler, answer.Result.Outcome));
                 return null;
             case Sighting.Decided decided when decided.Effect.CallBy(decided.Node) is { } call:
                 // One that is made anew may have less time, by a window that has come since.
@@ -69,36 +69,38 @@ internal sealed class PatientVerdicts(ProtocolOptions options) : IOracle
         if (
             entry.Payload is not EntryPayload.Answered answered
             || !appendedAt.TryGetValue((entry.Index, entry.Term), out var at)
-            || log.Find(answered.Incident) is not { Closed: null } story
+            || log.Find(answered.Incident) is not { Closed: null } incident
         )
         {
             return null;
         }
 
         foreach (
-            var result in answered.Results.Where(result => !said.Contains((story.Id, result.Handler, result.Outcome)))
+            var result in answered.Results.Where(result =>
+                !reported.Contains((incident.Id, result.Handler, result.Outcome))
+            )
         )
         {
-            var handler = story.Opened.Handlers.First(declared => declared.Name == result.Handler);
+            var handler = incident.Opened.Handlers.First(declared => declared.Name == result.Handler);
             var soughtFor =
                 handler.Deadline < options.HandlerPresentWithin ? handler.Deadline : options.HandlerPresentWithin;
             var isHasty = result.Outcome switch
             {
                 // Who wants the victim silent may be given up for want of that.
                 HandlerOutcome.TimedOut => !handler.NeedsSilence
-                    && due.GetValueOrDefault((story.Id, handler.Name, entry.Term)) > at + Blur,
+                    && due.GetValueOrDefault((incident.Id, handler.Name, entry.Term)) > at + Blur,
                 // A local event is over as it begins.
-                HandlerOutcome.Absent => story.Opened.Kind.IsFatal()
+                HandlerOutcome.Absent => incident.Opened.Kind.IsFatal()
                     && (
-                        log.LastAt(at - soughtFor + Blur).CompareTo(story.Id.Index) < 0
+                        log.LastAt(at - soughtFor + Blur).CompareTo(incident.Id.Index) < 0
                         // One that may run twice is sought anew when its node is lost.
-                        || (!handler.Idempotent && started.Contains((story.Id, handler.Name, entry.Term)))
+                        || (!handler.Idempotent && started.Contains((incident.Id, handler.Name, entry.Term)))
                     ),
                 _ => false,
             };
             if (isHasty)
             {
-                return $"H5: {handler.Name} is given up as {result.Outcome} for incident {story.Id} by entry {entry.Index}, before it has had its time";
+                return $"H5: {handler.Name} is given up as {result.Outcome} for incident {incident.Id} by entry {entry.Index}, before it has had its time";
             }
         }
 

@@ -6,7 +6,7 @@ namespace ClusterRas.Simulator.Oracles;
 /// <summary>Who is to stop, by what is committed. Judges nothing.</summary>
 internal sealed class PlannedStops
 {
-    private readonly Dictionary<NodeId, Life> stopping = [];
+    private readonly Dictionary<NodeId, BootIdentity> stopping = [];
     private readonly HashSet<NodeId> stayed = [];
     private readonly List<(LogIndex Index, EntryPayload.StopPlanned Plan)> plans = [];
 
@@ -21,7 +21,7 @@ internal sealed class PlannedStops
             if (entry.Payload is EntryPayload.StopPlanned plan)
             {
                 plans.Add((entry.Index, plan));
-                stopping[plan.Node] = plan.IsOff ? default : plan.Life;
+                stopping[plan.Node] = plan.IsOff ? default : plan.Boot;
                 if (plan.IsOff)
                 {
                     stayed.Add(plan.Node);
@@ -47,20 +47,20 @@ internal sealed class PlannedStops
                 entry.Index.CompareTo(since) > 0
                 && entry.Payload is EntryPayload.Joined joined
                 && joined.Node == node
-                && joined.Life != plan.Life
+                && joined.Boot != plan.Boot
             );
 
     /// <summary>Be it taken back, or void by now.</summary>
     public bool EverHadPlan(NodeId node) => stopping.ContainsKey(node);
 
     /// <summary>Seats of those who have no such plan, and are in the map.</summary>
-    public int SeatsKept(EquatableArray<Voter> voters, Chronicle chronicle) =>
-        voters.Count(voter => !HasPlan(voter.Node) && !chronicle.Maps.IsOut(voter.Node));
+    public int StayingVoters(EquatableArray<Voter> voters, Chronicle chronicle) =>
+        voters.Count(voter => !HasPlan(voter.Node) && !chronicle.Topologies.IsOut(voter.Node));
 
     /// <summary>In the life in which it runs.</summary>
     public bool IsStopping(NodeId node, Chronicle chronicle) =>
-        stopping.TryGetValue(node, out var life) && chronicle.Running(node)?.Life == life;
+        stopping.TryGetValue(node, out var boot) && chronicle.Running(node)?.Boot == boot;
 
     private (LogIndex Index, EntryPayload.StopPlanned? Plan) LastPlan(NodeId node, LogIndex upTo) =>
-        plans.FindLast(said => said.Plan.Node == node && said.Index.CompareTo(upTo) <= 0);
+        plans.FindLast(reported => reported.Plan.Node == node && reported.Index.CompareTo(upTo) <= 0);
 }

@@ -11,7 +11,7 @@ internal sealed class PromptCommit : IOracle
     private static readonly TimeSpan SucceedsWithin = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan ElectionTakes = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(300);
-    private readonly PriorityQueue<(ReportId Word, bool Answer), TimeSpan> due = new();
+    private readonly PriorityQueue<(ReportId Report, bool Answer), TimeSpan> due = new();
     private readonly HashSet<ReportId> seen = [];
     private readonly HashSet<ReportId> answered = [];
     private readonly HashSet<ReportId> nobodys = [];
@@ -34,11 +34,11 @@ internal sealed class PromptCommit : IOracle
                 break;
             case Sighting.Decided
             {
-                Effect: Effect.Note { Fact: Fact.ReleaseDone { Verdict: Verdict.UnknownVictim } done },
+                Effect: Effect.Note { Diagnostic: DiagnosticEvent.ReleaseDone { Verdict: Verdict.UnknownVictim } done },
             } when chronicle.WasNobodys(done.Report):
                 // A node that left the map (F5): nothing is committed of it, nor let go where the device was opened anew meanwhile.
                 answered.Add(done.Report);
-                if (!chronicle.Maps.KnowsVictim(sighting.Node, chronicle.Words[done.Report].Report.Words))
+                if (!chronicle.Topologies.KnowsVictim(sighting.Node, chronicle.Reports[done.Report].Report.Event))
                 {
                     nobodys.Add(done.Report);
                 }
@@ -65,7 +65,7 @@ internal sealed class PromptCommit : IOracle
         while (due.TryPeek(out var next, out var deadline) && deadline < sighting.At)
         {
             due.Dequeue();
-            if (Late(next.Word, next.Answer, deadline, chronicle) is { } reason)
+            if (Late(next.Report, next.Answer, deadline, chronicle) is { } reason)
             {
                 return reason;
             }
@@ -77,9 +77,9 @@ internal sealed class PromptCommit : IOracle
     private void Expect(TimeSpan at, Report report, Instant now)
     {
         due.Enqueue((report.Id, false), at + CommitWithin);
-        if (report.WindowEnds is { } ends && at + (ends - now) - AckMargin.Of(report.Words.Waiter) is var ackBy)
+        if (report.WindowEnds is { } ends && at + (ends - now) - AckMargin.Of(report.Event.Waiter) is var ackBy)
         {
-            if (report.Words.Waiter != Waiter.Nobody && ackBy >= at + CommitWithin)
+            if (report.Event.Waiter != Waiter.Nobody && ackBy >= at + CommitWithin)
             {
                 due.Enqueue((report.Id, true), ackBy + Grace);
             }
@@ -104,29 +104,29 @@ internal sealed class PromptCommit : IOracle
             return null;
         }
 
-        var word = chronicle.Words[id];
+        var report = chronicle.Reports[id];
         if (
             answer
-            && (IsGivenUp(word) || WaitedTooLong(id, deadline, chronicle) || MayBeWithoutMaster(deadline, chronicle))
+            && (IsGivenUp(report) || WaitedTooLong(id, deadline, chronicle) || MayBeWithoutMaster(deadline, chronicle))
         )
         {
             return null;
         }
 
-        if (!Calm.Holds(chronicle.Faults, chronicle.Shape, word.Node, word.At, deadline, chronicle))
+        if (!Calm.Holds(chronicle.Faults, chronicle.Shape, report.Node, report.At, deadline, chronicle))
         {
             return null;
         }
 
         return answer
-            ? $"{id} was raised at {word.At.TotalSeconds} s and not answered by AckBy"
-            : $"{id} was raised at {word.At.TotalSeconds} s and not committed within {CommitWithin.TotalSeconds} s";
+            ? $"{id} was raised at {report.At.TotalSeconds} s and not answered by AckBy"
+            : $"{id} was raised at {report.At.TotalSeconds} s and not committed within {CommitWithin.TotalSeconds} s";
     }
 
     // The driver that showed it is no more: nobody can be let go, and whoever still waits is shown again, or heard as another word (D1).
-    private bool IsGivenUp(CaughtWord word) =>
-        word.Device is { } device
-        && openings.TryGetValue((word.Node, device.Source), out var epoch)
+    private bool IsGivenUp(CaughtReport report) =>
+        report.Device is { } device
+        && openings.TryGetValue((report.Node, device.Source), out var epoch)
         && epoch != device.Epoch;
 
     // A required handler was waited for, as it should be, and the master fell just before AckBy: no successor can be there in time.
@@ -137,7 +137,7 @@ internal sealed class PromptCommit : IOracle
         && incident.CalledBy(chronicle.Log.Last).Any(handler => handler.Required)
         && (
             chronicle
-                .Successions.Open.Concat(chronicle.Successions.Ended)
+                .Failovers.Open.Concat(chronicle.Failovers.Ended)
                 .Any(one => one.LastBeat > deadline - SucceedsWithin)
             || chronicle.Master is { } master
                 && Calm.IsDisturbed(chronicle.Faults, master, deadline - SucceedsWithin, deadline)

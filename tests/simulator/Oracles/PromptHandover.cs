@@ -22,7 +22,7 @@ internal sealed class PromptHandover(ProtocolOptions options) : IOracle
     private readonly TimeSpan within = options.ElectionTimeoutMin;
     private (NodeId From, NodeId To, Term Term, TimeSpan At)? asked;
     private readonly PlannedStops stops = new();
-    private (NodeId From, NodeId? To, TimeSpan At, TimeSpan Within)? wished;
+    private (NodeId From, NodeId? To, TimeSpan At, TimeSpan Within)? requested;
 
     // A master that is to stop looks with its heartbeats whether somebody can take over.
     private readonly TimeSpan leavesWithin = (options.HeartbeatEvery * 3) + options.ElectionTimeoutMin;
@@ -46,14 +46,14 @@ internal sealed class PromptHandover(ProtocolOptions options) : IOracle
             case Sighting.Decided { Effect: Effect.Committed } when chronicle.IsMaster(sighting.Node):
                 foreach (var entry in chronicle.Log.Fresh)
                 {
-                    if (entry.Payload is EntryPayload.HandoverAsked wish && entry.Term == chronicle.MasterTerm)
+                    if (entry.Payload is EntryPayload.HandoverAsked proposal && entry.Term == chronicle.MasterTerm)
                     {
-                        wished = (sighting.Node, wish.To, sighting.At, within * 1.5);
+                        requested = (sighting.Node, proposal.To, sighting.At, within * 1.5);
                     }
                     else if (entry.Payload is EntryPayload.StopPlanned stop && stop.Node == sighting.Node)
                     {
                         // It may have begun another life since, or be back before anybody has read of the plan.
-                        wished = stops.IsStopping(stop.Node, chronicle)
+                        requested = stops.IsStopping(stop.Node, chronicle)
                             ? (sighting.Node, null, sighting.At, leavesWithin)
                             : null;
                     }
@@ -69,14 +69,16 @@ internal sealed class PromptHandover(ProtocolOptions options) : IOracle
                 NoteDeath(sighting.At);
                 return null;
             case Sighting.Decided { Effect: Effect.Send send }
-                when send.SaidBy(sighting.Node).Message is Message.TimeoutNow:
-                wished = null;
+                when send.ReportedBy(sighting.Node).Message is Message.TimeoutNow:
+                requested = null;
                 return null;
             case Sighting.Done { Effect: Effect.Send { Frame.Message: Message.AppendEntries } }
-                when wished is { } wish && sighting.At - wish.At > wish.Within:
-                wished = null;
-                return chronicle.IsMaster(wish.From) && HasHeir(wish.From, wish.To, wish.At, sighting.At, chronicle)
-                    ? $"{wish.From} was wished to hand over at {wish.At.TotalSeconds} s, and has asked nobody to take over"
+                when requested is { } proposal && sighting.At - proposal.At > proposal.Within:
+                requested = null;
+                return
+                    chronicle.IsMaster(proposal.From)
+                    && HasHeir(proposal.From, proposal.To, proposal.At, sighting.At, chronicle)
+                    ? $"{proposal.From} was wished to hand over at {proposal.At.TotalSeconds} s, and has asked nobody to take over"
                     : null;
             case Sighting.Done { Effect: Effect.Send { Frame.Message: Message.TimeoutNow now } send }
                 when now.Term == chronicle.MasterTerm && now.Term != asked?.Term:
@@ -102,9 +104,9 @@ internal sealed class PromptHandover(ProtocolOptions options) : IOracle
         deathsCome = (at - deathsCome.Last < CatchesUpWithin ? deathsCome.Since : at, at);
 
         // Those are never held back for a handover, which is refused if they leave it no time (ADR 48).
-        if (deathsCome.Since < wished?.At + CatchesUpWithin && at > wished?.At + within - CatchesUpWithin)
+        if (deathsCome.Since < requested?.At + CatchesUpWithin && at > requested?.At + within - CatchesUpWithin)
         {
-            wished = null;
+            requested = null;
         }
     }
 
@@ -112,7 +114,7 @@ internal sealed class PromptHandover(ProtocolOptions options) : IOracle
         entry.Payload switch
         {
             EntryPayload.Opened opened => opened.Kind.IsFatal(),
-            EntryPayload.Reported reported => reported.Words.Kind.IsFatal(),
+            EntryPayload.Reported reported => reported.Report.Kind.IsFatal(),
             _ => false,
         };
 
@@ -123,7 +125,9 @@ internal sealed class PromptHandover(ProtocolOptions options) : IOracle
             .Any(voter =>
                 voter.Node != master
                 && (to is null || voter.Node == to)
-                && !chronicle.Log.Incidents.Any(story => story.IsOpenClaim && story.Opened.Victim == voter.Node)
+                && !chronicle.Log.Incidents.Any(incident =>
+                    incident.IsOpenAndFatal && incident.Opened.Victim == voter.Node
+                )
                 && IsWell(voter.Node, from - ReachedFor, until, chronicle)
             ) && IsWell(master, from - ReachedFor, until, chronicle);
 

@@ -13,8 +13,8 @@ internal sealed class PromptRemoval : IOracle
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(3);
 
     private readonly DeathWatch watch = new(Within, TimeSpan.FromMilliseconds(500));
-    private readonly Dictionary<NodeId, Life> joined = [];
-    private readonly Dictionary<NodeId, (Entry Opened, TimeSpan At)> told = [];
+    private readonly Dictionary<NodeId, BootIdentity> joined = [];
+    private readonly Dictionary<NodeId, (Entry Opened, TimeSpan At)> reported = [];
     private TimeSpan changedAt;
 
     public string Name => "G";
@@ -38,24 +38,24 @@ internal sealed class PromptRemoval : IOracle
         {
             if (entry.Payload is EntryPayload.Joined now)
             {
-                joined[now.Node] = now.Life;
+                joined[now.Node] = now.Boot;
             }
             else if (entry.Payload is EntryPayload.Closed closed)
             {
                 // Also where the dead one alone could commit it: the word was wrong, and he has died since without any.
-                foreach (var (victim, word) in told)
+                foreach (var (victim, report) in reported)
                 {
-                    if (word.Opened.Index == closed.Incident.Index)
+                    if (report.Opened.Index == closed.Incident.Index)
                     {
-                        told.Remove(victim);
+                        reported.Remove(victim);
                     }
                 }
             }
-            else if (entry.Payload is EntryPayload.Opened { Words.IsDrill: false } opened && opened.Kind.IsFatal())
+            else if (entry.Payload is EntryPayload.Opened { Report.IsDrill: false } opened && opened.Kind.IsFatal())
             {
-                if (told.GetValueOrDefault(opened.Victim).Opened != entry)
+                if (reported.GetValueOrDefault(opened.Victim).Opened != entry)
                 {
-                    told[opened.Victim] = (entry, at);
+                    reported[opened.Victim] = (entry, at);
                 }
             }
         }
@@ -74,7 +74,7 @@ internal sealed class PromptRemoval : IOracle
         if (
             changedAt > since
             || chronicle.Master is not { } master
-            || since < Calm.Founded
+            || since < Calm.Bootstrapped
             || !watch.IsCalm(since, now, chronicle, parted)
         )
         {
@@ -106,22 +106,22 @@ internal sealed class PromptRemoval : IOracle
         );
         return live - (parted is null ? 0 : 1) > (voters.Count - 1) / 2
             ? voters
-                .Where(voter => IsToldDead(voter.Node, master, since, chronicle))
+                .Where(voter => IsReportedDead(voter.Node, master, since, chronicle))
                 .Select(voter => $"G3: {voter.Node} is dead, as was told, and {master} has not taken its seat")
                 .FirstOrDefault()
             : null;
     }
 
-    private bool IsToldDead(NodeId node, NodeId master, TimeSpan since, Chronicle chronicle) =>
+    private bool IsReportedDead(NodeId node, NodeId master, TimeSpan since, Chronicle chronicle) =>
         watch.Off.TryGetValue(node, out var dead)
         && dead.At < since
-        && joined.GetValueOrDefault(node) == dead.Life
-        && told.TryGetValue(node, out var word)
-        && word.At < since
-        && word.Opened.Payload is EntryPayload.Opened opened
-        && opened.Life == dead.Life
+        && joined.GetValueOrDefault(node) == dead.Boot
+        && reported.TryGetValue(node, out var report)
+        && report.At < since
+        && report.Opened.Payload is EntryPayload.Opened opened
+        && opened.Boot == dead.Boot
         // A crash may have taken it from every disk, and something else stands there now.
-        && (chronicle.Log.Find(word.Opened.Index) ?? word.Opened) == word.Opened
-        && chronicle.Log.Find(new IncidentId(word.Opened.Index))?.Closed is null
-        && chronicle.Disk(master)?.Holds(word.Opened) == true;
+        && (chronicle.Log.Find(report.Opened.Index) ?? report.Opened) == report.Opened
+        && chronicle.Log.Find(new IncidentId(report.Opened.Index))?.Closed is null
+        && chronicle.Disk(master)?.Holds(report.Opened) == true;
 }

@@ -10,7 +10,7 @@ namespace ClusterRas.Simulator.Oracles;
 internal sealed class PromptSilence(TimeSpan within) : IOracle
 {
     private readonly DeathWatch watch = new(within, TimeSpan.FromSeconds(1));
-    private readonly Dictionary<NodeId, (Life Life, LogIndex At)> joined = [];
+    private readonly Dictionary<NodeId, (BootIdentity Boot, LogIndex At)> joined = [];
     private readonly HashSet<IncidentId> silent = [];
     private readonly Dictionary<NodeId, TimeSpan> refusedAt = [];
 
@@ -49,11 +49,11 @@ internal sealed class PromptSilence(TimeSpan within) : IOracle
         switch (entry.Payload)
         {
             case EntryPayload.Joined now when !former.Contains(now.Node):
-                joined[now.Node] = (now.Life, entry.Index);
+                joined[now.Node] = (now.Boot, entry.Index);
                 break;
-            case EntryPayload.MapChanged map:
+            case EntryPayload.TopologyChanged change:
                 mappedAt = at;
-                former = [.. map.Former.Select(static gone => gone.Node)];
+                former = [.. change.Former.Select(static gone => gone.Node)];
                 former.ForEach(node => joined.Remove(node));
                 break;
             case EntryPayload.FellSilent fell:
@@ -75,7 +75,7 @@ internal sealed class PromptSilence(TimeSpan within) : IOracle
             return null;
         }
 
-        foreach (var (node, (life, from)) in watch.Off)
+        foreach (var (node, (boot, from)) in watch.Off)
         {
             // A life that never registered is not missed, and neither is a node that has left the map, until it has registered anew.
             if (
@@ -84,15 +84,15 @@ internal sealed class PromptSilence(TimeSpan within) : IOracle
                 // "Agent down" lasts through one more dial and two silence timeouts (protocol.md 10).
                 && !(refusedAt.TryGetValue(node, out var refused) && now - refused < within * 2.5)
                 && joined.GetValueOrDefault(node) is var (registered, index)
-                && registered == life
-                && !chronicle.Log.Incidents.Any(story =>
-                    story.Opened.Victim == node
+                && registered == boot
+                && !chronicle.Log.Incidents.Any(incident =>
+                    incident.Opened.Victim == node
                     // An operator who closes it knows, and knows nothing of a later life.
                     && (
-                        story.Closed is null
-                        || story.Closed is { Reason: CloseReason.Operator, Index: var at } && at.CompareTo(index) > 0
+                        incident.Closed is null
+                        || incident.Closed is { Reason: CloseReason.Operator, Index: var at } && at.CompareTo(index) > 0
                     )
-                    && silent.Contains(story.Id)
+                    && silent.Contains(incident.Id)
                 )
             )
             {

@@ -36,19 +36,19 @@ internal sealed class ReclaimCalls : IOracle
             // An incident of the cluster has a number that grows; a call of a node alone has another.
             case Sighting.Decided
             {
-                Effect: Effect.StartHandler { Call: { Incident.Index.Value: < 0, Words: { } words } call }
+                Effect: Effect.StartHandler { Call: { Incident.Index.Value: < 0, Report: { } report } call }
             } decided:
                 node.Owed.Remove(call.Handler);
                 return !node.FreesMemory.GetValueOrDefault(call.Handler, true)
                         ? $"{decided.Node} asks {call.Handler} for memory, which it does not react to"
-                    : node.AckBy.TryGetValue(words.Id, out var by) && decided.Now + call.Deadline > by
+                    : node.AckBy.TryGetValue(report.Id, out var by) && decided.Now + call.Deadline > by
                         ? $"H5: {call.Handler} is given {call.Deadline.TotalMilliseconds} ms to free memory, and the task waits for {(by - decided.Now).TotalMilliseconds}"
                     : null;
-            case Sighting.Decided { Effect: Effect.Release { Incident: null, Report: var word } }
-                when node.AckBy.ContainsKey(word):
-                return node.LetGo.Add(word) || !node.TakesAnswer
+            case Sighting.Decided { Effect: Effect.Release { Incident: null, Report: var reportId } }
+                when node.AckBy.ContainsKey(reportId):
+                return node.LetGo.Add(reportId) || !node.TakesAnswer
                     ? null
-                    : $"{sighting.Node} lets the task of {word} go again, as a handler has answered late";
+                    : $"{sighting.Node} lets the task of {reportId} go again, as a handler has answered late";
             default:
                 return null;
         }
@@ -83,7 +83,7 @@ internal sealed class ReclaimCalls : IOracle
             else if (took.Input is Input.Returned { Effect: Effect.StartHandler { Call: var call } })
             {
                 // It has not run, and has what is left of the time.
-                if (call is { Incident.Index.Value: < 0, Words.Id: var task } && IsWaiting(task, took.Now))
+                if (call is { Incident.Index.Value: < 0, Report.Id: var task } && IsWaiting(task, took.Now))
                 {
                     Owed.Add(call.Handler);
                 }
@@ -95,13 +95,14 @@ internal sealed class ReclaimCalls : IOracle
                         Report:
                         {
                             WindowEnds: { } ends,
-                            Words: { Detail: EventDetail.OutOfMemory { Sync: true }, Waiter: not Waiter.Nobody } words
+                            Event:
+                            { Detail: EventDetail.OutOfMemory { Sync: true }, Waiter: not Waiter.Nobody } eventReport
                         } report
                     }
                 // What is older the process before may have acked: it waits for another copy (D3).
                 && report.RaisedAt >= runsSince
-                && AckBy.TryAdd(words.Id, ends - AckMargin.Of(words.Waiter))
-                && took.Now < AckBy[words.Id]
+                && AckBy.TryAdd(eventReport.Id, ends - AckMargin.Of(eventReport.Waiter))
+                && took.Now < AckBy[eventReport.Id]
             )
             {
                 Owed.UnionWith(present.Where(FreesMemory.GetValueOrDefault));

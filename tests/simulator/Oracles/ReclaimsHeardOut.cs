@@ -10,7 +10,7 @@ internal sealed class ReclaimsHeardOut : IOracle
     private static readonly TimeSpan TimerMin = TimeSpan.FromMilliseconds(1);
 
     private readonly Dictionary<(NodeId Node, int Run, IncidentId Call), Reclaim> calls = [];
-    private readonly Dictionary<(NodeId Node, int Run, ReportId Word), Reclaim> words = [];
+    private readonly Dictionary<(NodeId Node, int Run, ReportId Report), Reclaim> reports = [];
 
     // By the clock of each node: whose time is over by then is let go in the step in which it looks.
     private readonly NodeTable<Dictionary<ReportId, Instant>> due = new();
@@ -40,19 +40,22 @@ internal sealed class ReclaimsHeardOut : IOracle
                 due.Remove(sighting.Node);
                 lookedAt.Remove(sighting.Node);
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.WindowEnded ended } }:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.WindowEnded ended } }:
                 LetGo(sighting.Node, ended.Report);
                 return null;
             case Sighting.Decided
             {
-                Effect: Effect.Note { Fact: Fact.ReleaseDone { Outcome: ReleaseOutcome.Overtaken } done }
+                Effect: Effect.Note
+                {
+                    Diagnostic: DiagnosticEvent.ReleaseDone { Outcome: ReleaseOutcome.Overtaken } done
+                }
             }:
                 LetGo(sighting.Node, done.Report);
                 return null;
             // An incident of the cluster has a number that grows; a call of a node alone has another.
             case Sighting.Decided { Effect: Effect.StartHandler { Call: { Incident.Index.Value: < 0 } call } }
-                when call.Words is { } word:
-                Ask(sighting.Node, call, word.Id, chronicle);
+                when call.Report is { } report:
+                Ask(sighting.Node, call, report.Id, chronicle);
                 return null;
             case Sighting.Took { Input: Input.HandlerAnswered answered }
                 when calls.TryGetValue(
@@ -62,29 +65,32 @@ internal sealed class ReclaimsHeardOut : IOracle
                 reclaim.PagesFreed += answered.Result.Outcome == HandlerOutcome.Done ? answered.Result.Result : 0;
                 return null;
             case Sighting.Decided { Effect: Effect.Release { Incident: null } release } decided
-                when words.TryGetValue((sighting.Node, chronicle.Run(sighting.Node), release.Report), out var reclaim):
+                when reports.TryGetValue(
+                    (sighting.Node, chronicle.Run(sighting.Node), release.Report),
+                    out var reclaim
+                ):
                 LetGo(sighting.Node, release.Report);
                 return Judge(decided, release, reclaim, chronicle);
-            case Sighting.Decided { Effect: Effect.Delivered { Report.Door: not ReportDoor.Device } delivered }
-                when words.ContainsKey((sighting.Node, chronicle.Run(sighting.Node), delivered.Report)):
+            case Sighting.Decided { Effect: Effect.Delivered { Report.Origin: not ReportOrigin.Device } delivered }
+                when reports.ContainsKey((sighting.Node, chronicle.Run(sighting.Node), delivered.Report)):
                 return $"{sighting.Node} tells who waits for memory by {delivered.Report} what the cluster says, and not its handlers";
             default:
                 return null;
         }
     }
 
-    private void Ask(NodeId node, HandlerCall call, ReportId word, Chronicle chronicle)
+    private void Ask(NodeId node, HandlerCall call, ReportId reportId, Chronicle chronicle)
     {
         var run = chronicle.Run(node);
         if (!calls.TryGetValue((node, run, call.Incident), out var reclaim))
         {
             reclaim = new Reclaim();
             calls.Add((node, run, call.Incident), reclaim);
-            words[(node, run, word)] = reclaim;
-            if (chronicle.Words.TryGetValue(word, out var caught) && caught.Report.WindowEnds is { } ends)
+            reports[(node, run, reportId)] = reclaim;
+            if (chronicle.Reports.TryGetValue(reportId, out var caught) && caught.Report.WindowEnds is { } ends)
             {
                 due.TryAdd(node, []);
-                due[node][word] = ends - AckMargin.Of(caught.Report.Words.Waiter);
+                due[node][reportId] = ends - AckMargin.Of(caught.Report.Event.Waiter);
             }
         }
 
@@ -104,25 +110,25 @@ internal sealed class ReclaimsHeardOut : IOracle
             lookedAt[took.Node] = took.Now;
         }
 
-        foreach (var (word, by) in waiting)
+        foreach (var (reportId, by) in waiting)
         {
             if (by <= looked)
             {
-                return $"{took.Node} has not let go {word} in time before its window ends";
+                return $"{took.Node} has not let go {reportId} in time before its window ends";
             }
 
             if (lastStep[took.Node] is var (then, wake) && then < by && by + TimerMin < wake)
             {
-                return $"{took.Node} does not ask to be woken when {word} is to be let go";
+                return $"{took.Node} does not ask to be woken when {reportId} is to be let go";
             }
         }
 
         return null;
     }
 
-    private void LetGo(NodeId node, ReportId word)
+    private void LetGo(NodeId node, ReportId reportId)
     {
-        if (due.TryGetValue(node, out var waiting) && waiting.Remove(word) && waiting.Count == 0)
+        if (due.TryGetValue(node, out var waiting) && waiting.Remove(reportId) && waiting.Count == 0)
         {
             due.Remove(node);
             lookedAt.Remove(node);
@@ -138,9 +144,9 @@ internal sealed class ReclaimsHeardOut : IOracle
 
         return
             reclaim.Awaited.Count > 0
-            && chronicle.Words.TryGetValue(release.Report, out var word)
-            && word.Report.WindowEnds is { } ends
-            && decided.Now < ends - AckMargin.Of(word.Report.Words.Waiter)
+            && chronicle.Reports.TryGetValue(release.Report, out var report)
+            && report.Report.WindowEnds is { } ends
+            && decided.Now < ends - AckMargin.Of(report.Report.Event.Waiter)
             ? $"{decided.Node} lets go {release.Report} before {string.Join(' ', reclaim.Awaited.Order())} has answered"
             : null;
     }

@@ -42,7 +42,10 @@ internal sealed class RelayedCopies : IRegister
                 break;
             case Sighting.Decided
             {
-                Effect: Effect.Note { Fact: Fact.FrameDropped { Reason: not "from a different cluster or recovery" } }
+                Effect: Effect.Note
+                {
+                    Diagnostic: DiagnosticEvent.FrameDropped { Reason: not "from a different cluster or recovery" }
+                }
             } when newest is not null:
                 here.Remove((newest.Origin, newest.Sequence));
                 break;

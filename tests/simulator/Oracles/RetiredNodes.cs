@@ -25,7 +25,7 @@ internal sealed class RetiredNodes : IOracle
 
         switch (decided.Effect)
         {
-            case Effect.Note { Fact: Fact.Retired }:
+            case Effect.Note { Diagnostic: DiagnosticEvent.Retired }:
                 here.IsRetired = true;
                 return null;
             case Effect.Send { Frame.Message: Message.Refused } send when here.IsRetired:

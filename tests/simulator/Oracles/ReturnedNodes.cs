@@ -7,7 +7,7 @@ namespace ClusterRas.Simulator.Oracles;
 internal sealed class ReturnedNodes : IOracle
 {
     // Since the last map.
-    private readonly Dictionary<NodeId, Life> joined = [];
+    private readonly Dictionary<NodeId, BootIdentity> joined = [];
 
     public string Name => "L2";
 
@@ -17,9 +17,9 @@ internal sealed class ReturnedNodes : IOracle
         sighting switch
         {
             Sighting.Decided { Effect: Effect.Committed } => JoinedTwice(chronicle),
-            Sighting.Decided { Effect: Effect.Note { Fact: Fact.PeerRefused refused } }
+            Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.PeerRefused refused } }
                 when refused.Reason.Contains("was removed from cluster", StringComparison.Ordinal)
-                    && chronicle.Maps.IsUpToDate(sighting.Node) =>
+                    && chronicle.Topologies.IsUpToDate(sighting.Node) =>
                 $"{sighting.Node} refuses {refused.Link.Peer} as if it were out of the map that it runs with",
             _ => null,
         };
@@ -28,18 +28,18 @@ internal sealed class ReturnedNodes : IOracle
     {
         foreach (var entry in chronicle.Log.Fresh)
         {
-            if (entry.Payload is EntryPayload.MapChanged)
+            if (entry.Payload is EntryPayload.TopologyChanged)
             {
                 joined.Clear();
             }
             else if (entry.Payload is EntryPayload.Joined now)
             {
-                if (joined.GetValueOrDefault(now.Node) == now.Life)
+                if (joined.GetValueOrDefault(now.Node) == now.Boot)
                 {
                     return $"{now.Node} registers again by entry {entry.Index}, in the same life and under the same map";
                 }
 
-                joined[now.Node] = now.Life;
+                joined[now.Node] = now.Boot;
             }
         }
 

@@ -6,22 +6,22 @@ namespace ClusterRas.Simulator.Oracles;
 /// <summary>Until when an agent has run in each life.</summary>
 internal sealed class RunEnds
 {
-    private readonly NodeTable<Life> runs = new();
-    private readonly Dictionary<(NodeId Node, Life Life), TimeSpan> ranUntil = [];
+    private readonly NodeTable<BootIdentity> runs = new();
+    private readonly Dictionary<(NodeId Node, BootIdentity Boot), TimeSpan> ranUntil = [];
 
     /// <summary>Null: one runs now, or none ever did.</summary>
-    public TimeSpan? Of(NodeId node, Life life) => ranUntil.TryGetValue((node, life), out var at) ? at : null;
+    public TimeSpan? Of(NodeId node, BootIdentity boot) => ranUntil.TryGetValue((node, boot), out var at) ? at : null;
 
     public void See(Sighting sighting)
     {
         if (sighting is Sighting.Started started)
         {
-            runs[started.Node] = started.Identity.Life;
-            ranUntil.Remove((started.Node, started.Identity.Life));
+            runs[started.Node] = started.Identity.Boot;
+            ranUntil.Remove((started.Node, started.Identity.Boot));
         }
-        else if (sighting is Sighting.Stopped && runs.Remove(sighting.Node, out var life))
+        else if (sighting is Sighting.Stopped && runs.Remove(sighting.Node, out var boot))
         {
-            ranUntil[(sighting.Node, life)] = sighting.At;
+            ranUntil[(sighting.Node, boot)] = sighting.At;
         }
     }
 }

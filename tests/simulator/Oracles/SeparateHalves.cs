@@ -6,8 +6,8 @@ namespace ClusterRas.Simulator.Oracles;
 /// <summary>R5: halves that were recovered apart do not let each other in. Each has committed what the other never will.</summary>
 internal sealed class SeparateHalves : IOracle
 {
-    private readonly RoadTable<Message.Hello> heard = new();
-    private readonly NodeTable<EquatableArray<RecoveryMark>> told = new();
+    private readonly RouteTable<Message.Hello> heard = new();
+    private readonly NodeTable<EquatableArray<RecoveryMark>> reported = new();
 
     public string Name => "R5";
 
@@ -18,15 +18,16 @@ internal sealed class SeparateHalves : IOracle
         switch (sighting)
         {
             case Sighting.Started:
-                told.Remove(sighting.Node);
+                reported.Remove(sighting.Node);
                 return null;
             case Sighting.Decided { Effect: Effect.Send { Frame.Message: Message.Hello own } }:
-                told[sighting.Node] = own.Recoveries;
+                reported[sighting.Node] = own.Recoveries;
                 return null;
             case Sighting.Took { Hello: { } hello, Input: Input.Arrived arrived }:
                 heard[sighting.Node, arrived.Link] = hello;
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp up } } when IsApart(sighting.Node, up.Link):
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.LinkUp up } }
+                when IsApart(sighting.Node, up.Link):
                 return $"{sighting.Node} lets {up.Link.Peer} in, which tells of another recovery than its own";
             default:
                 return null;
@@ -35,5 +36,5 @@ internal sealed class SeparateHalves : IOracle
 
     private bool IsApart(NodeId node, LinkId link) =>
         heard[node, link] is { } hello
-        && hello.Recoveries.Zip(told.GetValueOrDefault(node)).Any(static both => both.First != both.Second);
+        && hello.Recoveries.Zip(reported.GetValueOrDefault(node)).Any(static both => both.First != both.Second);
 }

@@ -24,7 +24,10 @@ internal sealed class SlowerPeers(Hearing hearing) : IOracle
             return null;
         }
 
-        if (decided.Effect is Effect.Note { Fact: Fact.LinkUp up } && agents.Of(up.Link.Peer) is { } peer)
+        if (
+            decided.Effect is Effect.Note { Diagnostic: DiagnosticEvent.LinkUp up }
+            && agents.Of(up.Link.Peer) is { } peer
+        )
         {
             peer.LinkedBy[sighting.Node] = chronicle.Run(sighting.Node);
         }
@@ -57,13 +60,13 @@ internal sealed class SlowerPeers(Hearing hearing) : IOracle
     private static TimeSpan? HeardAgo(Hearing.Ears ears, NodeId victim, Chronicle chronicle)
     {
         var least = ears.HeardAgo(victim);
-        foreach (var (peer, (at, vector)) in ears.Told.All)
+        foreach (var (peer, (at, vector)) in ears.Vectors.All)
         {
-            if (peer != victim && !chronicle.Maps.IsOut(peer) && ears.Ran - at <= JustNow)
+            if (peer != victim && !chronicle.Topologies.IsOut(peer) && ears.Ran - at <= JustNow)
             {
                 least = vector
-                    .Where(said => said.Node == victim && said.AgoMs >= 0)
-                    .Select(static said => (TimeSpan?)TimeSpan.FromMilliseconds(said.AgoMs))
+                    .Where(heard => heard.Node == victim && heard.AgoMs >= 0)
+                    .Select(static heard => (TimeSpan?)TimeSpan.FromMilliseconds(heard.AgoMs))
                     .Append(least)
                     .Min();
             }

@@ -23,10 +23,10 @@ internal sealed class StartsAfterAPause(ProtocolOptions options) : IOracle
 
         switch (sighting)
         {
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.RoleChanged changed } }:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.RoleChanged changed } }:
                 (here.Leads, here.Doubt) = (changed.Role == RaftRole.Leader ? changed.Term : null, null);
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.Paused paused } }
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.Paused paused } }
                 when paused.For >= options.ElectionTimeoutMin:
                 here.Doubt = (here.LastProbe, NodeSet.One(sighting.Node));
                 return null;
@@ -39,7 +39,7 @@ internal sealed class StartsAfterAPause(ProtocolOptions options) : IOracle
                     : (probe, answered.With(from));
                 return null;
             case Sighting.Decided { Effect: Effect.Send send }
-                when send.SaidBy(sighting.Node).Message is Message.AppendEntries beat:
+                when send.ReportedBy(sighting.Node).Message is Message.AppendEntries beat:
                 here.LastProbe = Math.Max(here.LastProbe, beat.Probe);
                 return null;
             case Sighting.Decided decided
@@ -58,7 +58,7 @@ internal sealed class StartsAfterAPause(ProtocolOptions options) : IOracle
     private static bool IsStartOfNow(Sighting.Decided decided) =>
         decided.Effect is not Effect.Send send
         || (
-            send.SaidBy(decided.Node).Message is Message.HandlerStart { Call.Deadline.Ticks: > 0 } start
+            send.ReportedBy(decided.Node).Message is Message.HandlerStart { Call.Deadline.Ticks: > 0 } start
             && start.DecidedAt == decided.Now
         );
 

@@ -20,11 +20,11 @@ internal sealed class StartsInTime : IOracle
         switch (sighting)
         {
             // One without time only asks for the answer, and calls back none that is on its way.
-            case Sighting.Decided { Effect: Effect.Send send } said
-                when send.SaidBy(said.Node).Message is Message.HandlerStart start
-                    && start.DecidedAt == said.Now
+            case Sighting.Decided { Effect: Effect.Send send } reported
+                when send.ReportedBy(reported.Node).Message is Message.HandlerStart start
+                    && start.DecidedAt == reported.Now
                     && start.Call.Deadline > TimeSpan.Zero:
-                givenUp[NameOf(start.Call)] = said.At + start.Call.Deadline;
+                givenUp[NameOf(start.Call)] = reported.At + start.Call.Deadline;
                 return null;
             case Sighting.Decided { Effect: Effect.StartHandler { Call: var call } } begun
                 when givenUp.TryGetValue(NameOf(call), out var until) && begun.At > until + Blur:

@@ -37,22 +37,28 @@ internal sealed class StartsWhenDue(ProtocolOptions options, Hearing hearing) : 
                 asked.Add((call.Incident, call.Handler));
                 due.Remove((call.Incident, call.Handler));
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: (Fact.RoleChanged or Fact.Paused) and var fact } }:
+            case Sighting.Decided
+            {
+                Effect: Effect.Note
+                {
+                    Diagnostic: (DiagnosticEvent.RoleChanged or DiagnosticEvent.Paused) and var diagnostic
+                }
+            }:
                 due.Clear();
-                if (fact is Fact.Paused)
+                if (diagnostic is DiagnosticEvent.Paused)
                 {
                     pausedUntil[sighting.Node] = sighting.At;
                 }
 
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.HealthChanged changed } }:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.HealthChanged changed } }:
                 health[sighting.Node][changed.Node] = changed.Health;
                 return null;
             case Sighting.Decided { Effect: Effect.Committed } when chronicle.Master == sighting.Node:
                 Expect(sighting, chronicle);
                 return null;
             case Sighting.Took took:
-                if ((took.Input as Input.Arrived)?.HeardBy(took.Node) is (Message.LifeReply, var suspect))
+                if ((took.Input as Input.Arrived)?.HeardBy(took.Node) is (Message.LivenessReply, var suspect))
                 {
                     answeredAt[(took.Node, suspect)] = took.At;
                 }
@@ -71,7 +77,7 @@ internal sealed class StartsWhenDue(ProtocolOptions options, Hearing hearing) : 
             var (incident, called) = entry.Payload switch
             {
                 EntryPayload.FellSilent silent => (silent.Incident, BySilence(silent.Incident, entry, chronicle.Log)),
-                EntryPayload.Reported word => (word.Incident, ByWord(word.Incident, entry, chronicle.Log)),
+                EntryPayload.Reported report => (report.Incident, ByReport(report.Incident, entry, chronicle.Log)),
                 _ => (default, []),
             };
             foreach (var handler in called)
@@ -91,7 +97,7 @@ internal sealed class StartsWhenDue(ProtocolOptions options, Hearing hearing) : 
         committed.At - pausedUntil.GetValueOrDefault(committed.Node, TimeSpan.MinValue / 2) <= options.SilentAfter
         || (
             chronicle.Log.Find(incident) is { Opened: var opened }
-            && chronicle.LastBoot(opened.Victim)?.Life != opened.Life
+            && chronicle.LastBoot(opened.Victim)?.Boot != opened.Boot
         )
             ? options.SilentAfter
             : TimeSpan.Zero;
@@ -105,14 +111,14 @@ internal sealed class StartsWhenDue(ProtocolOptions options, Hearing hearing) : 
             : [];
     }
 
-    private static HandlerDeclaration[] ByWord(IncidentId incident, Entry entry, CommittedLog log) =>
-        log.Find(incident) is { } story
+    private static HandlerDeclaration[] ByReport(IncidentId incident, Entry entry, CommittedLog log) =>
+        log.Find(incident) is { } logged
             ?
             [
-                .. story
+                .. logged
                     .CalledBy(entry.Index)
-                    .Except(story.CalledBy(entry.Index.Previous))
-                    .Where(handler => !handler.NeedsSilence || story.Opened.Kind == EventKind.Silent),
+                    .Except(logged.CalledBy(entry.Index.Previous))
+                    .Where(handler => !handler.NeedsSilence || logged.Opened.Kind == EventKind.Silent),
             ]
             : [];
 
@@ -133,7 +139,7 @@ internal sealed class StartsWhenDue(ProtocolOptions options, Hearing hearing) : 
             // A cut may end as its silence is written: nobody is started against who is heard again, or has booted and only lacks its agent.
             var isBack =
                 health[took.Node].GetValueOrDefault(opened.Victim) == NodeHealth.AgentDown
-                && chronicle.LastBoot(opened.Victim)?.Life != opened.Life;
+                && chronicle.LastBoot(opened.Victim)?.Boot != opened.Boot;
             if (!isBack && !IsHeard(took, opened.Victim))
             {
                 return $"H1: {handler} is due for incident {incident}, as it has waited for, and is not asked";

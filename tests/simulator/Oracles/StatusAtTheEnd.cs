@@ -7,9 +7,9 @@ namespace ClusterRas.Simulator.Oracles;
 internal sealed class StatusAtTheEnd(ProtocolOptions options) : IOracle
 {
     private readonly TimeSpan lately = Settling.Lately(options);
-    private readonly BookStory story = new(options);
+    private readonly StateChecker checker = new(options);
     private readonly Dictionary<NodeId, TimeSpan> startedAt = [];
-    private readonly Dictionary<NodeId, NodeStatus> told = [];
+    private readonly Dictionary<NodeId, NodeStatus> reported = [];
 
     public string Name => "L3";
 
@@ -22,9 +22,9 @@ internal sealed class StatusAtTheEnd(ProtocolOptions options) : IOracle
             case Sighting.Started:
                 startedAt[sighting.Node] = sighting.At;
                 return null;
-            case Sighting.Told asked:
-                told[asked.Node] = asked.Status;
-                return story.Difference(asked.Status.CommitIndex, asked.Status.Book, chronicle.Log) is { } difference
+            case Sighting.StatusRead asked:
+                reported[asked.Node] = asked.Status;
+                return checker.Difference(asked.Status.CommitIndex, asked.Status.State, chronicle.Log) is { } difference
                     ? $"{asked.Node} tells another story than the log up to {asked.Status.CommitIndex}: {difference}"
                     : null;
             case Sighting.Settled settled
@@ -36,7 +36,8 @@ internal sealed class StatusAtTheEnd(ProtocolOptions options) : IOracle
     }
 
     private string? Judge(Sighting.Settled settled, Chronicle chronicle) =>
-        told.Where(pair => settled.Running.Contains(pair.Key))
+        reported
+            .Where(pair => settled.Running.Contains(pair.Key))
             .Select(pair =>
                 WhatIsWrong(pair.Value, settled, chronicle) is { } wrong ? $"{pair.Key} says {wrong}" : null
             )
@@ -46,11 +47,11 @@ internal sealed class StatusAtTheEnd(ProtocolOptions options) : IOracle
         settled.Running.Nodes().All(node => IsSettled(node, settled, chronicle));
 
     private bool IsSettled(NodeId node, Sighting.Settled settled, Chronicle chronicle) =>
-        told.ContainsKey(node) && startedAt[node] < settled.At - lately && chronicle.Maps.IsUpToDate(node);
+        reported.ContainsKey(node) && startedAt[node] < settled.At - lately && chronicle.Topologies.IsUpToDate(node);
 
     private string? WhatIsWrong(NodeStatus status, Sighting.Settled settled, Chronicle chronicle)
     {
-        var master = told.Values.Where(one => one.Role == RaftRole.Leader).MaxBy(one => one.Term);
+        var master = reported.Values.Where(one => one.Role == RaftRole.Leader).MaxBy(one => one.Term);
         if (master is null || master.Term.CompareTo(status.Term) < 0 || !chronicle.Log.HasTerm(master.Term))
         {
             // One hands over to another just now, or has done so a moment ago.
@@ -72,17 +73,17 @@ internal sealed class StatusAtTheEnd(ProtocolOptions options) : IOracle
             return $"that its disk takes nothing: {stalled}";
         }
 
-        foreach (var (node, health) in status.Map.Topology.Nodes.Zip(status.Health))
+        foreach (var (node, health) in status.TopologyStatus.Topology.Nodes.Zip(status.Health))
         {
             if (health == NodeHealth.Up != settled.Running.Contains(node.Id))
             {
                 return $"that {node.Id} is {health}";
             }
 
-            var registered = status.Book.Lives.GetValueOrDefault(node.Id)?.Current;
-            if (health == NodeHealth.Up && chronicle.Running(node.Id) is { Life: var life } && registered != life)
+            var registered = status.State.NodeBoots.GetValueOrDefault(node.Id)?.Current;
+            if (health == NodeHealth.Up && chronicle.Running(node.Id) is { Boot: var boot } && registered != boot)
             {
-                return $"that {node.Id} is in the life {registered?.ToString() ?? "that nobody knows"}, and it has long been in {life}";
+                return $"that {node.Id} is in the life {registered?.ToString() ?? "that nobody knows"}, and it has long been in {boot}";
             }
         }
 

@@ -46,7 +46,8 @@ internal sealed class SteadyMaster : IOracle
                 // It stood in vain while this master stood still, and died then.
                 ahead = ahead.With(sighting.Node);
                 return null;
-            case Sighting.Done { Effect: Effect.Send { Frame.Message: { } said } } when IsRefusal(sighting.Node, said):
+            case Sighting.Done { Effect: Effect.Send { Frame.Message: { } message } }
+                when IsRefusal(sighting.Node, message):
                 // It stood or voted in vain before others elected this master, and was away until now.
                 isElectionDue = true;
                 return null;
@@ -73,8 +74,8 @@ internal sealed class SteadyMaster : IOracle
             .Where(node => chronicle.Disk(node)?.HardState.Term.CompareTo(term) > 0)
             .Aggregate(default(NodeSet), (some, node) => some.With(node));
 
-    private bool IsRefusal(NodeId from, Message said) =>
-        said switch
+    private bool IsRefusal(NodeId from, Message message) =>
+        message switch
         {
             Message.Relayed relayed => IsRefusal(relayed.Origin, relayed.Inner),
             Message.AppendEntriesReply reply => ahead.Contains(from)

@@ -30,7 +30,7 @@ internal sealed class StoppedVoters : IOracle
                 return null;
             case Sighting.Decided { Effect: Effect.Committed }:
                 stops.Take(chronicle);
-                return SeatedBehindAStop(chronicle);
+                return PromotedBehindAStop(chronicle);
             case Sighting.Decided { Effect: Effect.Persist { Write.Append: { Count: > 0 } entries } }:
                 NoteStops(entries);
                 return Appended(sighting, chronicle);
@@ -39,7 +39,7 @@ internal sealed class StoppedVoters : IOracle
         }
     }
 
-    private string? SeatedBehindAStop(Chronicle chronicle)
+    private string? PromotedBehindAStop(Chronicle chronicle)
     {
         foreach (var entry in chronicle.Log.Fresh)
         {
@@ -106,7 +106,7 @@ internal sealed class StoppedVoters : IOracle
             .Shape.Topology.Nodes.Select(node => node.Id)
             .Where(node => node != leaver && IsWell(node, since, master, chronicle))
             .ToArray();
-        var wanted = SeatsAtTheEnd.Wanted(well.Length);
+        var wanted = VotersAtTheEnd.Wanted(well.Length);
         return kept < wanted
             ? $"G5: {master.Node} takes the seat of {change.Changed.Node}, which is to stop, and leaves {kept} where {string.Join(' ', well)} could sit"
             : null;
@@ -116,7 +116,7 @@ internal sealed class StoppedVoters : IOracle
         chronicle.Running(node) is not null
         && startedAt[node] < since
         && !stops.IsStopping(node, chronicle)
-        && !chronicle.Maps.WasOut(node)
+        && !chronicle.Topologies.WasOut(node)
         && !Calm.IsDisturbed(chronicle.Faults, node, since, master.At)
         // Over a worn rail its last answers may have been lost.
         && !chronicle
@@ -127,5 +127,5 @@ internal sealed class StoppedVoters : IOracle
                 && noise.Among.Contains(node)
                 && noise.Among.Contains(master.Node)
             )
-        && !chronicle.HasWordOn(node);
+        && !chronicle.HasReportOn(node);
 }

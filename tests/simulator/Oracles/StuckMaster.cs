@@ -79,9 +79,9 @@ internal sealed class StuckMaster(ProtocolOptions options) : IOracle
     // Nobody has told of its death, and nobody wants it to stop.
     private static bool IsWell(NodeId node, TimeSpan since, TimeSpan to, Chronicle chronicle) =>
         chronicle.Running(node) is not null
-        && !chronicle.Maps.WasOut(node)
+        && !chronicle.Topologies.WasOut(node)
         && !Calm.IsDisturbed(chronicle.Faults, node, since, to)
-        && !chronicle.HasWordOn(node);
+        && !chronicle.HasReportOn(node);
 
     private sealed class Backlog(Entry last, TimeSpan since)
     {

@@ -32,7 +32,7 @@ internal sealed class SwallowedCopies : IOracle
             case Sighting.Took { Input: Input.DeviceReopened }:
                 reopenedAt[sighting.Node] = sighting.At;
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.CopySwallowed copy } }:
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.CopySwallowed copy } }:
                 return taken.TryGetValue(copy.Report, out var ackedAt)
                     ? TooLate(sighting, copy.Report, ackedAt, chronicle)
                     : $"{sighting.Node} takes {copy.Report} for the copy that an ack leaves behind, and no ack of it was taken";
@@ -42,10 +42,10 @@ internal sealed class SwallowedCopies : IOracle
     }
 
     // What is read behind a pause or at another opening may have been shown long before.
-    private string? TooLate(Sighting swallows, ReportId word, TimeSpan ackedAt, Chronicle chronicle) =>
+    private string? TooLate(Sighting swallows, ReportId reportId, TimeSpan ackedAt, Chronicle chronicle) =>
         swallows.At - ackedAt > TrailsFor
         && swallows.At - reopenedAt.GetValueOrDefault(swallows.Node) > TrailsFor
         && !Calm.IsDisturbed(chronicle.Faults, swallows.Node, ackedAt, swallows.At)
-            ? $"{swallows.Node} takes {word} for the copy behind an ack that is {(swallows.At - ackedAt).TotalMilliseconds} ms old"
+            ? $"{swallows.Node} takes {reportId} for the copy behind an ack that is {(swallows.At - ackedAt).TotalMilliseconds} ms old"
             : null;
 }

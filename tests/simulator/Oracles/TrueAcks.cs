@@ -8,15 +8,15 @@ internal sealed class TrueAcks : IOracle
 {
     private const int Bits = 64;
 
-    private readonly RoadTable<Came> came = new();
+    private readonly RouteTable<Came> came = new();
 
     // The highest number that the present process has given.
-    private readonly RoadTable<ulong> numbered = new();
+    private readonly RouteTable<ulong> numbered = new();
     private readonly (LinkId Link, Came Before)?[] newest = new (LinkId, Came)?[Limits.NodeCountMax];
 
     public string Name => "L2";
 
-    public Topic Sees => Topic.Arrived | Topic.InputTaken | Topic.Said | Topic.Note | Topic.Act;
+    public Topic Sees => Topic.Arrived | Topic.InputTaken | Topic.Sent | Topic.Note | Topic.Act;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
@@ -29,7 +29,10 @@ internal sealed class TrueAcks : IOracle
                 return null;
             case Sighting.Decided
             {
-                Effect: Effect.Note { Fact: Fact.FrameDropped { Reason: not "from a different cluster or recovery" } }
+                Effect: Effect.Note
+                {
+                    Diagnostic: DiagnosticEvent.FrameDropped { Reason: not "from a different cluster or recovery" }
+                }
             } when newest[sighting.Node.Value] is var (link, before):
                 // Of a peer that is not let in: nothing is owed for it. What is only not listened to has come.
                 came[sighting.Node, link] = before;
@@ -40,7 +43,7 @@ internal sealed class TrueAcks : IOracle
             case Sighting.Decided { Effect: Effect.CloseLink close }:
                 came[sighting.Node, close.Link] = default;
                 return null;
-            case Sighting.Decided { Effect: Effect.MapTaken taken }:
+            case Sighting.Decided { Effect: Effect.TopologyTaken taken }:
                 Keep(sighting.Node, taken.Links, chronicle);
                 return null;
             case Sighting.Started:
@@ -68,16 +71,16 @@ internal sealed class TrueAcks : IOracle
 
     private void Take(NodeId node, Input.Arrived arrived)
     {
-        ref var road = ref came[node, arrived.Link];
-        newest[node.Value] = (arrived.Link, road);
+        ref var route = ref came[node, arrived.Link];
+        newest[node.Value] = (arrived.Link, route);
         if (arrived.Frame.Message is Message.Hello hello)
         {
             // With another process both count anew.
-            road = road.Process == hello.Nonce ? road : new Came(hello.Nonce, 0, 0, 0);
+            route = route.Process == hello.Nonce ? route : new Came(hello.Nonce, 0, 0, 0);
         }
         else if (arrived.Frame.Sequence > 0)
         {
-            road = road.With(arrived.Frame.Sequence);
+            route = route.With(arrived.Frame.Sequence);
         }
     }
 
@@ -92,27 +95,27 @@ internal sealed class TrueAcks : IOracle
 
     private string? Judge(NodeId node, Effect.Send send)
     {
-        var road = came[node, send.Link];
+        var route = came[node, send.Link];
         var frame = send.Frame;
-        if (road.Highest > 0 && frame.AckHighest > road.Highest)
+        if (route.Highest > 0 && frame.AckHighest > route.Highest)
         {
-            return $"{node} acknowledges frame {frame.AckHighest} of {send.Link}, and {road.Highest} is the highest that has come";
+            return $"{node} acknowledges frame {frame.AckHighest} of {send.Link}, and {route.Highest} is the highest that has come";
         }
 
-        if (road.Highest == 0 || road.Highest != frame.AckHighest)
+        if (route.Highest == 0 || route.Highest != frame.AckHighest)
         {
             return null;
         }
 
-        var known = Math.Min(road.Highest - road.First, Bits - 1);
-        var wrong = (frame.AckBits ^ (road.Below >> 1)) & ((1UL << (int)known) - 1);
+        var known = Math.Min(route.Highest - route.First, Bits - 1);
+        var wrong = (frame.AckBits ^ (route.Below >> 1)) & ((1UL << (int)known) - 1);
         if (wrong == 0)
         {
             return null;
         }
 
-        var number = road.Highest - 1 - (ulong)System.Numerics.BitOperations.TrailingZeroCount(wrong);
-        return (road.Below >> (int)(road.Highest - number) & 1) != 0
+        var number = route.Highest - 1 - (ulong)System.Numerics.BitOperations.TrailingZeroCount(wrong);
+        return (route.Below >> (int)(route.Highest - number) & 1) != 0
             ? $"{node} does not acknowledge frame {number} of {send.Link}, which has come"
             : $"{node} acknowledges frame {number} of {send.Link}, which has not come";
     }

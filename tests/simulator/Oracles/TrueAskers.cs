@@ -15,7 +15,7 @@ internal sealed class TrueAskers : IOracle
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
-        switch (sighting is Sighting.Decided { Effect: Effect.Send send } ? send.SaidBy(sighting.Node) : default)
+        switch (sighting is Sighting.Decided { Effect: Effect.Send send } ? send.ReportedBy(sighting.Node) : default)
         {
             case (Message.Asking asking, _):
                 asked.Add((sighting.Node, asking.Nonce));

@@ -7,8 +7,8 @@ namespace ClusterRas.Simulator.Oracles;
 internal sealed class TrueEndings : IOracle
 {
     private readonly HashSet<ReportId> acked = [];
-    private readonly HashSet<Fact.ReleaseDone> told = [];
-    private readonly HashSet<(ReportId Report, int Run)> toldAcked = [];
+    private readonly HashSet<DiagnosticEvent.ReleaseDone> reported = [];
+    private readonly HashSet<(ReportId Report, int Run)> reportedAcked = [];
     private readonly Dictionary<NodeId, int> joined = [];
     private readonly Dictionary<ReportId, (LogIndex Index, IncidentId Incident, ReleaseOutcome Outcome)> ends = [];
 
@@ -23,8 +23,8 @@ internal sealed class TrueEndings : IOracle
             case Sighting.Took { Input: Input.Released { Outcome: ReleaseOutcome.Acked } released }:
                 acked.Add(released.Report);
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.ReleaseDone done } }:
-                told.Add(done);
+            case Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.ReleaseDone done } }:
+                reported.Add(done);
                 return TakenBack(sighting.Node, done, chronicle);
             case Sighting.Decided { Effect: Effect.Committed }:
                 return AllCommitted(chronicle);
@@ -34,16 +34,16 @@ internal sealed class TrueEndings : IOracle
     }
 
     // Until a master has logged the ack, the process that wrote it is the only one who knows. A task that waits for memory has an ending of its own.
-    private string? TakenBack(NodeId witness, Fact.ReleaseDone done, Chronicle chronicle)
+    private string? TakenBack(NodeId witness, DiagnosticEvent.ReleaseDone done, Chronicle chronicle)
     {
-        var word = (done.Report, chronicle.Run(witness));
+        var report = (done.Report, chronicle.Run(witness));
         if (done.Outcome == ReleaseOutcome.Acked)
         {
-            toldAcked.Add(word);
+            reportedAcked.Add(report);
             return null;
         }
 
-        return toldAcked.Contains(word) && done.Report.Kind != EventKind.OutOfMemory
+        return reportedAcked.Contains(report) && done.Report.Kind != EventKind.OutOfMemory
             ? $"{witness} has let the waiter of {done.Report} go, and now tells that it ended as {done.Outcome}"
             : null;
     }
@@ -58,13 +58,13 @@ internal sealed class TrueEndings : IOracle
             case EntryPayload.Released released:
                 return EndedBefore(entry.Index, released, chronicle) ?? Untrue(entry.Index, released);
             case EntryPayload.Joined now:
-                var lives = chronicle.Boots(now.Node).Select(static booted => booted.Life).ToList();
-                var place = lives.IndexOf(now.Life);
+                var boots = chronicle.Boots(now.Node).Select(static booted => booted.Boot).ToList();
+                var place = boots.IndexOf(now.Boot);
                 var before = joined.GetValueOrDefault(now.Node, -1);
                 joined[now.Node] = Math.Max(before, place);
                 return place >= before
                     ? null
-                    : $"{now.Node} is back in the life {now.Life} by entry {entry.Index}, after {lives[before]}";
+                    : $"{now.Node} is back in the life {now.Boot} by entry {entry.Index}, after {boots[before]}";
             default:
                 return null;
         }
@@ -73,7 +73,9 @@ internal sealed class TrueEndings : IOracle
     private string? Untrue(LogIndex index, EntryPayload.Released released) =>
         released.Outcome == ReleaseOutcome.Acked && !acked.Contains(released.Report)
             ? $"{released.Report} has let its waiter go by entry {index}, and it has not"
-        : !told.Contains(new Fact.ReleaseDone(released.Report, released.Verdict, released.Outcome, released.LeftMs))
+        : !reported.Contains(
+            new DiagnosticEvent.ReleaseDone(released.Report, released.Verdict, released.Outcome, released.LeftMs)
+        )
             ? $"{released.Report} ended as {released.Verdict} and {released.Outcome} by entry {index}, and its witness has told otherwise"
         : null;
 

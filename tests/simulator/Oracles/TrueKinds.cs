@@ -11,15 +11,16 @@ internal sealed class TrueKinds : IOracle
     public Topic Sees => Topic.InputTaken;
 
     public string? See(Sighting sighting, Chronicle chronicle) =>
-        sighting is Sighting.Took { Input: Input.Raised { Report.Words: var words } } && WhatIsWrong(words) is { } wrong
-            ? $"{sighting.Node} mistakes whether {words.Id} {wrong}"
+        sighting is Sighting.Took { Input: Input.Raised { Report.Event: var report } }
+        && WhatIsWrong(report) is { } wrong
+            ? $"{sighting.Node} mistakes whether {report.Id} {wrong}"
             : null;
 
-    private static string? WhatIsWrong(Words words) =>
-        words.IsDrill != (words.Id.Door is ReportDoor.Drill) ? "is a drill"
-        : words.Kind.IsFatal() != (words.Id.Kind is EventKind.Panic or EventKind.KernelReboot) ? "ends a life"
-        : words.Kind.IsOnlyNoted()
-        != (words.Id.Kind is EventKind.OutOfMemory or EventKind.MemoryFault or EventKind.LinkChange)
+    private static string? WhatIsWrong(EventReport report) =>
+        report.IsDrill != (report.Id.Origin is ReportOrigin.Drill) ? "is a drill"
+        : report.Kind.IsFatal() != (report.Id.Kind is EventKind.Panic or EventKind.KernelReboot) ? "ends a life"
+        : report.Kind.IsOnlyNoted()
+        != (report.Id.Kind is EventKind.OutOfMemory or EventKind.MemoryFault or EventKind.LinkChange)
             ? "is only to be noted"
         : null;
 }

@@ -18,10 +18,10 @@ internal sealed class TrueRefusals : IOracle
     {
         switch (sighting)
         {
-            case Sighting.Took { Input: Input.Asked ask } when WishOf(ask.Wish) is { } wish:
-                fates.TryAdd(wish, new Fate());
-                fates[wish].AskedTimes++;
-                asked[(sighting.Node, ask.Nonce)] = fates[wish];
+            case Sighting.Took { Input: Input.Asked ask } when ProposalOf(ask.Proposal) is { } proposal:
+                fates.TryAdd(proposal, new Fate());
+                fates[proposal].AskedTimes++;
+                asked[(sighting.Node, ask.Nonce)] = fates[proposal];
                 return null;
             case Sighting.Decided { Effect: Effect.Granted { Refusal.Length: > 0 } granted }
                 when asked.Remove((sighting.Node, granted.Nonce), out var fate) && !IsForgotten(granted):
@@ -30,10 +30,10 @@ internal sealed class TrueRefusals : IOracle
             case Sighting.Decided { Effect: Effect.Committed }:
                 foreach (var entry in chronicle.Log.Fresh)
                 {
-                    if (WishOf(entry.Payload) is { } done && fates.TryGetValue(done, out var wished))
+                    if (ProposalOf(entry.Payload) is { } done && fates.TryGetValue(done, out var requested))
                     {
-                        wished.Entry = entry;
-                        if (Judge(wished) is { } untrue)
+                        requested.Entry = entry;
+                        if (Judge(requested) is { } untrue)
                         {
                             return untrue;
                         }
@@ -47,10 +47,10 @@ internal sealed class TrueRefusals : IOracle
     }
 
     // A map as it is wished: its master adds the rest.
-    private static EntryPayload? WishOf(EntryPayload payload) =>
+    private static EntryPayload? ProposalOf(EntryPayload payload) =>
         payload switch
         {
-            EntryPayload.MapChanged map => map with { Version = 0, Ancestors = [], Former = [] },
+            EntryPayload.TopologyChanged change => change with { Version = 0, Ancestors = [], Former = [] },
             EntryPayload.Muted or EntryPayload.Notified => payload,
             _ => null,
         };

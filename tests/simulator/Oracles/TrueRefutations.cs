@@ -70,18 +70,21 @@ internal sealed class TrueRefutations(ProtocolOptions options) : IOracle
         }
 
         var last = chronicle
-            .Log.WordsOf(incident)
-            .Where(said => said.Index.CompareTo(entry.Index) < 0 && chronicle.Words.ContainsKey(said.Words.Id))
-            .GroupBy(said => said.Words.Kind, said => said.Words)
-            .MaxBy(words => words.Key);
+            .Log.ReportsOf(incident)
+            .Where(reported =>
+                reported.Index.CompareTo(entry.Index) < 0 && chronicle.Reports.ContainsKey(reported.Reports.Id)
+            )
+            .GroupBy(reported => reported.Reports.Kind, reported => reported.Reports)
+            .MaxBy(reports => reports.Key);
         if (last is null)
         {
             return null;
         }
 
-        var after = at - last.Max(words => chronicle.Words[words.Id].SaidAt);
+        var after = at - last.Max(report => chronicle.Reports[report.Id].ReportedAt);
         return
-            after < ClaimWindow.BelievedFor(last.MinBy(static words => words.WindowMs ?? long.MaxValue)!) - Hearing.Blur
+            after
+            < RepeatWindow.BelievedFor(last.MinBy(static report => report.WindowMs ?? long.MaxValue)!) - Hearing.Blur
             ? $"incident {incident} is called contradicted by entry {entry.Index}, {after.TotalSeconds} s after a word of {last.Key}"
             : null;
     }
@@ -89,8 +92,8 @@ internal sealed class TrueRefutations(ProtocolOptions options) : IOracle
     // When it is appended: until it is committed the victim may well end.
     private string? NotOutlived(Entry entry, EntryPayload.Closed closed, TimeSpan at, Chronicle chronicle) =>
         chronicle.Log.Find(closed.Incident) is { Opened: var opened }
-        && ends.Of(opened.Victim, opened.Life) is { } ended
+        && ends.Of(opened.Victim, opened.Boot) is { } ended
         && at - ended > heardWithin
-            ? $"{opened.Victim} has outlived incident {closed.Incident} by entry {entry.Index}, and its life {opened.Life} had ended {(at - ended).TotalSeconds} s before"
+            ? $"{opened.Victim} has outlived incident {closed.Incident} by entry {entry.Index}, and its life {opened.Boot} had ended {(at - ended).TotalSeconds} s before"
             : null;
 }

@@ -30,7 +30,10 @@ internal sealed class TrueResults : IOracle
             ),
             Sighting.Decided
             {
-                Effect: Effect.Note { Fact: Fact.AnswerSent { Verdict: Verdict.Recorded, Incident: { } incident } sent }
+                Effect: Effect.Note
+                {
+                    Diagnostic: DiagnosticEvent.AnswerSent { Verdict: Verdict.Recorded, Incident: { } incident } sent
+                }
             } when HasReadVerdict(sighting.Node, incident, chronicle) =>
                 $"{sent.Report} is answered without the verdict on incident {incident}, which {sighting.Node} has read",
             Sighting.Decided { Effect: Effect.Committed } => Vetoed(chronicle.Log),
@@ -44,8 +47,8 @@ internal sealed class TrueResults : IOracle
             .OfType<EntryPayload.Answered>()
             .FirstOrDefault(answered =>
                 answered.Result != 0
-                && log.Find(answered.Incident) is { Kinds: [(EventKind.PowerOff, _)] } story
-                && !story.Opened.Handlers.Any(static handler => handler.Required)
+                && log.Find(answered.Incident) is { Kinds: [(EventKind.PowerOff, _)] } incident
+                && !incident.Opened.Handlers.Any(static handler => handler.Required)
             )
             is { } veto
             ? $"the power-off of incident {veto.Incident} is vetoed, and needs nobody's consent"
@@ -55,15 +58,21 @@ internal sealed class TrueResults : IOracle
         chronicle.Log.Find(incident)?.Answered is { Verdict: not Verdict.Recorded } answered
         && chronicle.Log.UpTo(chronicle.CommitIndex(master)).Any(entry => entry.Payload == answered);
 
-    private static string? Judge(ReportId word, IncidentId incident, Verdict verdict, ulong result, CommittedLog log) =>
-        log.Find(incident) is { } story && !IsDue(story, verdict, result)
-            ? $"{word} is answered {verdict} with the result {result}, which incident {incident} does not have"
+    private static string? Judge(
+        ReportId reportId,
+        IncidentId incident,
+        Verdict verdict,
+        ulong result,
+        CommittedLog log
+    ) =>
+        log.Find(incident) is { } logged && !IsDue(logged, verdict, result)
+            ? $"{reportId} is answered {verdict} with the result {result}, which incident {incident} does not have"
             : null;
 
-    private static bool IsDue(IncidentStory story, Verdict verdict, ulong result) =>
-        verdict is Verdict.Handled or Verdict.Failed ? result == story.Answered?.Result
-        : story.Opened.Kind != EventKind.PowerOff ? result == 0
+    private static bool IsDue(LoggedIncident incident, Verdict verdict, ulong result) =>
+        verdict is Verdict.Handled or Verdict.Failed ? result == incident.Answered?.Result
+        : incident.Opened.Kind != EventKind.PowerOff ? result == 0
         // The verdict may have been committed before this answer was given, or after.
-        : result == story.Answered?.Result
-            || result == (story.Opened.Handlers.Any(handler => handler.Required) ? 1UL : 0);
+        : result == incident.Answered?.Result
+            || result == (incident.Opened.Handlers.Any(handler => handler.Required) ? 1UL : 0);
 }

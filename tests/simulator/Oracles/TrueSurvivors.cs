@@ -11,20 +11,22 @@ internal sealed class TrueSurvivors : IOracle
     public Topic Sees => Topic.None;
 
     public string? See(Sighting sighting, Chronicle chronicle) =>
-        sighting is Sighting.Surveyed { State: var said } && WhatIsWrong(said, chronicle) is { } wrong
-            ? $"R1: {said.Node} tells an operator {wrong}"
+        sighting is Sighting.Surveyed { State: var survivors } && WhatIsWrong(survivors, chronicle) is { } wrong
+            ? $"R1: {survivors.Node} tells an operator {wrong}"
             : null;
 
-    private static string? WhatIsWrong(SurvivorState said, Chronicle chronicle)
+    private static string? WhatIsWrong(SurvivorState survivors, Chronicle chronicle)
     {
         var epoch = chronicle
-            .Groups.ViewOf(said.Node)
+            .Groups.ViewOf(survivors.Node)
             .Max(static group => (group.Entry.Payload as EntryPayload.Recovered)?.Epoch)
             ?? 0;
-        return said.Epoch != epoch ? $"of recovery {said.Epoch} as the newest in its log, which is {epoch}"
-            : said.Voters != chronicle.Groups.Of(said.Node) ? "of other voters than its log has"
-            : chronicle.HasNewerLog(said.Node, said.LastTerm, said.LastIndex) ? "of an older log than it has"
-            : said.Term.Value < chronicle.Disk(said.Node)?.HardState.Term.Value ? "of an older term than it has seen"
+        return survivors.Epoch != epoch ? $"of recovery {survivors.Epoch} as the newest in its log, which is {epoch}"
+            : survivors.Voters != chronicle.Groups.Of(survivors.Node) ? "of other voters than its log has"
+            : chronicle.HasNewerLog(survivors.Node, survivors.LastTerm, survivors.LastIndex)
+                ? "of an older log than it has"
+            : survivors.Term.Value < chronicle.Disk(survivors.Node)?.HardState.Term.Value
+                ? "of an older term than it has seen"
             : null;
     }
 }

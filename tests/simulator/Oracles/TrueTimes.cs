@@ -22,13 +22,15 @@ internal sealed class TrueTimes : IOracle
         sighting switch
         {
             Sighting.Decided { Effect: Effect.Persist persist } => Appended(sighting, persist.Write.Append, chronicle),
-            Sighting.Decided { Effect: Effect.Note { Fact: Fact.ReleaseDone { LeftMs: { } leftMs } done } } decided =>
-                LeftOf(decided, done.Report, chronicle) is { } left
-                && Math.Abs(Math.Max(0, left.TotalMilliseconds) - leftMs) > Blur.TotalMilliseconds
-                    ? FormattableString.Invariant(
-                        $"{decided.Node} says that {done.Report} had {leftMs} ms left, and it had {left.TotalMilliseconds:0}"
-                    )
-                    : null,
+            Sighting.Decided
+            {
+                Effect: Effect.Note { Diagnostic: DiagnosticEvent.ReleaseDone { LeftMs: { } leftMs } done }
+            } decided => LeftOf(decided, done.Report, chronicle) is { } left
+            && Math.Abs(Math.Max(0, left.TotalMilliseconds) - leftMs) > Blur.TotalMilliseconds
+                ? FormattableString.Invariant(
+                    $"{decided.Node} says that {done.Report} had {leftMs} ms left, and it had {left.TotalMilliseconds:0}"
+                )
+                : null,
             Sighting.Decided { Effect: Effect.Delivered { IsLate: false } delivered } decided => LeftOf(
                 decided,
                 delivered.Report,
@@ -42,9 +44,9 @@ internal sealed class TrueTimes : IOracle
     // By the process that caught it, and only where somebody waits: another one has no window for it.
     private static TimeSpan? LeftOf(Sighting.Decided decided, ReportId report, Chronicle chronicle) =>
         report.Kind != EventKind.OutOfMemory
-        && chronicle.Words.TryGetValue(report, out var word)
-        && word.Run == chronicle.Run(decided.Node)
-        && word.Report is { WindowEnds: { } ends, Words.Waiter: not Waiter.Nobody }
+        && chronicle.Reports.TryGetValue(report, out var reported)
+        && reported.Run == chronicle.Run(decided.Node)
+        && reported.Report is { WindowEnds: { } ends, Event.Waiter: not Waiter.Nobody }
             ? ends - decided.Now
             : null;
 
@@ -53,32 +55,32 @@ internal sealed class TrueTimes : IOracle
         foreach (var entry in entries)
         {
             if (
-                AgedWords.Of(entry) is var (word, age)
+                AgedReports.Of(entry) is var (report, age)
                 && appended.Add((entry.Index, entry.Term))
-                && chronicle.Words.TryGetValue(word.Id, out var caught)
+                && chronicle.Reports.TryGetValue(report.Id, out var caught)
                 && Difference(caught, (long)age.TotalMilliseconds, sighting.At, chronicle) is { } difference
             )
             {
-                return $"entry {entry.Index} of {sighting.Node} says of {word.Id} {difference}";
+                return $"entry {entry.Index} of {sighting.Node} says of {report.Id} {difference}";
             }
         }
 
         return null;
     }
 
-    private static string? Difference(CaughtWord word, long ageMs, TimeSpan at, Chronicle chronicle)
+    private static string? Difference(CaughtReport report, long ageMs, TimeSpan at, Chronicle chronicle)
     {
         // Who waits for memory is answered by his own node, and the cluster is told that nobody waits. Who was held up knows no better.
         if (
-            word.Report.Id.Kind == EventKind.OutOfMemory
-            || MayBeHeld(chronicle, word.SaidAt < at - HeldWithin ? word.SaidAt : at - HeldWithin)
+            report.Report.Id.Kind == EventKind.OutOfMemory
+            || MayBeHeld(chronicle, report.ReportedAt < at - HeldWithin ? report.ReportedAt : at - HeldWithin)
         )
         {
             return null;
         }
 
-        var age = (at - chronicle.LatestSaidAt(word)).TotalMilliseconds;
-        if (chronicle.Running(word.Node)?.Life.Boot != word.Report.Id.Boot)
+        var age = (at - chronicle.LatestReportedAt(report)).TotalMilliseconds;
+        if (chronicle.Running(report.Node)?.Boot.Id != report.Report.Id.Boot)
         {
             // Its witness is down, or has kept it through a reboot. Taken for younger, it would be a death of who has booted meanwhile (F3).
             return age - ageMs > Blur.TotalMilliseconds

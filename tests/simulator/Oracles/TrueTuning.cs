@@ -6,7 +6,7 @@ namespace ClusterRas.Simulator.Oracles;
 
 /// <summary>The times and limits that a node goes by are those of its map.</summary>
 /// <remarks>All other oracles measure by the same <see cref="ProtocolOptions"/> as the nodes, and would share a slip in them (ADR 68).</remarks>
-internal sealed class TrueTuning(Tuning map) : IOracle
+internal sealed class TrueTuning(Tuning topology) : IOracle
 {
     public string Name => "M";
 
@@ -15,7 +15,8 @@ internal sealed class TrueTuning(Tuning map) : IOracle
     public string? See(Sighting sighting, Chronicle chronicle) =>
         sighting is Sighting.Started
         && chronicle.Run(sighting.Node) == 1
-        && MeasuresOf(TunedProtocol.Of(map)).FirstOrDefault(static one => one.Is != one.Due) is { Name: not null } wrong
+        && MeasuresOf(TunedProtocol.Of(topology)).FirstOrDefault(static one => one.Is != one.Due)
+            is { Name: not null } wrong
             ? FormattableString.Invariant(
                 $"{sighting.Node} goes by {wrong.Name} of {wrong.Is}, where its map says {wrong.Due}"
             )
@@ -43,15 +44,19 @@ internal sealed class TrueTuning(Tuning map) : IOracle
             (
                 HandlerPresentMs.Name,
                 core.HandlerPresentWithin.TotalMilliseconds,
-                Math.Max(map[HandlerPresentMs], 2 * map[BeatMs])
+                Math.Max(topology[HandlerPresentMs], 2 * topology[BeatMs])
             ),
-            ("a time until suspicion", core.SuspectAfter.TotalMilliseconds, map.SilentAfterMs - map[ProbeMs]),
-            ("a silence time", core.SilentAfter.TotalMilliseconds, map.SilentAfterMs),
-            ("a rail's silence time", core.RailSilentAfter.TotalMilliseconds, map.SilentAfterMs + map[HeartbeatMs]),
+            ("a time until suspicion", core.SuspectAfter.TotalMilliseconds, topology.SilentAfterMs - topology[ProbeMs]),
+            ("a silence time", core.SilentAfter.TotalMilliseconds, topology.SilentAfterMs),
+            (
+                "a rail's silence time",
+                core.RailSilentAfter.TotalMilliseconds,
+                topology.SilentAfterMs + topology[HeartbeatMs]
+            ),
         ];
 
     private (string, double, long) Time(ClusterOption option, TimeSpan time) =>
-        (option.Name, time.TotalMilliseconds, map[option]);
+        (option.Name, time.TotalMilliseconds, topology[option]);
 
-    private (string, double, long) Count(ClusterOption option, int count) => (option.Name, count, map[option]);
+    private (string, double, long) Count(ClusterOption option, int count) => (option.Name, count, topology[option]);
 }

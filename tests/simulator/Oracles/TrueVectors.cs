@@ -25,7 +25,7 @@ internal sealed class TrueVectors(Hearing hearing) : IOracle
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
-        if (sighting is Sighting.Decided { Effect: Effect.Note { Fact: Fact.Paused } })
+        if (sighting is Sighting.Decided { Effect: Effect.Note { Diagnostic: DiagnosticEvent.Paused } })
         {
             wokeAt[sighting.Node] = sighting.At;
         }
@@ -40,13 +40,13 @@ internal sealed class TrueVectors(Hearing hearing) : IOracle
         }
 
         lookedAt[sighting.Node.Value] = sighting.At;
-        foreach (var said in beat.Vector)
+        foreach (var heard in beat.Vector)
         {
-            var cameAt = here.CameAt[new LinkId(said.Node, said.Die, TransportKind.Grpc)];
+            var cameAt = here.CameAt[new LinkId(heard.Node, heard.Die, TransportKind.Grpc)];
             var leastMs = (sighting.At - cameAt - Hearing.Blur).TotalMilliseconds * SlowestRate;
-            if (said.AgoMs >= 0 && said.AgoMs < leastMs && HasListened(sighting, cameAt, chronicle))
+            if (heard.AgoMs >= 0 && heard.AgoMs < leastMs && HasListened(sighting, cameAt, chronicle))
             {
-                return $"{sighting.Node} says that it heard {said.Node} on {said.Die} {said.AgoMs} ms ago, and nothing has come there since {cameAt.TotalSeconds} s";
+                return $"{sighting.Node} says that it heard {heard.Node} on {heard.Die} {heard.AgoMs} ms ago, and nothing has come there since {cameAt.TotalSeconds} s";
             }
         }
 

@@ -19,18 +19,18 @@ internal sealed class TrueVictims : IOracle
 
     private static string? Judge(Entry entry, Chronicle chronicle)
     {
-        var (words, incident) = entry.Payload switch
+        var (report, incident) = entry.Payload switch
         {
-            EntryPayload.Opened opened => (opened.Words, opened),
-            EntryPayload.Reported reported => (reported.Words, chronicle.Log.Find(reported.Incident)?.Opened),
+            EntryPayload.Opened opened => (opened.Report, opened),
+            EntryPayload.Reported reported => (reported.Report, chronicle.Log.Find(reported.Incident)?.Opened),
             _ => default,
         };
         return
-            words is not null
+            report is not null
             && incident is not null
-            && MapHistory.VictimOf(words, chronicle.Shape.Topology) is { } victim
+            && TopologyHistory.VictimOf(report, chronicle.Shape.Topology) is { } victim
             && victim != incident.Victim
-            ? $"{words.Id} is about {victim}, and entry {entry.Index} puts it to an incident of {incident.Victim}"
+            ? $"{report.Id} is about {victim}, and entry {entry.Index} puts it to an incident of {incident.Victim}"
             : null;
     }
 }

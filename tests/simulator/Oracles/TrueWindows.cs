@@ -4,7 +4,7 @@ namespace ClusterRas.Simulator.Oracles;
 
 /// <summary>S7, in the log: as much is left of a window there as its master was told, less what has passed since.</summary>
 /// <remarks>Later masters and people have nothing else to go by.</remarks>
-internal sealed class TrueWindows(ToldWindows windows) : IOracle
+internal sealed class TrueWindows(ReportedWindows windows) : IOracle
 {
     public string Name => "S7";
 
@@ -24,21 +24,21 @@ internal sealed class TrueWindows(ToldWindows windows) : IOracle
 
         foreach (var entry in persist.Write.Append)
         {
-            var (words, leftMs) = entry.Payload switch
+            var (report, leftMs) = entry.Payload switch
             {
-                EntryPayload.Opened opened => (opened.Words, opened.LeftMs),
-                EntryPayload.Reported reported => (reported.Words, reported.LeftMs),
+                EntryPayload.Opened opened => (opened.Report, opened.LeftMs),
+                EntryPayload.Reported reported => (reported.Report, reported.LeftMs),
                 _ => default,
             };
             if (
                 entry.Term == chronicle.MasterTerm
                 // Any word that was kept through a reboot comes with a window that is over.
-                && words is { Waiter: not Waiter.Nobody }
-                && windows.Of(decided.Node, words.Id) is var (first, last, _)
+                && report is { Waiter: not Waiter.Nobody }
+                && windows.Of(decided.Node, report.Id) is var (first, last, _)
                 && !(leftMs >= MsUntil(first, decided.Now) && leftMs <= MsUntil(last, decided.Now))
             )
             {
-                return $"entry {entry.Index} says that the window of {words.Id} has {leftMs} ms left, and it has {MsUntil(first, decided.Now)}";
+                return $"entry {entry.Index} says that the window of {report.Id} has {leftMs} ms left, and it has {MsUntil(first, decided.Now)}";
             }
         }
 

@@ -26,7 +26,7 @@ internal sealed class UnkeptCommits : IOracle
 
         // What a step commits is seen before all else that it does.
         return
-            decided.Effect is Effect.Note { Fact: Fact.RecoveryLearned(var mark) }
+            decided.Effect is Effect.Note { Diagnostic: DiagnosticEvent.RecoveryLearned(var mark) }
             && !follower.KnowsRecovery
             && follower.CommitIndex.CompareTo(mark.BaseIndex) > 0
             ? $"R5: {decided.Node} follows a recovery that has kept the log up to {mark.BaseIndex}, and knows it as committed up to {follower.CommitIndex}"

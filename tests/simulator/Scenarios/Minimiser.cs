@@ -14,9 +14,9 @@ internal sealed class Minimiser(Func<FaultPlan, (string Finding, TimeSpan At)?> 
     public int Tried { get; private set; }
 
     /// <summary>Of real lives.</summary>
-    public static Minimiser OfLives { get; } =
+    public static Minimiser OfRuns { get; } =
         new(static plan =>
-            ClusterLife.Play(plan, transcript: null).Violation is { } broken ? (FindingOf(broken), broken.At) : null
+            SimulationRun.Play(plan, transcript: null).Violation is { } broken ? (FindingOf(broken), broken.At) : null
         );
 
     /// <returns>Null: the plan breaks nothing.</returns>
@@ -83,7 +83,7 @@ internal sealed class Minimiser(Func<FaultPlan, (string Finding, TimeSpan At)?> 
             plan = Take(plan, plan with { Handlers = plan.Handlers.Remove(handler) });
         }
 
-        plan = plan.Untagged == default ? plan : Take(plan, plan with { Untagged = default });
+        plan = plan.WithoutCounter == default ? plan : Take(plan, plan with { WithoutCounter = default });
         plan = plan.Tables is null ? plan : Take(plan, plan with { Tables = null });
         plan = plan.CompactsSoon == default ? plan : Take(plan, plan with { CompactsSoon = default });
         plan = plan.LogEntriesMax is null ? plan : Take(plan, plan with { LogEntriesMax = null });

@@ -47,7 +47,7 @@ internal sealed record ScenarioHead(
             shape.VoterCount,
             shape.DieCount,
             shape.Uvb,
-            plan.Untagged,
+            plan.WithoutCounter,
             plan.DelayMin,
             plan.DelayMax,
             plan.FsyncMax,
@@ -68,7 +68,7 @@ internal sealed record ScenarioHead(
 
     public TableLimits? Tables() =>
         (OutboxMax, ClosedIncidentsMax, EntriesPerAppendMax, UnpersistedMax)
-            is ({ } words, { } closed, { } batch, { } unwritten)
-            ? new TableLimits(words, closed, batch, unwritten)
+            is ({ } reports, { } closed, { } batch, { } unwritten)
+            ? new TableLimits(reports, closed, batch, unwritten)
             : null;
 }

@@ -26,7 +26,7 @@ internal sealed class StoreDurability : IOracle
                 chronicle
             ),
             Sighting.Done { Effect: Effect.Send send }
-                when send.SaidBy(sighting.Node).Message is Message.Answering answer => DurableAnswers.Answered(
+                when send.ReportedBy(sighting.Node).Message is Message.Answering answer => DurableAnswers.Answered(
                 sighting.Node,
                 answer.Report,
                 answer.Incident,

@@ -22,12 +22,15 @@ internal sealed class StoreElection : IOracle
             Sighting.Swapped swapped => Swapped(swapped),
             Sighting.Decided
             {
-                Effect: Effect.Note { Fact: Fact.RoleChanged { Role: RaftRole.Leader, Term: var term } }
+                Effect: Effect.Note
+                {
+                    Diagnostic: DiagnosticEvent.RoleChanged { Role: RaftRole.Leader, Term: var term }
+                }
             } => led.Add(term)
                 ? Acts(sighting.Node, term)
                 : $"{sighting.Node} becomes the second master of term {term}",
             Sighting.Done { Effect: Effect.Alarm alarm } => Acts(sighting.Node, alarm.Decision.Term),
-            Sighting.Done { Effect: Effect.Send send } => send.SaidBy(sighting.Node).Message switch
+            Sighting.Done { Effect: Effect.Send send } => send.ReportedBy(sighting.Node).Message switch
             {
                 Message.AppendEntries beat => Acts(sighting.Node, beat.Term),
                 Message.Answering answering => Acts(sighting.Node, answering.Term),

@@ -29,7 +29,7 @@ internal static class StorePlanner
         {
             // One in ten falls into the bootstrap.
             var at = chance.Chance(1, 10) ? dice.Between(500, 2_500) : dice.Between(3_500, 12_000);
-            faults.Add(FaultKinds.Draw(FaultKinds.Words, dice).Draw(dice, at));
+            faults.Add(FaultKinds.Draw(FaultKinds.Reports, dice).Draw(dice, at));
             faults.Add(Near(at, StoreFault(dice)));
             faults.Add(
                 Near(at, chance.Chance(1, 2) ? StoreFault(dice) : Draw(round == 0 ? CutKinds.All : NodeKinds.All))

@@ -22,7 +22,7 @@ internal sealed class AgentProcess
     private readonly EffectOrder order;
     private readonly EffectHands hands;
     private readonly IEffectRunner? runner;
-    private readonly RecordedLife? recording;
+    private readonly RecordedProcess? recording;
     private readonly List<Effect> effects = [];
     private readonly Inbox inbox;
     private readonly List<Effect> held = [];
@@ -34,13 +34,13 @@ internal sealed class AgentProcess
     private bool hasBegun;
     private bool renewsDiskId;
     private int crashAfter = -1;
-    private readonly NoticeSender? notices;
+    private readonly NotificationSender? notifications;
     private TimeSpan pauseBeforeEffectsUntil;
 
     public AgentProcess(Cluster cluster, Host host, HostKernel kernel, Prng chance)
     {
         (this.cluster, this.host, this.chance) = (cluster, host, chance);
-        identity = new NodeIdentity(host.Node, host.Life, chance.NextBits())
+        identity = new NodeIdentity(host.Node, host.BootIdentity, chance.NextBits())
         {
             UsesStore = cluster.Plan.UsesStore,
             HasLostLedger = host.Disk.HasLostLedger,
@@ -49,8 +49,8 @@ internal sealed class AgentProcess
         steps = new StepSightings(cluster, host.Node);
         order = new EffectOrder(cluster.Plan.Shape, chance.Fork());
         hands = new EffectHands(cluster, host, this, kernel, chance.Fork());
-        notices = NoticeSender.IsIn(cluster.Plan.Seed)
-            ? new NoticeSender(cluster, host, this, new Prng(identity.Seed))
+        notifications = NotificationSender.IsIn(cluster.Plan.Seed)
+            ? new NotificationSender(cluster, host, this, new Prng(identity.Seed))
             : null;
         Collector = new AttachmentCollector(cluster, host, this, new Prng(~identity.Seed));
         wake = new WakeUp(OnWake);
@@ -58,8 +58,8 @@ internal sealed class AgentProcess
         inbox = new Inbox(cluster.Agenda, identity.Seed % 4 < 2 ? cluster.Options.BeatsGather : null, TakeWhatCame);
         var start = new RunStart(
             identity,
-            host.Map,
-            cluster.Plan.OptionsOf(host.Node, host.Map),
+            host.Topology,
+            cluster.Plan.OptionsOf(host.Node, host.Topology),
             stored,
             host.Clock,
             "simulated",
@@ -68,13 +68,16 @@ internal sealed class AgentProcess
         if (cluster.Plan.IsRetimed)
         {
             // Which map counts is the core's to say.
-            start = start with { Options = cluster.Plan.OptionsOf(host.Node, start.NewMachine().Map.Topology) };
+            start = start with
+            {
+                Options = cluster.Plan.OptionsOf(host.Node, start.NewMachine().TopologyStatus.Topology),
+            };
             new Retiming(cluster, host, this, chance.Fork()).Watch();
         }
 
         (machine, Options) = (start.NewMachine(), start.Options);
         runner = cluster.NewRunner?.Invoke(new RunnerWorld(cluster, host, this, hands));
-        recording = cluster.Plan.OnRealLedger ? RecordedLife.Begin(start) : null;
+        recording = cluster.Plan.OnRealLedger ? RecordedProcess.Begin(start) : null;
     }
 
     /// <summary>What it goes by for life.</summary>
@@ -93,26 +96,30 @@ internal sealed class AgentProcess
     public NodeStatus? Status => ended || paused || stepping || !hasBegun ? null : machine.Status(host.Clock);
 
     /// <summary>Tells people of incidents; null: nobody does in this life.</summary>
-    public NoticeSender? Notices => notices;
+    public NotificationSender? Notifications => notifications;
 
     /// <summary>Null: the nodes do not support attachments.</summary>
     public AttachmentCollector Collector { get; }
 
     /// <summary>The map that it says it runs with; null: it does not answer now.</summary>
-    public MapStatus? Map => ended || paused || stepping || !hasBegun ? null : machine.Map;
+    public TopologyStatus? TopologyStatus => ended || paused || stepping || !hasBegun ? null : machine.TopologyStatus;
 
     /// <param name="takes">So long it is there and does nothing.</param>
     public void Start(TimeSpan takes)
     {
-        var (isForeign, silentAfter, map) = (host.HasForeignMap, Options.SilentAfter, machine.Map.Topology);
-        cluster.See(new Sighting.Started(cluster.Now, host.Node, identity, stored, isForeign, silentAfter, map));
+        var (isForeign, silentAfter, topology) = (
+            host.HasForeignTopology,
+            Options.SilentAfter,
+            machine.TopologyStatus.Topology
+        );
+        cluster.See(new Sighting.Started(cluster.Now, host.Node, identity, stored, isForeign, silentAfter, topology));
         if (takes > TimeSpan.Zero)
         {
             BeginPause(takes);
             return;
         }
 
-        OpenDoors();
+        OpenSources();
         ScheduleWake();
     }
 
@@ -167,12 +174,12 @@ internal sealed class AgentProcess
         }
     }
 
-    private void OpenDoors()
+    private void OpenSources()
     {
         if (!hasBegun)
         {
             hasBegun = true;
-            hands.Begin(runner, machine.Map.Topology);
+            hands.Begin(runner, machine.TopologyStatus.Topology);
         }
     }
 
@@ -212,7 +219,7 @@ internal sealed class AgentProcess
         }
 
         stepping = false;
-        OpenDoors();
+        OpenSources();
         hands.Resume();
         Drain();
         ScheduleWake();

@@ -26,7 +26,7 @@ internal sealed class AttachmentCollector(Cluster cluster, Host host, AgentProce
     {
         if (
             cluster.Now >= cluster.Plan.FaultsEnd
-            || process.Status?.Book.Incidents.GetValueOrDefault(id) is not { } incident
+            || process.Status?.State.Incidents.GetValueOrDefault(id) is not { } incident
         )
         {
             return;

@@ -23,7 +23,7 @@ internal sealed class Cluster : IDisposable
     private readonly PhaseWatch phases;
     private readonly Triggers triggers;
     private readonly List<RealLedger> ledgers = [];
-    private readonly NextWord nextWord;
+    private readonly NextReport nextReport;
 
     /// <param name="transcript">Null: none is written.</param>
     /// <param name="watcher">Sees what the oracles see.</param>
@@ -36,12 +36,12 @@ internal sealed class Cluster : IDisposable
         chronicle = new Chronicle(plan.Shape);
 
         // What somebody watches ends with the step that broke a promise.
-        docket = new Docket(Judges.Sworn(plan), transcript is null && watcher is null ? UnjudgedMax : 1);
+        docket = new Docket(OracleSet.Sworn(plan), transcript is null && watcher is null ? UnjudgedMax : 1);
         phases = new PhaseWatch(chronicle);
         triggers = new Triggers(this, phases);
-        Next = new NextSights(chronicle);
+        Next = new NextSightings(chronicle);
         LedgerFolder = plan.OnRealLedger ? NewFolder() : null;
-        nextWord = new NextWord(this);
+        nextReport = new NextReport(this);
         var chance = new Prng(plan.Seed ^ 0x5157_0f_c1a5_7e45);
         Network = new Network(this, chance.Fork());
         Operator = new Operator(this, chance.Fork());
@@ -68,18 +68,19 @@ internal sealed class Cluster : IDisposable
     public StoreModel? Store { get; }
 
     /// <summary>What a fault may wait for.</summary>
-    public NextSights Next { get; }
+    public NextSightings Next { get; }
 
     public TimeSpan Now => Agenda.Now;
 
     /// <summary>The cluster's first entry is committed.</summary>
-    public bool IsFounded => Voters.Count > 0;
+    public bool IsBootstrapped => Voters.Count > 0;
 
     /// <summary>The control group, as far as it is committed.</summary>
     public EquatableArray<Voter> Voters => chronicle.Log.Voters;
 
     /// <summary>Every disk belongs to it.</summary>
-    public bool IsEverywhere => IsFounded && !Array.Exists(hosts, host => host.Disk.Image.HardState.Cluster.IsNone);
+    public bool IsEverywhere =>
+        IsBootstrapped && !Array.Exists(hosts, host => host.Disk.Image.HardState.Cluster.IsNone);
 
     /// <summary>Makes the runner of an agent, where it is not the simulator's own.</summary>
     public Func<RunnerWorld, IEffectRunner>? NewRunner { get; init; }
@@ -131,7 +132,7 @@ internal sealed class Cluster : IDisposable
             Agenda.At(fault.At, () => Await(fault));
         }
 
-        Agenda.At(Plan.FaultsEnd, Mend);
+        Agenda.At(Plan.FaultsEnd, Repair);
         try
         {
             while (docket.Violation is null && Agenda.Next(Plan.End) is { } occurrence)
@@ -159,7 +160,7 @@ internal sealed class Cluster : IDisposable
             See(new Sighting.Settled(Now, Running()));
         }
 
-        CountSuccessions();
+        CountFailovers();
         return docket.Judge();
     }
 
@@ -177,7 +178,7 @@ internal sealed class Cluster : IDisposable
         {
             triggers.See(sighting, phases.See(sighting));
             Next.See(sighting);
-            nextWord.See(sighting);
+            nextReport.See(sighting);
         }
         else if (sighting.Topic is Topic.AppendSent or Topic.ReplySent)
         {
@@ -189,7 +190,7 @@ internal sealed class Cluster : IDisposable
         }
     }
 
-    private void CountSuccessions()
+    private void CountFailovers()
     {
         if (Plan.Profile != TimingProfile.Default || Plan.IsRetimed || Plan.UsesStore)
         {
@@ -197,16 +198,16 @@ internal sealed class Cluster : IDisposable
             return;
         }
 
-        foreach (var succession in chronicle.Successions.Ended)
+        foreach (var failover in chronicle.Failovers.Ended)
         {
-            if (succession.CommittedAt is { } at && PromptSuccession.IsCalm(succession, at, chronicle))
+            if (failover.CommittedAt is { } at && PromptFailover.IsCalm(failover, at, chronicle))
             {
-                var isStruckAgain = PromptSuccession.IsStruckAgain(succession, at, chronicle);
-                Tally.Successions.Add(
-                    new SuccessionTime(at - succession.LastBeat, succession.IsTold, isStruckAgain, Plan.Seed)
+                var isStruckAgain = PromptFailover.IsStruckAgain(failover, at, chronicle);
+                Tally.Failovers.Add(
+                    new FailoverTime(at - failover.LastBeat, failover.IsReported, isStruckAgain, Plan.Seed)
                     {
-                        IsToldBehindCuts =
-                            succession.IsTold && PromptSuccession.IsToldBehindCuts(succession, chronicle),
+                        IsReportedBehindCuts =
+                            failover.IsReported && PromptFailover.IsReportedBehindCuts(failover, chronicle),
                     }
                 );
             }
@@ -235,7 +236,7 @@ internal sealed class Cluster : IDisposable
         {
             if (host.Process?.Status is { } status)
             {
-                See(new Sighting.Told(Now, host.Node, status));
+                See(new Sighting.StatusRead(Now, host.Node, status));
                 host.Disk.CompareIncidents(status);
             }
         }
@@ -283,7 +284,7 @@ internal sealed class Cluster : IDisposable
     }
 
     /// <summary>Whoever catches the next word is told once, with the end of its window, unless the time of faults is over.</summary>
-    public void AwaitWord(Action<Host, TimeSpan> caught) => nextWord.Await(caught);
+    public void AwaitReport(Action<Host, TimeSpan> caught) => nextReport.Await(caught);
 
     /// <summary>A disk may be lost while the others of its group still make a majority and hold all that is committed.</summary>
     public bool MayLoseDisk(NodeId node)
@@ -346,7 +347,7 @@ internal sealed class Cluster : IDisposable
             .Skip(lost.Length)
             .Any(voter => Host(voter.Node).Disk.Image is var image && image.Disk == voter.Disk && image.Holds(last));
         isKept |= spared.Count > 0 && IsKeptWithout(lost);
-        return isKept && !lost.Any(node => MayFoundAnew(node, lost) || MayCommitYet(node, lost)) ? lost : null;
+        return isKept && !lost.Any(node => MayBootstrapAgain(node, lost) || MayCommitYet(node, lost)) ? lost : null;
     }
 
     /// <summary>Of the newest recovery that is committed; 0: none.</summary>
@@ -368,9 +369,9 @@ internal sealed class Cluster : IDisposable
         && !hosts.Any(host => !lost.Contains(host.Node) && host.Disk.Image.Holds(last));
 
     // Where every control node of its map is empty, a node cannot tell that from a first start (B3): two clusters, and no rule against it.
-    private bool MayFoundAnew(NodeId node, NodeId[] lost) =>
+    private bool MayBootstrapAgain(NodeId node, NodeId[] lost) =>
         Host(node)
-            .Map.ControlGroup.All(control =>
+            .Topology.ControlGroup.All(control =>
                 lost.Contains(control) || Host(control).Disk.Image.HardState.Cluster.IsNone
             );
 
@@ -394,7 +395,7 @@ internal sealed class Cluster : IDisposable
     private Fault Redirect(Fault planned) =>
         planned is Fault.OfNode { When: not null, Node: { } node } fault
         && Host(node).Process is null
-        && fault.Unrest.SeatFor < Unrest.ForGood
+        && fault.Unrest.PromotionFor < Unrest.ForGood
             ? fault with
             {
                 Node = null,
@@ -415,10 +416,10 @@ internal sealed class Cluster : IDisposable
             : Topology.ControlGroup.Where(voter => Host(voter).Process is not null).FirstOrDefault();
 
     // The world is mended: who was cut off is reachable, who is down and not gone for good comes back by itself.
-    private void Mend()
+    private void Repair()
     {
         Next.Forget();
-        nextWord.Forget();
+        nextReport.Forget();
         foreach (var host in hosts)
         {
             host.Disk.Slowness = TimeSpan.Zero;

@@ -11,7 +11,7 @@ internal sealed class Connections
     private static readonly TimeSpan RedialMax = TimeSpan.FromSeconds(1);
 
     // A peer that lets one in and throws it out again is not dialled at full speed.
-    private static readonly TimeSpan LivesFor = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(1);
 
     // As the product tells its sockets.
     private static readonly TimeSpan UnansweredMax = TimeSpan.FromSeconds(3);
@@ -50,21 +50,21 @@ internal sealed class Connections
         return end.Dialling && end.Expected == connection;
     }
 
-    /// <param name="map">Whose nodes it dials; whoever else comes is let in.</param>
-    public void Attach(NodeId node, Topology map)
+    /// <param name="topology">Whose nodes it dials; whoever else comes is let in.</param>
+    public void Attach(NodeId node, Topology topology)
     {
-        foreach (var (peer, die) in RoadsOf(node))
+        foreach (var (peer, die) in RoutesOf(node))
         {
             // The process before may have ended over a connection that it lost.
             EndOf(node, peer, die).Clear();
-            EndOf(node, peer, die).IsListed = map.FindNode(peer) is not null;
+            EndOf(node, peer, die).IsListed = topology.FindNode(peer) is not null;
             RedialAfter(node, peer, die, chance.Below(RedialFirst));
         }
     }
 
     public void Forget(NodeId node, bool closes)
     {
-        foreach (var (peer, die) in RoadsOf(node))
+        foreach (var (peer, die) in RoutesOf(node))
         {
             var end = EndOf(node, peer, die);
             if (closes)
@@ -80,7 +80,7 @@ internal sealed class Connections
     /// <summary>These links there are from now on, and no others: whatever else is connected is closed. What is open stays so, and is no news.</summary>
     public void Follow(NodeId at, EquatableArray<LinkId> links)
     {
-        foreach (var (peer, die) in RoadsOf(at))
+        foreach (var (peer, die) in RoutesOf(at))
         {
             var end = EndOf(at, peer, die);
             end.IsListed = links.Contains(LinkTo(peer, die));
@@ -177,7 +177,7 @@ internal sealed class Connections
         if (connection != 0 && end.Remove(connection) && end.Newest == 0)
         {
             cluster.Host(at).Process?.Give(new Input.LinkClosed(LinkTo(peer, die), LinkLoss.Closed));
-            if (cluster.Now - end.OpenedAt < LivesFor)
+            if (cluster.Now - end.OpenedAt < Lifetime)
             {
                 RedialLater(at, peer, die);
             }
@@ -326,7 +326,7 @@ internal sealed class Connections
 
     private End EndOf(NodeId at, NodeId peer, Die die) => ends[network.PlaceOf(at, peer, die)];
 
-    private IEnumerable<(NodeId Peer, Die Die)> RoadsOf(NodeId node)
+    private IEnumerable<(NodeId Peer, Die Die)> RoutesOf(NodeId node)
     {
         var shape = cluster.Plan.Shape;
         for (var peer = 0; peer < shape.NodeCount; peer++)

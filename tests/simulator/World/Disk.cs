@@ -111,7 +111,7 @@ internal sealed class Disk(Cluster cluster, Host host, DiskId id, Prng chance)
     }
 
     /// <summary>The tag of the last boot, as a ledger keeps it; 0: none has run on this disk.</summary>
-    public int LastTag { get; set; }
+    public int LastBootCounter { get; set; }
 
     /// <summary>Its ledger was found damaged, and it has not got a cluster since (B8).</summary>
     public bool HasLostLedger => replacesDamaged && Image.HardState.Cluster.IsNone;
@@ -125,7 +125,7 @@ internal sealed class Disk(Cluster cluster, Host host, DiskId id, Prng chance)
         (commitSeen, commitKept) = (default, default);
 
         // Kinder than the world: a life that goes on keeps its tag.
-        LastTag = host.Kernel is null ? 0 : LastTag;
+        LastBootCounter = host.Kernel is null ? 0 : LastBootCounter;
         ledger?.Replace();
     }
 
@@ -204,7 +204,7 @@ internal sealed class Disk(Cluster cluster, Host host, DiskId id, Prng chance)
     public void CompareIncidents(NodeStatus status)
     {
         _ = WriteLedger();
-        if (ledger is not null && StoredStory.Difference(ledger.Archived(), status.Book) is { } difference)
+        if (ledger is not null && ArchiveMatchesState.Difference(ledger.Archived(), status.State) is { } difference)
         {
             cluster.See(new Sighting.Broke(cluster.Now, host.Node, difference));
         }
@@ -286,13 +286,13 @@ internal sealed class Disk(Cluster cluster, Host host, DiskId id, Prng chance)
     private List<Ticket> WriteLedger()
     {
         string? failed = null;
-        var told = ledger?.Write(out failed) ?? [];
+        var reported = ledger?.Write(out failed) ?? [];
         if (failed is not null)
         {
             cluster.See(new Sighting.Broke(cluster.Now, host.Node, $"the ledger has failed: {failed}"));
         }
 
-        return told;
+        return reported;
     }
 
     private void MustTake(bool? isTaken)

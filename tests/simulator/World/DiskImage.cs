@@ -45,10 +45,10 @@ internal sealed class DiskImage(DiskId disk)
     /// <summary>The same disk without its last entries, as far back as it knows who has a seat; null: it has none such.</summary>
     public DiskImage? Without(int entryCount)
     {
-        var seats = entries.FindLast(static entry =>
+        var voters = entries.FindLast(static entry =>
             entry.Payload is EntryPayload.GroupChanged or EntryPayload.Recovered
         );
-        var first = Math.Max(seats?.Index.Value ?? Base, LastIndex.Value - entryCount) + 1;
+        var first = Math.Max(voters?.Index.Value ?? Base, LastIndex.Value - entryCount) + 1;
         if (first > LastIndex.Value)
         {
             return null;

@@ -35,10 +35,10 @@ internal sealed class EffectHands(Cluster cluster, Host host, AgentProcess proce
 
     /// <summary>The process is up: its doors open.</summary>
     /// <param name="runner">Handlers connect to it; null: to nobody, the core is told at once.</param>
-    /// <param name="map">What it has read of its disk; whom it dials.</param>
-    public void Begin(IEffectRunner? runner, Topology map)
+    /// <param name="topology">What it has read of its disk; whom it dials.</param>
+    public void Begin(IEffectRunner? runner, Topology topology)
     {
-        cluster.Network.Attach(host.Node, map);
+        cluster.Network.Attach(host.Node, topology);
         device.Open();
         store?.Watch();
         if (handlers.Length > 0)
@@ -65,7 +65,7 @@ internal sealed class EffectHands(Cluster cluster, Host host, AgentProcess proce
             case Effect.CloseLink close:
                 cluster.Network.Close(host.Node, close.Link);
                 break;
-            case Effect.MapTaken taken:
+            case Effect.TopologyTaken taken:
                 cluster.Network.Follow(host.Node, taken.Links);
                 break;
             case Effect.Persist persist:
@@ -73,7 +73,7 @@ internal sealed class EffectHands(Cluster cluster, Host host, AgentProcess proce
                 break;
             case Effect.Committed committed:
                 host.Disk.Show(committed);
-                process.Notices?.See(committed);
+                process.Notifications?.See(committed);
                 process.Collector.See(committed);
                 break;
             case Effect.ToStore { Request: var request } when store is not null:
@@ -93,7 +93,7 @@ internal sealed class EffectHands(Cluster cluster, Host host, AgentProcess proce
                 break;
             case Effect.Granted granted:
                 cluster.Operator.Hear(granted);
-                process.Notices?.Hear(granted);
+                process.Notifications?.Hear(granted);
                 break;
             case Effect.WindowOver or Effect.Delivered or Effect.Alarm or Effect.Note:
                 break;
@@ -112,12 +112,12 @@ internal sealed class EffectHands(Cluster cluster, Host host, AgentProcess proce
                 break;
             case Effect.Committed committed:
                 host.Disk.Follow(committed);
-                process.Notices?.See(committed);
+                process.Notifications?.See(committed);
                 process.Collector.See(committed);
                 break;
             case Effect.Granted granted:
                 cluster.Operator.Hear(granted);
-                process.Notices?.Hear(granted);
+                process.Notifications?.Hear(granted);
                 break;
         }
     }

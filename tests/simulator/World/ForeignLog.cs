@@ -10,13 +10,13 @@ internal static class ForeignLog
     private const int TermsMax = 40;
 
     /// <remarks>Its other voters have disks that are nowhere here, so it stands in vain for ever.</remarks>
-    public static DiskImage Draw(Prng chance, Topology map)
+    public static DiskImage Draw(Prng chance, Topology topology)
     {
-        var voters = map.ControlGroup.Select(node => new Voter(node, new DiskId(chance.NextWide() | 1))).ToArray();
+        var voters = topology.ControlGroup.Select(node => new Voter(node, new DiskId(chance.NextWide() | 1))).ToArray();
         var cluster = new ClusterId(chance.NextWide() | 1);
         var entries = new List<Entry>
         {
-            new(new LogIndex(1), new Term(1), new EntryPayload.Founded(cluster, [.. voters])),
+            new(new LogIndex(1), new Term(1), new EntryPayload.Bootstrapped(cluster, [.. voters])),
         };
         var term = new Term(1 + (long)chance.Below(TermsMax));
         for (var count = chance.Below(EntriesMax); count > 0; count--)

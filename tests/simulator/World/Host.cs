@@ -7,7 +7,7 @@ namespace ClusterRas.Simulator.World;
 /// <summary>A machine: its clock, its disk, its kernel, and the agent that runs on it.</summary>
 internal sealed class Host
 {
-    private static readonly TimeSpan BackBeforeFounding = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan BackBeforeBootstrap = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan BootTakes = TimeSpan.FromSeconds(5);
     private readonly Cluster cluster;
     private readonly Prng chance;
@@ -19,7 +19,7 @@ internal sealed class Host
         (this.cluster, Node, this.chance) = (cluster, node, chance);
         clock = new MonotonicClock(cluster.Agenda);
         Disk = new Disk(cluster, this, new DiskId(chance.NextWide()), chance.Fork());
-        Disk.LastTag = DrawTag(chance);
+        Disk.LastBootCounter = DrawBootCounter(chance);
     }
 
     public NodeId Node { get; }
@@ -32,7 +32,7 @@ internal sealed class Host
     /// <summary>Null: the agent does not run.</summary>
     public AgentProcess? Process { get; private set; }
 
-    public Life Life { get; private set; }
+    public BootIdentity BootIdentity { get; private set; }
 
     /// <summary>This machine's CLOCK_MONOTONIC.</summary>
     public Instant Clock => clock.Now;
@@ -41,7 +41,7 @@ internal sealed class Host
     public TimeSpan WallClockOffset { get; set; }
 
     /// <summary>The agent is started with a map that is not the others'.</summary>
-    public bool HasForeignMap { get; set; }
+    public bool HasForeignTopology { get; set; }
 
     /// <summary>Handlers keep its agent from beginning anew until then.</summary>
     public TimeSpan BusyUntil { get; set; }
@@ -53,7 +53,8 @@ internal sealed class Host
     public Topology? File { get; set; }
 
     /// <summary>The map that the agent is started with.</summary>
-    public Topology Map => HasForeignMap ? cluster.Plan.Shape.ForeignTopology(Node) : File ?? cluster.Topology;
+    public Topology Topology =>
+        HasForeignTopology ? cluster.Plan.Shape.ForeignTopology(Node) : File ?? cluster.Topology;
 
     /// <summary>The first time at which this machine's clock has reached the instant.</summary>
     public TimeSpan TimeOf(Instant instant) => clock.TimeOf(instant);
@@ -75,24 +76,24 @@ internal sealed class Host
         // A machine's clock begins at its boot, which is never before it went off; the first boot may lie days back.
         var off = cluster.Now - offAt;
         var uptime =
-            Life == default ? chance.Below(TimeSpan.FromDays(20))
+            BootIdentity == default ? chance.Below(TimeSpan.FromDays(20))
             : off < BootTakes ? off
             : BootTakes;
         clock.Begin(uptime);
-        Disk.LastTag = (Disk.LastTag % Life.TagMax) + 1;
-        Life = new Life(new BootId(chance.NextWide()), Disk.LastTag);
+        Disk.LastBootCounter = (Disk.LastBootCounter % BootIdentity.CounterMax) + 1;
+        BootIdentity = new BootIdentity(new BootId(chance.NextWide()), Disk.LastBootCounter);
         Kernel = new HostKernel(cluster, this, chance.Fork());
-        cluster.See(new Sighting.Booted(cluster.Now, Node, Life));
+        cluster.See(new Sighting.Booted(cluster.Now, Node, BootIdentity));
         StartAgentAfter(agentAfter);
     }
 
     // Every fifth machine is about to count its boots from 1 again. As many have hardly begun: with another disk they have the same tags once more.
-    private static int DrawTag(Prng chance)
+    private static int DrawBootCounter(Prng chance)
     {
-        var drawn = (int)chance.Below(Life.TagMax * 5 / 4);
-        return drawn < Life.TagMax / 4 ? drawn % 2
-            : drawn < Life.TagMax ? drawn
-            : Life.TagMax - 1 - (drawn % 3);
+        var drawn = (int)chance.Below(BootIdentity.CounterMax * 5 / 4);
+        return drawn < BootIdentity.CounterMax / 4 ? drawn % 2
+            : drawn < BootIdentity.CounterMax ? drawn
+            : BootIdentity.CounterMax - 1 - (drawn % 3);
     }
 
     /// <summary>The agent starts after a while, if the machine still runs then and nobody else started one.</summary>
@@ -141,7 +142,7 @@ internal sealed class Host
         kernel.End();
         cluster.See(new Sighting.Off(cluster.Now, Node, why));
         // A first start needs all of its voters (B3): who would be gone for good before it is repaired first.
-        if ((backAfter ?? (cluster.IsFounded ? null : BackBeforeFounding)) is { } back)
+        if ((backAfter ?? (cluster.IsBootstrapped ? null : BackBeforeBootstrap)) is { } back)
         {
             cluster.Agenda.After(back, () => Boot(chance.Below(TimeSpan.FromSeconds(1))));
         }
@@ -158,18 +159,18 @@ internal sealed class Host
         }
 
         var kind = waitsForMemory ? EventKind.OutOfMemory : EventKind.MemoryFault;
-        var words = new Words(
-            ReportId.ForNonce(Node, Life.Boot, ReportDoor.Said, kind, chance.NextWide()),
+        var eventReport = new EventReport(
+            ReportId.ForNonce(Node, BootIdentity.Id, ReportOrigin.Said, kind, chance.NextWide()),
             null,
             null,
             Node,
-            Life.Boot,
-            Life.Tag,
+            BootIdentity.Id,
+            BootIdentity.Counter,
             Waiter.Ours,
             windowMs,
             waitsForMemory ? new EventDetail.OutOfMemory([0], Sync: true, windowMs, 1) : null
         );
-        var report = new Report(words, Clock, Clock + TimeSpan.FromMilliseconds(windowMs));
+        var report = new Report(eventReport, Clock, Clock + TimeSpan.FromMilliseconds(windowMs));
         SayAgain(report);
         return report;
     }
@@ -177,7 +178,7 @@ internal sealed class Host
     /// <summary>The program has not read an answer, and lives yet.</summary>
     public void SayAgain(Report report)
     {
-        if (report.Id.Boot == Life.Boot)
+        if (report.Id.Boot == BootIdentity.Id)
         {
             Process?.Give(new Input.Raised(report, null));
         }
@@ -186,28 +187,28 @@ internal sealed class Host
     /// <summary>A caller says a word here.</summary>
     /// <param name="windowMs">0: it waits for no answer.</param>
     /// <returns>False: there is nobody to say it to.</returns>
-    public bool Say(NodeId victim, ReportDoor door, EventKind kind, int windowMs)
+    public bool Say(NodeId victim, ReportOrigin origin, EventKind kind, int windowMs)
     {
         if (Process is not { } process)
         {
             return false;
         }
 
-        var life = cluster.Host(victim).Life;
-        var words = new Words(
-            ReportId.ForNonce(Node, Life.Boot, door, kind, chance.NextWide()),
+        var boot = cluster.Host(victim).BootIdentity;
+        var report = new EventReport(
+            ReportId.ForNonce(Node, BootIdentity.Id, origin, kind, chance.NextWide()),
             null,
             null,
             victim,
-            victim == Node ? life.Boot : default,
-            victim == Node ? life.Tag : 0,
+            victim == Node ? boot.Id : default,
+            victim == Node ? boot.Counter : 0,
             windowMs > 0 ? Waiter.Ours : Waiter.Nobody,
             windowMs > 0 ? windowMs : null,
             new EventDetail.Text("said")
         );
         Instant? ends = windowMs > 0 ? Clock + TimeSpan.FromMilliseconds(windowMs) : null;
-        cluster.See(new Sighting.Claimed(cluster.Now, victim, life, kind, windowMs));
-        process.Give(new Input.Raised(new Report(words, Clock, ends), null));
+        cluster.See(new Sighting.Claimed(cluster.Now, victim, boot, kind, windowMs));
+        process.Give(new Input.Raised(new Report(report, Clock, ends), null));
         return true;
     }
 }

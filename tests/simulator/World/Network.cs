@@ -21,16 +21,16 @@ internal sealed class Network
         (this.cluster, this.chance) = (cluster, chance);
         weather = new Weather(cluster.Plan.Shape);
         connections = new Connections(cluster, this, chance.Fork());
-        lastArrival = new TimeSpan[weather.RoadCount];
+        lastArrival = new TimeSpan[weather.RouteCount];
     }
 
-    public int RoadCount => weather.RoadCount;
+    public int RouteCount => weather.RouteCount;
 
     /// <summary>Null: no copies are kept now.</summary>
     public Stragglers? Stragglers { get; set; }
 
     /// <summary>Whose frames are lost if they tell a cluster's first entry; null: nobody's.</summary>
-    public NodeId? LosesFoundingOf { get; set; }
+    public NodeId? LosesBootstrapOf { get; set; }
 
     public int PlaceOf(NodeId from, NodeId to, Die die) => weather.PlaceOf(from, to, die);
 
@@ -49,7 +49,7 @@ internal sealed class Network
     }
 
     /// <summary>An agent is there and dials its peers.</summary>
-    public void Attach(NodeId node, Topology map) => connections.Attach(node, map);
+    public void Attach(NodeId node, Topology topology) => connections.Attach(node, topology);
 
     /// <summary>This end believes that it has a connection.</summary>
     public bool IsConnected(NodeId at, NodeId peer, Die die) => connections.Newest(at, peer, die) != 0;
@@ -74,7 +74,7 @@ internal sealed class Network
         }
 
         var connection = connections.Newest(from, link.Peer, link.Die);
-        if (connection == 0 || (from == LosesFoundingOf && frame.Message is Message.Adopt))
+        if (connection == 0 || (from == LosesBootstrapOf && frame.Message is Message.Adopt))
         {
             return;
         }
@@ -86,34 +86,34 @@ internal sealed class Network
         }
 
         var place = weather.PlaceOf(from, link.Peer, link.Die);
-        ref readonly var road = ref weather.On(place);
-        if (road.IsCut)
+        ref readonly var route = ref weather.On(place);
+        if (route.IsCut)
         {
             connections.NoteSent(from, link.Peer, link.Die, isAnswered: false);
         }
 
-        if (road.IsCut ? !road.Holds : road.LossPermille > 0 && chance.Chance(road.LossPermille, 1000))
+        if (route.IsCut ? !route.Holds : route.LossPermille > 0 && chance.Chance(route.LossPermille, 1000))
         {
             return;
         }
 
-        var packed = Damage(in road, Pack(from, frame, road.CorruptPermille + road.TruncatePermille > 0));
+        var packed = Damage(in route, Pack(from, frame, route.CorruptPermille + route.TruncatePermille > 0));
         var arrives = new FrameArrives(this, from, link, connection, packed);
-        if (road.IsCut)
+        if (route.IsCut)
         {
             heldBack.Add((place, arrives));
             return;
         }
 
-        Deliver(place, in road, arrives);
-        if (road.DoublePermille > 0 && chance.Chance(road.DoublePermille, 1000))
+        Deliver(place, in route, arrives);
+        if (route.DoublePermille > 0 && chance.Chance(route.DoublePermille, 1000))
         {
-            Deliver(place, in road, arrives);
+            Deliver(place, in route, arrives);
         }
 
-        for (var copy = 0; copy < road.Copies; copy++)
+        for (var copy = 0; copy < route.Copies; copy++)
         {
-            Deliver(place, in road, arrives);
+            Deliver(place, in route, arrives);
         }
     }
 
@@ -128,10 +128,10 @@ internal sealed class Network
     /// <summary>A message between kernels: no connection, no order, and it is lost where frames are.</summary>
     public void SendBetweenKernels(NodeId from, NodeId to, Die die, Action arrive)
     {
-        ref readonly var road = ref weather.On(weather.PlaceOf(from, to, die));
-        if (!road.IsCut && !chance.Chance(road.LossPermille, 1000))
+        ref readonly var route = ref weather.On(weather.PlaceOf(from, to, die));
+        if (!route.IsCut && !chance.Chance(route.LossPermille, 1000))
         {
-            cluster.Agenda.After(DrawDelay(in road), arrive);
+            cluster.Agenda.After(DrawDelay(in route), arrive);
         }
     }
 
@@ -153,22 +153,22 @@ internal sealed class Network
     private PackedFrame Pack(NodeId from, Frame frame, bool mayBeDamaged) =>
         new(frame, cluster.Host(from).Clock, asBytes: mayBeDamaged || cluster.Plan.OnRealLedger);
 
-    private PackedFrame Damage(in Weather.Road road, PackedFrame packed)
+    private PackedFrame Damage(in Weather.Route route, PackedFrame packed)
     {
-        if (road.CorruptPermille > 0 && chance.Chance(road.CorruptPermille, 1000))
+        if (route.CorruptPermille > 0 && chance.Chance(route.CorruptPermille, 1000))
         {
             return packed.Corrupted(chance);
         }
 
-        return road.TruncatePermille > 0 && chance.Chance(road.TruncatePermille, 1000)
+        return route.TruncatePermille > 0 && chance.Chance(route.TruncatePermille, 1000)
             ? packed.Truncated(chance)
             : packed;
     }
 
-    private void Deliver(int place, in Weather.Road road, FrameArrives arrives)
+    private void Deliver(int place, in Weather.Route route, FrameArrives arrives)
     {
-        var at = cluster.Now + DrawDelay(in road);
-        if (road.OvertakePermille == 0 || !chance.Chance(road.OvertakePermille, 1000))
+        var at = cluster.Now + DrawDelay(in route);
+        if (route.OvertakePermille == 0 || !chance.Chance(route.OvertakePermille, 1000))
         {
             at = at > lastArrival[place] ? at : lastArrival[place] + TimeSpan.FromTicks(1);
             lastArrival[place] = at;
@@ -177,21 +177,21 @@ internal sealed class Network
         cluster.Agenda.At(at, arrives);
     }
 
-    private TimeSpan DrawDelay(in Weather.Road road) =>
+    private TimeSpan DrawDelay(in Weather.Route route) =>
         cluster.Plan.DelayMin
         + chance.Below(cluster.Plan.DelayMax - cluster.Plan.DelayMin)
-        + (road.DelayMore > TimeSpan.Zero ? chance.Below(road.DelayMore) : TimeSpan.Zero)
-        + (road.Queue is { } queue ? queue.DelayMax * ((cluster.Now - queue.At) / queue.For) : TimeSpan.Zero);
+        + (route.DelayMore > TimeSpan.Zero ? chance.Below(route.DelayMore) : TimeSpan.Zero)
+        + (route.Queue is { } queue ? queue.DelayMax * ((cluster.Now - queue.At) / queue.For) : TimeSpan.Zero);
 
     private void End(Fault fault)
     {
         weather.End(fault);
         foreach (var (place, frame) in heldBack.ToArray())
         {
-            ref readonly var road = ref weather.On(place);
-            if (!road.IsCut)
+            ref readonly var route = ref weather.On(place);
+            if (!route.IsCut)
             {
-                Deliver(place, in road, frame);
+                Deliver(place, in route, frame);
             }
         }
 

@@ -20,22 +20,22 @@ internal sealed partial class Operator
             return;
         }
 
-        var said = Ask(lost);
-        if (said.Any(state => state.Epoch > epochBefore && state.EpochHeard > epochBefore))
+        var survivors = Ask(lost);
+        if (survivors.Any(state => state.Epoch > epochBefore && state.EpochHeard > epochBefore))
         {
             done();
             return;
         }
 
         // A plan wants every node of the map named, so who is off for a while is waited for.
-        var (plan, problems) = RecoveryPlan.Draw(cluster.Topology, said, lost);
+        var (plan, problems) = RecoveryPlan.Draw(cluster.Topology, survivors, lost);
         if (plan is not null)
         {
-            OrderCarelessly(plan, said, lost);
+            OrderCarelessly(plan, survivors, lost);
         }
         else
         {
-            cluster.See(new Sighting.NoRecovery(cluster.Now, said, lost, problems[0]));
+            cluster.See(new Sighting.NoRecovery(cluster.Now, survivors, lost, problems[0]));
         }
 
         cluster.Agenda.After(AskEvery, () => Recover(lost, until, done, epochBefore));
@@ -45,29 +45,29 @@ internal sealed partial class Operator
     /// <param name="off">They are off for a while, and taken for lost.</param>
     public void RecoverInHaste(EquatableArray<NodeId> off, TimeSpan until)
     {
-        var said = Ask(off);
-        if (RecoveryPlan.Draw(cluster.Topology, said, off).Plan is { } plan)
+        var survivors = Ask(off);
+        if (RecoveryPlan.Draw(cluster.Topology, survivors, off).Plan is { } plan)
         {
-            OrderLate(plan, said, off, until);
+            OrderLate(plan, survivors, off, until);
         }
     }
 
     /// <summary>Looks while somebody still names one of them as master. There must be no plan; one that there is, is ordered.</summary>
     public void RecoverTooSoon(EquatableArray<NodeId> off)
     {
-        var said = Ask(off);
+        var survivors = Ask(off);
         if (
-            said.Any(state => state.Master is { } master && off.Contains(master))
-            && RecoveryPlan.Draw(cluster.Topology, said, off).Plan is { } plan
+            survivors.Any(state => state.Master is { } master && off.Contains(master))
+            && RecoveryPlan.Draw(cluster.Topology, survivors, off).Plan is { } plan
         )
         {
-            Order(plan.Chosen.Node, said, off, plan.Confirmation);
+            Order(plan.Chosen.Node, survivors, off, plan.Confirmation);
         }
     }
 
     private void OrderLate(
         RecoveryPlan plan,
-        EquatableArray<SurvivorState> said,
+        EquatableArray<SurvivorState> survivors,
         EquatableArray<NodeId> off,
         TimeSpan until
     )
@@ -77,53 +77,59 @@ internal sealed partial class Operator
             > plan.Chosen.Voters.Count / 2;
 
         // Who has a seat and another disk is lost too, beside those who are off.
-        var isMajorityTold =
-            plan.Chosen.Voters.Count(voter => said.Any(state => state.Node == voter.Node && state.Disk == voter.Disk))
+        var isMajorityReported =
+            plan.Chosen.Voters.Count(voter =>
+                survivors.Any(state => state.Node == voter.Node && state.Disk == voter.Disk)
+            )
             > plan.Chosen.Voters.Count / 2;
 
         // Of those who have come back and are not heard yet nobody could know.
         if (
             isMajorityThere
             && cluster.Host(plan.Chosen.Node).Process?.Survivor is { } now
-            && (isMajorityTold || now.Master is not null || now.Hears.Any(off.Contains))
+            && (isMajorityReported || now.Master is not null || now.Hears.Any(off.Contains))
         )
         {
-            Order(plan.Chosen.Node, said, off, plan.Confirmation);
+            Order(plan.Chosen.Node, survivors, off, plan.Confirmation);
         }
         else if (cluster.Now < until)
         {
-            cluster.Agenda.After(AskEvery / 4, () => OrderLate(plan, said, off, until));
+            cluster.Agenda.After(AskEvery / 4, () => OrderLate(plan, survivors, off, until));
         }
     }
 
     private EquatableArray<SurvivorState> Ask(EquatableArray<NodeId> lost)
     {
-        EquatableArray<SurvivorState> said =
+        EquatableArray<SurvivorState> survivors =
         [
             .. cluster
                 .Topology.Nodes.Where(node => !lost.Contains(node.Id))
                 .Select(node => cluster.Host(node.Id).Process?.Survivor)
                 .OfType<SurvivorState>(),
         ];
-        foreach (var state in said)
+        foreach (var state in survivors)
         {
             cluster.See(new Sighting.Surveyed(cluster.Now, state));
         }
 
-        return said;
+        return survivors;
     }
 
     // First with a slip of the hand, and at a node that was not chosen; and now and then he does not wait for the right order.
-    private void OrderCarelessly(RecoveryPlan plan, EquatableArray<SurvivorState> said, EquatableArray<NodeId> lost)
+    private void OrderCarelessly(
+        RecoveryPlan plan,
+        EquatableArray<SurvivorState> survivors,
+        EquatableArray<NodeId> lost
+    )
     {
         var chosen = plan.Chosen.Node;
-        Order(chosen, said, lost, plan.Confirmation[..^1]);
-        if (said.FirstOrDefault(state => state.Node != chosen) is { } other)
+        Order(chosen, survivors, lost, plan.Confirmation[..^1]);
+        if (survivors.FirstOrDefault(state => state.Node != chosen) is { } other)
         {
-            Order(other.Node, said, lost, plan.Confirmation);
+            Order(other.Node, survivors, lost, plan.Confirmation);
         }
 
-        var nonce = Order(chosen, said, lost, plan.Confirmation);
+        var nonce = Order(chosen, survivors, lost, plan.Confirmation);
         if (chance.Chance(1, 3))
         {
             var process = cluster.Host(chosen).Process;
@@ -131,10 +137,15 @@ internal sealed partial class Operator
         }
     }
 
-    private ulong Order(NodeId at, EquatableArray<SurvivorState> said, EquatableArray<NodeId> lost, string confirmation)
+    private ulong Order(
+        NodeId at,
+        EquatableArray<SurvivorState> survivors,
+        EquatableArray<NodeId> lost,
+        string confirmation
+    )
     {
         var nonce = chance.NextBits();
-        var order = new RecoveryOrder(said, lost, confirmation, Signed(nonce));
+        var order = new RecoveryOrder(survivors, lost, confirmation, Signed(nonce));
         cluster.Host(at).Process?.Give(new Input.RecoveryOrdered(nonce, order));
         return nonce;
     }

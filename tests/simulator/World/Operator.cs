@@ -39,7 +39,7 @@ internal sealed partial class Operator(Cluster cluster, Prng chance)
     public void Stop(NodeId node, bool isOff, NodeId? at = null)
     {
         var nonce = chance.NextBits();
-        open.Add(nonce, new EntryPayload.StopPlanned(node, cluster.Host(node).Life, isOff, Signed(nonce)));
+        open.Add(nonce, new EntryPayload.StopPlanned(node, cluster.Host(node).BootIdentity, isOff, Signed(nonce)));
         AskOnce(nonce, at);
     }
 
@@ -54,25 +54,25 @@ internal sealed partial class Operator(Cluster cluster, Prng chance)
     }
 
     /// <summary>Asks somebody, once.</summary>
-    public void Wish(EntryPayload wish)
+    public void Proposal(EntryPayload proposal)
     {
         var nonce = chance.NextBits();
-        open.Add(nonce, wish);
+        open.Add(nonce, proposal);
         AskOnce(nonce);
     }
 
     /// <summary>Asks a node, and does not wait long.</summary>
-    public void Try(EntryPayload wish, NodeId at)
+    public void Try(EntryPayload proposal, NodeId at)
     {
         if (cluster.Host(at).Process is { } process)
         {
-            AskBriefly(process, chance.NextBits(), wish);
+            AskBriefly(process, chance.NextBits(), proposal);
         }
     }
 
     /// <summary>Wants no notices of some incidents until a time, which wall clocks tell as the world does.</summary>
     public void MuteUntil(NodeId? about, EquatableArray<EventKind> kinds, TimeSpan until) =>
-        Wish(new EntryPayload.Muted(about, kinds, (long)until.TotalMilliseconds, false, Signed(chance.NextBits())));
+        Proposal(new EntryPayload.Muted(about, kinds, (long)until.TotalMilliseconds, false, Signed(chance.NextBits())));
 
     /// <summary>Wants no notices of a node's incidents, and takes that back after a while, where anybody knows of it by then.</summary>
     public void Mute(NodeId about, TimeSpan length)
@@ -85,33 +85,35 @@ internal sealed partial class Operator(Cluster cluster, Prng chance)
     }
 
     /// <summary>The programs that handle events at a node are another version now, which has as much time again.</summary>
-    public void DeclareAnew(NodeId at)
+    public void DeclareAgain(NodeId at)
     {
         foreach (var handler in cluster.Plan.Handlers.Where(handler => handler.Node == at))
         {
             var declaration = handler.Declaration;
-            Wish(new EntryPayload.HandlerDeclared(declaration with { Deadline = declaration.Deadline * 2 }));
+            Proposal(new EntryPayload.HandlerDeclared(declaration with { Deadline = declaration.Deadline * 2 }));
         }
     }
 
     /// <summary>Closes whatever is open about a node, as far as somebody who runs can tell.</summary>
     public void CloseAll(NodeId about)
     {
-        var book = cluster
-            .Topology.Nodes.Select(node => cluster.Host(node.Id).Process?.Status?.Book)
-            .FirstOrDefault(book => book is not null);
-        foreach (var incident in book?.Incidents.Values ?? [])
+        var state = cluster
+            .Topology.Nodes.Select(node => cluster.Host(node.Id).Process?.Status?.State)
+            .FirstOrDefault(state => state is not null);
+        foreach (var incident in state?.Incidents.Values ?? [])
         {
             if (incident.IsOpen && incident.Victim == about)
             {
-                Wish(new EntryPayload.Closed(incident.Id, CloseReason.Operator, "operator"));
+                Proposal(new EntryPayload.Closed(incident.Id, CloseReason.Operator, "operator"));
             }
         }
     }
 
     private void Unmute(EntryPayload.Muted mute)
     {
-        var rules = cluster.Topology.Nodes.Select(node => cluster.Host(node.Id).Process?.Status?.Book.NoticeRules);
+        var rules = cluster.Topology.Nodes.Select(node =>
+            cluster.Host(node.Id).Process?.Status?.State.NotificationRules
+        );
         if (rules.Select(known => known?.IndexOf(mute)).FirstOrDefault(index => index is not null) is { } entry)
         {
             var nonce = chance.NextBits();
@@ -126,17 +128,19 @@ internal sealed partial class Operator(Cluster cluster, Prng chance)
     }
 
     /// <summary>The newest version of the map that anybody runs with; what is applied from now on becomes a later one.</summary>
-    public long NewestMap =>
-        cluster.Topology.Nodes.Max(node => cluster.Host(node.Id).Process is { Map: { } map } ? map.Version : 0);
+    public long NewestTopology =>
+        cluster.Topology.Nodes.Max(node =>
+            cluster.Host(node.Id).Process is { TopologyStatus: { } topologyStatus } ? topologyStatus.Version : 0
+        );
 
     /// <summary>Applies the map of some node with one thing changed.</summary>
     /// <returns>False: nobody answers, or there is nothing to change.</returns>
     /// <param name="at">Whom he asks first; null: somebody.</param>
-    public bool Apply(NodeId about, MapAct act, NodeId? at = null)
+    public bool Apply(NodeId about, TopologyEditKind kind, NodeId? at = null)
     {
         if (
             Asked(first: at) is not ({ } process, var now)
-            || MapEdit.Of(now.Topology, about, act, chance) is not { } next
+            || TopologyEdit.Of(now.Topology, about, kind, chance) is not { } next
         )
         {
             return false;
@@ -155,21 +159,21 @@ internal sealed partial class Operator(Cluster cluster, Prng chance)
             return false;
         }
 
-        Apply(process, now.Topology, MapEdit.Retimed(now.Topology, tuning));
+        Apply(process, now.Topology, TopologyEdit.Retimed(now.Topology, tuning));
         return true;
     }
 
     /// <summary>Two people look at one map, think, and apply what each has made of it in one moment: at most one of them may have his way,
     /// and neither if somebody else was faster.</summary>
     /// <returns>False: nobody answers, or there is nothing to change.</returns>
-    public bool ApplyTwice(NodeId about, MapAct act, TimeSpan at)
+    public bool ApplyTwice(NodeId about, TopologyEditKind kind, TimeSpan at)
     {
-        if (Asked() is not (_, var now) || MapEdit.Of(now.Topology, about, act, chance) is not { } one)
+        if (Asked() is not (_, var now) || TopologyEdit.Of(now.Topology, about, kind, chance) is not { } one)
         {
             return false;
         }
 
-        var other = MapEdit.Of(now.Topology, about, act, chance) ?? one;
+        var other = TopologyEdit.Of(now.Topology, about, kind, chance) ?? one;
         cluster.Agenda.At(at, () =>
         {
             foreach (var next in (Topology[])[one, other])
@@ -206,7 +210,7 @@ internal sealed partial class Operator(Cluster cluster, Prng chance)
             if (!has)
             {
                 awayIn = Math.Max(awayIn, now.Version);
-                Apply(process, now.Topology, MapEdit.WithAgain(now.Topology, cluster.Topology[node]));
+                Apply(process, now.Topology, TopologyEdit.WithAgain(now.Topology, cluster.Topology[node]));
             }
         }
 
@@ -216,16 +220,20 @@ internal sealed partial class Operator(Cluster cluster, Prng chance)
     private void Apply(AgentProcess process, Topology now, Topology next)
     {
         var nonce = chance.NextBits();
-        AskBriefly(process, nonce, MapEdit.Wish(now, next, nonce));
+        AskBriefly(process, nonce, TopologyEdit.Proposal(now, next, nonce));
     }
 
-    private void AskBriefly(AgentProcess process, ulong nonce, EntryPayload wish)
+    private void AskBriefly(AgentProcess process, ulong nonce, EntryPayload proposal)
     {
-        process.Give(new Input.Asked(nonce, wish));
+        process.Give(new Input.Asked(nonce, proposal));
         cluster.Agenda.After(AskEvery, () => process.Give(new Input.Withdrawn(nonce)));
     }
 
-    private (AgentProcess Process, MapStatus Map)? Asked(long after = -1, NodeId? but = null, NodeId? first = null)
+    private (AgentProcess Process, TopologyStatus Topology)? Asked(
+        long after = -1,
+        NodeId? but = null,
+        NodeId? first = null
+    )
     {
         var from = first?.Value ?? (int)chance.Below(cluster.Plan.Shape.NodeCount);
         for (var place = 0; place < cluster.Plan.Shape.NodeCount; place++)
@@ -233,12 +241,12 @@ internal sealed partial class Operator(Cluster cluster, Prng chance)
             var node = new NodeId((from + place) % cluster.Plan.Shape.NodeCount);
             if (
                 node != but
-                && cluster.Host(node).Process is { Map: { } map } process
-                && map.Version > after
-                && !IsMistaken(node, map)
+                && cluster.Host(node).Process is { TopologyStatus: { } topologyStatus } process
+                && topologyStatus.Version > after
+                && !IsMistaken(node, topologyStatus)
             )
             {
-                return (process, map);
+                return (process, topologyStatus);
             }
         }
 
@@ -246,15 +254,15 @@ internal sealed partial class Operator(Cluster cluster, Prng chance)
     }
 
     // Who looks at what would change sees that this node was started with another file.
-    private bool IsMistaken(NodeId node, MapStatus map) =>
-        map.Topology.Digest == cluster.Plan.Shape.ForeignTopology(node).Digest;
+    private bool IsMistaken(NodeId node, TopologyStatus topologyStatus) =>
+        topologyStatus.Topology.Digest == cluster.Plan.Shape.ForeignTopology(node).Digest;
 
     /// <summary>Has the first control node that is there found the cluster, again and again until somebody does or the missing one comes.</summary>
     public void FoundWithout(NodeId missing, TimeSpan until)
     {
         cluster.Agenda.After(AskEvery, () =>
         {
-            if (cluster.IsFounded || cluster.Now >= until)
+            if (cluster.IsBootstrapped || cluster.Now >= until)
             {
                 return;
             }
@@ -262,7 +270,7 @@ internal sealed partial class Operator(Cluster cluster, Prng chance)
             var first = cluster.Topology.ControlGroup.Select(node => cluster.Host(node).Process).OfType<AgentProcess>();
             first
                 .FirstOrDefault()
-                ?.Give(new Input.FoundingOrdered(chance.NextBits(), [missing], new Warrant("operator", "", 0)));
+                ?.Give(new Input.BootstrapOrdered(chance.NextBits(), [missing], new AuditDetails("operator", "", 0)));
             FoundWithout(missing, until);
         });
     }
@@ -275,19 +283,19 @@ internal sealed partial class Operator(Cluster cluster, Prng chance)
 
     private void Ask(ulong nonce)
     {
-        if (open.TryGetValue(nonce, out var wish))
+        if (open.TryGetValue(nonce, out var proposal))
         {
             // What was refused is refused again: another try has another name.
             if (refused.Remove(nonce))
             {
-                open.Add(++nonce, wish);
+                open.Add(++nonce, proposal);
             }
 
             var node = new NodeId((int)chance.Below(cluster.Plan.Shape.NodeCount));
-            cluster.Host(node).Process?.Give(new Input.Asked(nonce, wish));
+            cluster.Host(node).Process?.Give(new Input.Asked(nonce, proposal));
             cluster.Agenda.After(AskEvery, () => Ask(nonce));
         }
     }
 
-    private static Warrant Signed(ulong nonce) => new("operator", "", (long)nonce >>> 1);
+    private static AuditDetails Signed(ulong nonce) => new("operator", "", (long)nonce >>> 1);
 }

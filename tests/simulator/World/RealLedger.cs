@@ -51,13 +51,13 @@ internal sealed class RealLedger(string parent, string name) : IDisposable
     /// <returns>The writes that it told as persisted; each stands for those before it.</returns>
     public List<Ticket> Write(out string? failed)
     {
-        var told = new List<Ticket>();
+        var reported = new List<Ticket>();
         string? failure = null;
-        var signals = new LedgerSignals(told.Add, reason => failure = reason, reason => failure = reason);
+        var signals = new LedgerSignals(reported.Add, reason => failure = reason, reason => failure = reason);
         while (ledger is { } open && open.WriteWaiting(signals)) { }
 
         failed = failure;
-        return told;
+        return reported;
     }
 
     /// <summary>The incidents of a real archive that has followed the ledger up to its stored commit index.</summary>

@@ -19,14 +19,14 @@ internal sealed class Retiming(Cluster cluster, Host host, AgentProcess process,
         }
 
         var isOther =
-            process.Map is { Topology: var map }
-            && map.FindNode(host.Node) is not null
-            && cluster.Plan.OptionsOf(host.Node, map) != process.Options;
+            process.TopologyStatus is { Topology: var topology }
+            && topology.FindNode(host.Node) is not null
+            && cluster.Plan.OptionsOf(host.Node, topology) != process.Options;
         if (
             wasOther
             && isOther
             && cluster.Now >= host.BusyUntil
-            && process.Status?.Book.Map.Newest is { } newest
+            && process.Status?.State.TopologyRecord.Newest is { } newest
             && host.Disk.Keep(newest.Index)
         )
         {

@@ -7,7 +7,7 @@ namespace ClusterRas.Simulator.World;
 /// <summary>What a runner that is not the simulator's own finds around it: one machine of the simulated world.</summary>
 internal sealed class RunnerWorld(Cluster cluster, Host host, AgentProcess process, EffectHands hands)
 {
-    public Topology Topology => host.Map;
+    public Topology Topology => host.Topology;
 
     public ProtocolOptions Options => process.Options;
 

@@ -14,7 +14,15 @@ internal sealed class StepSightings(Cluster cluster, NodeId node)
         foreach (var effect in effects)
         {
             asked |= Topics.OfDecided(effect);
-            isVoid |= effect is Effect.Note { Fact: Fact.FrameDropped { Reason: Fact.FrameDropped.OfAnotherProcess } };
+            isVoid |=
+                effect
+                    is Effect.Note
+                    {
+                        Diagnostic: DiagnosticEvent.FrameDropped
+                        {
+                            Reason: DiagnosticEvent.FrameDropped.OfAnotherProcess
+                        }
+                    };
         }
 
         var isRoutine = (taken | asked).IsRoutine();

@@ -19,9 +19,9 @@ internal sealed class Triggers(Cluster cluster, PhaseWatch phases)
         cluster.Agenda.After(Patience, () => armed.RemoveAll(waiting => ReferenceEquals(waiting.Fault, fault)));
         if (when.Name == MomentName.LastMillisecond)
         {
-            foreach (var (word, ends) in phases.Words.Windows.ToArray())
+            foreach (var (reportId, ends) in phases.Reports.Windows.ToArray())
             {
-                WatchEnd(word, ends);
+                WatchEnd(reportId, ends);
             }
         }
 
@@ -53,7 +53,7 @@ internal sealed class Triggers(Cluster cluster, PhaseWatch phases)
         {
             if (
                 sighting is Sighting.Took { Input: Input.Raised raised }
-                && phases.Words.WindowOf(raised.Report.Id) is { } ends
+                && phases.Reports.WindowOf(raised.Report.Id) is { } ends
             )
             {
                 WatchEnd(raised.Report.Id, ends);
@@ -65,9 +65,9 @@ internal sealed class Triggers(Cluster cluster, PhaseWatch phases)
 
     private void Consider(Phase now) => FireAll(waiting => (waiting.When.Name.PhaseOf() & now) != 0, TimeSpan.Zero);
 
-    private void WatchEnd(ReportId word, TimeSpan ends) => cluster.Agenda.At(ends - BeforeEnd, () =>
+    private void WatchEnd(ReportId reportId, TimeSpan ends) => cluster.Agenda.At(ends - BeforeEnd, () =>
         {
-            if (phases.Words.WindowOf(word) is not null)
+            if (phases.Reports.WindowOf(reportId) is not null)
             {
                 FireAll(static waiting => waiting.When.Name == MomentName.LastMillisecond, TimeSpan.Zero);
             }

@@ -8,16 +8,16 @@ internal sealed class Weather(Shape shape)
 {
     private readonly List<Fault.Cut> cuts = [];
     private readonly List<Fault.Noise> noises = [];
-    private readonly Road[] roads = NewRoads(shape);
+    private readonly Route[] routes = NewRoutes(shape);
 
-    public int RoadCount => roads.Length;
+    public int RouteCount => routes.Length;
 
     public int PlaceOf(NodeId from, NodeId to, Die die) =>
         (((from.Value * shape.NodeCount) + to.Value) * shape.DieCount) + die.Value;
 
-    public ref readonly Road On(int place) => ref roads[place];
+    public ref readonly Route On(int place) => ref routes[place];
 
-    public bool IsCut(NodeId from, NodeId to, Die die) => roads[PlaceOf(from, to, die)].IsCut;
+    public bool IsCut(NodeId from, NodeId to, Die die) => routes[PlaceOf(from, to, die)].IsCut;
 
     public void Begin(Fault.Cut cut)
     {
@@ -40,7 +40,7 @@ internal sealed class Weather(Shape shape)
         }
     }
 
-    private static Road[] NewRoads(Shape shape) => new Road[shape.NodeCount * shape.NodeCount * shape.DieCount];
+    private static Route[] NewRoutes(Shape shape) => new Route[shape.NodeCount * shape.NodeCount * shape.DieCount];
 
     private void Refresh()
     {
@@ -50,40 +50,41 @@ internal sealed class Weather(Shape shape)
             {
                 for (var die = 0; die < shape.DieCount; die++)
                 {
-                    roads[PlaceOf(from, to, new Die(die))] = RoadBetween(from, to, new Die(die));
+                    routes[PlaceOf(from, to, new Die(die))] = RouteBetween(from, to, new Die(die));
                 }
             }
         }
     }
 
-    private Road RoadBetween(NodeId from, NodeId to, Die die)
+    private Route RouteBetween(NodeId from, NodeId to, Die die)
     {
-        var road = default(Road);
+        var route = default(Route);
         foreach (var cut in cuts.Where(cut => cut.Covers(from, to, die)))
         {
-            road = road with { IsCut = true, Holds = cut.Holds };
+            route = route with { IsCut = true, Holds = cut.Holds };
         }
 
         foreach (var noise in noises.Where(noise => noise.Covers(from, to, die)))
         {
-            road = road with
+            route = route with
             {
-                LossPermille = Math.Max(road.LossPermille, noise.LossPermille),
-                DoublePermille = Math.Max(road.DoublePermille, noise.DoublePermille),
-                OvertakePermille = Math.Max(road.OvertakePermille, noise.OvertakePermille),
-                DelayMore = noise.QueueOf is null && noise.DelayMax > road.DelayMore ? noise.DelayMax : road.DelayMore,
-                Queue = noise.QueueOf is null ? road.Queue : noise,
-                CorruptPermille = Math.Max(road.CorruptPermille, noise.CorruptPermille),
-                TruncatePermille = Math.Max(road.TruncatePermille, noise.TruncatePermille),
-                Copies = Math.Max(road.Copies, noise.Copies),
+                LossPermille = Math.Max(route.LossPermille, noise.LossPermille),
+                DoublePermille = Math.Max(route.DoublePermille, noise.DoublePermille),
+                OvertakePermille = Math.Max(route.OvertakePermille, noise.OvertakePermille),
+                DelayMore =
+                    noise.QueueOf is null && noise.DelayMax > route.DelayMore ? noise.DelayMax : route.DelayMore,
+                Queue = noise.QueueOf is null ? route.Queue : noise,
+                CorruptPermille = Math.Max(route.CorruptPermille, noise.CorruptPermille),
+                TruncatePermille = Math.Max(route.TruncatePermille, noise.TruncatePermille),
+                Copies = Math.Max(route.Copies, noise.Copies),
             };
         }
 
-        return road;
+        return route;
     }
 
     /// <summary>The state of one directed road.</summary>
-    internal readonly record struct Road(
+    internal readonly record struct Route(
         bool IsCut,
         bool Holds,
         int LossPermille,

@@ -31,8 +31,8 @@ public sealed class ArchiveDamageTests : IDisposable
     public void Lists_ShowEverySoundRow_AndNameTheDamagedOne()
     {
         server.Execute(OneRowOfEachTable);
-        var book = IncidentStory.Replay(Log);
-        var acts = Log.Where(entry => AuditRecord.IsAct(entry.Payload)).ToList();
+        var state = ReplayableIncident.Replay(Log);
+        var entries = Log.Where(entry => AuditRecord.IsAudited(entry.Payload)).ToList();
         using var reader = server.Read();
         var record = new ClusterRecord(new Known().Status() with { CommitIndex = Log[^1].Index }, reader);
 
@@ -40,10 +40,10 @@ public sealed class ArchiveDamageTests : IDisposable
         var audit = record.Audit(long.MaxValue, new(1000));
         reader.History.Since(0).ShouldNotBeEmpty();
 
-        incidents.Items.Select(one => one.Id).Reverse().ShouldBe(book.Incidents.Keys.Skip(1));
-        incidents.Warnings.ShouldHaveSingleItem().ShouldContain($"(incident {book.Incidents.Keys.First()})");
-        audit.Items.AsEnumerable().Reverse().ShouldBe(acts.Skip(1));
-        audit.Warnings.ShouldHaveSingleItem().ShouldContain($"(audit entry {acts[0].Index})");
+        incidents.Items.Select(one => one.Id).Reverse().ShouldBe(state.Incidents.Keys.Skip(1));
+        incidents.Warnings.ShouldHaveSingleItem().ShouldContain($"(incident {state.Incidents.Keys.First()})");
+        audit.Items.AsEnumerable().Reverse().ShouldBe(entries.Skip(1));
+        audit.Warnings.ShouldHaveSingleItem().ShouldContain($"(audit entry {entries[0].Index})");
     }
 
     [Fact]
@@ -153,7 +153,7 @@ public sealed class ArchiveDamageTests : IDisposable
 
         using var after = restored.Read();
         after.Select(new()).ShouldBe(reader.Select(new()));
-        after.Acts(long.MaxValue).ShouldBe(reader.Acts(long.MaxValue));
+        after.AuditEntries(long.MaxValue).ShouldBe(reader.AuditEntries(long.MaxValue));
     }
 
     [Fact]

@@ -123,7 +123,7 @@ public sealed class ArchiveLimitTests : IDisposable
         {
             log.Boot(node, "k");
             var id = log.Add(
-                new EntryPayload.Opened(node, log.LifeOf(node), 0, EventKind.Condition, null, 0, null, [])
+                new EntryPayload.Opened(node, log.BootOf(node), 0, EventKind.Condition, null, 0, null, [])
                 {
                     Condition = new("gpu-failed", "", ConditionSeverity.Critical, "Xid", ConditionClearing.Reboot),
                 }
@@ -160,7 +160,7 @@ public sealed class ArchiveLimitTests : IDisposable
         Prune(None with { Days = 30 }, Zero + (101 * Day));
         Ids().ShouldBe([young, open]);
         using var reader = server.Read();
-        reader.Acts(long.MaxValue).ShouldBeEmpty();
+        reader.AuditEntries(long.MaxValue).ShouldBeEmpty();
         reader.Summary.Archive.KeptFromUnixMs.ShouldBe(Zero + (71 * Day));
     }
 

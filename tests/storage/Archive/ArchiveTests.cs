@@ -103,13 +103,13 @@ public sealed class ArchiveTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void Queries_GiveWhatTheWholeBookGives(int seed)
+    public void Queries_GiveWhatTheWholeStateGives(int seed)
     {
         var (random, log) = (new Random(seed), RandomLog.Of(seed, 300));
-        var book = IncidentStory.Replay(log);
+        var state = ReplayableIncident.Replay(log);
         using var server = Whole(log);
         using var reader = server.Read();
-        var nodes = book.Lives.Keys.Concat(Enumerable.Range(1000, 70).Select(id => new NodeId(id))).ToList();
+        var nodes = state.NodeBoots.Keys.Concat(Enumerable.Range(1000, 70).Select(id => new NodeId(id))).ToList();
         for (var round = 0; round < 200; round++)
         {
             var job = Sometimes($"{random.Next(3)}", "");
@@ -129,13 +129,13 @@ public sealed class ArchiveTests
             };
             reader
                 .Select(filter)
-                .ShouldBe(book.NewestFirst().Where(filter.Matches).Select(one => one.Id.Index.Value), $"{filter}");
+                .ShouldBe(state.NewestFirst().Where(filter.Matches).Select(one => one.Id.Index.Value), $"{filter}");
         }
 
-        foreach (var incident in book.Incidents.Values)
+        foreach (var incident in state.Incidents.Values)
         {
-            reader.Preceding(incident).Reverse().ShouldBe(book.Conditions.Preceding(incident));
-            if (CrashGroup.Of(book, incident) is { } group)
+            reader.Preceding(incident).Reverse().ShouldBe(state.Conditions.Preceding(incident));
+            if (CrashGroup.Of(state, incident) is { } group)
             {
                 reader.Group(Diagnosis.Of(incident).Signature, 0, CrashGroup.ListedMax).ShouldBe(group);
             }
@@ -157,7 +157,7 @@ public sealed class ArchiveTests
         var record = new ClusterRecord(status, reader);
 
         record.ContextOf(panic.Index.Value)!.Preceding.ShouldBeEmpty();
-        NextStep.Of(status.Book, record.Find(condition.Index.Value)!, "n2", null).Text.ShouldContain("did not keep");
+        NextStep.Of(status.State, record.Find(condition.Index.Value)!, "n2", null).Text.ShouldContain("did not keep");
         NodeHistoryMessages.Of(status, node, reader.History.Of(node), record).Incidents.Count.ShouldBe(2);
     }
 
@@ -208,17 +208,17 @@ public sealed class ArchiveTests
 
     private static void ShouldHoldAllOf(IReadOnlyList<Entry> log, ArchivedLedger server)
     {
-        var book = IncidentStory.Replay(log);
+        var state = ReplayableIncident.Replay(log);
         using var reader = server.Read();
         reader.Summary.Archive.Gaps.ShouldBeEmpty();
-        reader.Summary.Archive.IncidentCount.ShouldBe(book.Incidents.Count);
-        reader.Select(new()).ShouldBe(book.NewestFirst().Select(one => one.Id.Index.Value));
-        reader.Acts(long.MaxValue).Reverse().ShouldBe(log.Where(entry => AuditRecord.IsAct(entry.Payload)));
-        foreach (var incident in book.Incidents.Values)
+        reader.Summary.Archive.IncidentCount.ShouldBe(state.Incidents.Count);
+        reader.Select(new()).ShouldBe(state.NewestFirst().Select(one => one.Id.Index.Value));
+        reader.AuditEntries(long.MaxValue).Reverse().ShouldBe(log.Where(entry => AuditRecord.IsAudited(entry.Payload)));
+        foreach (var incident in state.Incidents.Values)
         {
-            var story = reader.Find(incident.Id.Index.Value)!;
-            View.Of(story.Incident, book.KnownIssues).ShouldBe(View.Of(incident, book.KnownIssues));
-            (story.Boot, story.Incident.Condition).ShouldBe((book.Boots.Of(incident), incident.Condition));
+            var archived = reader.Find(incident.Id.Index.Value)!;
+            View.Of(archived.Incident, state.KnownIssues).ShouldBe(View.Of(incident, state.KnownIssues));
+            (archived.Boot, archived.Incident.Condition).ShouldBe((state.Boots.Of(incident), incident.Condition));
         }
     }
 

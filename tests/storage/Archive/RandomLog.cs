@@ -14,7 +14,7 @@ internal static class RandomLog
         var (random, log) = (new Random(seed), new SyntheticLog { UnixMs = 1_700_000_000_000 });
         var (nodes, mutes) = (new List<NodeId>(), new List<LogIndex>());
         HostPort.TryParse("192.0.2.1:7400", out var address).ShouldBeTrue();
-        var (book, applied, nextAgent) = (IncidentBook.Empty, 0, 1);
+        var (state, applied, nextAgent) = (ClusterState.Empty, 0, 1);
         for (var step = 0; step < steps; step++)
         {
             for (; nodes.Count < 4; nextAgent++)
@@ -24,14 +24,14 @@ internal static class RandomLog
                 log.Boot(nodes[^1], "k1", "m1");
             }
 
-            book = log.Entries.Skip(applied).Aggregate(book, (all, entry) => all.Apply(entry, Instant.Zero));
+            state = log.Entries.Skip(applied).Aggregate(state, (all, entry) => all.Apply(entry, Instant.Zero));
             applied = log.Entries.Count;
             log.UnixMs += random.Next(1, 600_000);
-            var (node, warrant) = (Pick(nodes), new Warrant("ana", $"step {step}", log.UnixMs));
+            var (node, audit) = (Pick(nodes), new AuditDetails("ana", $"step {step}", log.UnixMs));
 
             // The newest are those that every snapshot still has.
-            var recent = book.NewestFirst().FirstOrDefault();
-            var active = book.Conditions.ActiveOf(node).FirstOrDefault();
+            var recent = state.NewestFirst().FirstOrDefault();
+            var active = state.Conditions.ActiveOf(node).FirstOrDefault();
             switch (random.Next(13))
             {
                 case 0 or 1:
@@ -76,7 +76,7 @@ internal static class RandomLog
                     );
                     var opened = new EntryPayload.Opened(
                         node,
-                        log.LifeOf(node),
+                        log.BootOf(node),
                         0,
                         EventKind.Condition,
                         null,
@@ -87,26 +87,26 @@ internal static class RandomLog
                     log.AttachTrace(log.Add(opened with { Condition = condition }), "oops", Pick(Signatures));
                     break;
                 case 9:
-                    mutes.Add(log.Add(new EntryPayload.Muted(node, [], log.UnixMs + 3_600_000, true, warrant)).Index);
+                    mutes.Add(log.Add(new EntryPayload.Muted(node, [], log.UnixMs + 3_600_000, true, audit)).Index);
                     break;
                 case 10 when mutes.Count > 0:
-                    log.Add(new EntryPayload.Unmuted(mutes[^1], warrant));
+                    log.Add(new EntryPayload.Unmuted(mutes[^1], audit));
                     mutes.RemoveAt(mutes.Count - 1);
                     break;
                 case 11 when random.Next(4) == 0:
-                    log.Add(new EntryPayload.AgentsRemoved([node], warrant));
+                    log.Add(new EntryPayload.AgentsRemoved([node], audit));
                     nodes.Remove(node);
                     break;
                 // Of any incident, so many are only in the archive by then.
-                case var _ when step % 2 == 0 && book.Incidents.Count > 0:
-                    var note = new Order((ulong)step, step % 4 == 0 ? OrderKind.Note : OrderKind.Take, [], warrant)
+                case var _ when step % 2 == 0 && state.Incidents.Count > 0:
+                    var note = new Order((ulong)step, step % 4 == 0 ? OrderKind.Note : OrderKind.Take, [], audit)
                     {
-                        Incident = book.Incidents.Keys.ElementAt(step * 7 % book.Incidents.Count),
+                        Incident = state.Incidents.Keys.ElementAt(step * 7 % state.Incidents.Count),
                     };
                     log.Add(new EntryPayload.Ordered(note, OrderRefusal.None));
                     break;
                 default:
-                    log.Add(new EntryPayload.Audited("sysrq", node, "t", warrant));
+                    log.Add(new EntryPayload.Audited("sysrq", node, "t", audit));
                     break;
             }
         }

@@ -21,7 +21,7 @@ internal sealed class CrashCheck(ulong seed, DiskId disk, bool batches = false)
     private readonly Storm storm = new(seed, small: batches);
     private readonly List<StoredState> states = [];
     private readonly HashSet<string> seen = [];
-    private long told;
+    private long reported;
     private long found;
     private long enqueued;
     private int? tag;
@@ -71,8 +71,8 @@ internal sealed class CrashCheck(ulong seed, DiskId disk, bool batches = false)
             case DiskOperation.Enqueued enqueuing:
                 enqueued = enqueuing.Ticket;
                 break;
-            case DiskOperation.Told telling:
-                told = telling.Ticket;
+            case DiskOperation.Acknowledged telling:
+                reported = telling.Ticket;
                 break;
         }
     }
@@ -117,7 +117,7 @@ internal sealed class CrashCheck(ulong seed, DiskId disk, bool batches = false)
         string where
     )
     {
-        var toldBefore = told;
+        var reportedBefore = reported;
         var crashed = new CrashedDisk(image);
         for (var at = 0; at < opening.Count; at++)
         {
@@ -129,7 +129,7 @@ internal sealed class CrashCheck(ulong seed, DiskId disk, bool batches = false)
             Open(crashed.Some(chance), here, again: true);
         }
 
-        told = toldBefore;
+        reported = reportedBefore;
     }
 
     private string? Judge(string folder, WatchedDisk? watched)
@@ -137,7 +137,7 @@ internal sealed class CrashCheck(ulong seed, DiskId disk, bool batches = false)
         LedgerOpening opening;
         try
         {
-            opening = Ledger.Open(CrashStory.OptionsFor(folder));
+            opening = Ledger.Open(CrashWorkload.OptionsFor(folder));
         }
         catch (LedgerException refusal)
         {
@@ -148,7 +148,7 @@ internal sealed class CrashCheck(ulong seed, DiskId disk, bool batches = false)
         {
             var wrong = Judge(opening) ?? Unarchived.Problem(folder, opening.State);
             // What a process has been given it builds upon.
-            watched?.Note(new DiskOperation.Told(found));
+            watched?.Note(new DiskOperation.Acknowledged(found));
             return wrong;
         }
     }
@@ -166,9 +166,9 @@ internal sealed class CrashCheck(ulong seed, DiskId disk, bool batches = false)
             return $"{opening.Condition}, another disk: {opening.Reason}";
         }
 
-        if (told > 0 && opening.Condition != LedgerCondition.Sound)
+        if (reported > 0 && opening.Condition != LedgerCondition.Sound)
         {
-            return $"{opening.Condition} after write {told} was told";
+            return $"{opening.Condition} after write {reported} was told";
         }
 
         if (opening.State.CommitIndex.Value > LastIndex(opening.State))
@@ -177,14 +177,14 @@ internal sealed class CrashCheck(ulong seed, DiskId disk, bool batches = false)
         }
 
         // The boot of the story has its tag for ever.
-        return tag is { } taken && opening.Ledger.NextTag(CrashStory.Boot) is var again && again != taken
+        return tag is { } taken && opening.Ledger.NextBootCounter(CrashWorkload.Boot) is var again && again != taken
             ? $"tag {taken} was taken and is now {again}"
             : JudgeWrites(opening.State with { CommitIndex = default });
     }
 
     private string? JudgeWrites(StoredState state)
     {
-        for (var number = told; number <= enqueued; number++)
+        for (var number = reported; number <= enqueued; number++)
         {
             if (state == After(number))
             {
@@ -193,7 +193,7 @@ internal sealed class CrashCheck(ulong seed, DiskId disk, bool batches = false)
             }
         }
 
-        return $"it holds no state after any of the writes {told} (told) to {enqueued} (enqueued): "
+        return $"it holds no state after any of the writes {reported} (told) to {enqueued} (enqueued): "
             + $"term {state.HardState.Term}, {state.Entries.Count} entries up to {LastIndex(state)}";
     }
 
@@ -219,7 +219,7 @@ internal sealed class CrashCheck(ulong seed, DiskId disk, bool batches = false)
     private string Name(SortedDictionary<string, FileContent> image)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        hash.AppendData(Encoding.UTF8.GetBytes($"{opened} {tag} {told} {enqueued}"));
+        hash.AppendData(Encoding.UTF8.GetBytes($"{opened} {tag} {reported} {enqueued}"));
         foreach (var (name, content) in image)
         {
             hash.AppendData(Encoding.UTF8.GetBytes($" {name} {content.Length} "));

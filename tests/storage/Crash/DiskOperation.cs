@@ -57,5 +57,5 @@ internal abstract record DiskOperation
     internal sealed record Enqueued(long Ticket) : DiskOperation;
 
     /// <summary>The ledger has told this write and all before it as persisted.</summary>
-    internal sealed record Told(long Ticket) : DiskOperation;
+    internal sealed record Acknowledged(long Ticket) : DiskOperation;
 }

@@ -6,14 +6,14 @@ public sealed class LedgerCrashTests(ITestOutputHelper output)
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Ledger_PowerGoesAtAnyPoint_HoldsAllThatWasToldAndNoPartOfAWrite(bool batches)
+    public void Ledger_PowerGoesAtAnyPoint_HoldsAllThatWasReportedAndNoPartOfAWrite(bool batches)
     {
         var check = Check(
-            story =>
+            workload =>
             {
-                story.Live(batches ? 40 : 18);
-                story.Live(7);
-                story.Disk.Operations.Any(IsJournalWrite).ShouldBe(batches);
+                workload.Live(batches ? 40 : 18);
+                workload.Live(7);
+                workload.Disk.Operations.Any(IsJournalWrite).ShouldBe(batches);
             },
             batches
         );
@@ -23,20 +23,20 @@ public sealed class LedgerCrashTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Ledger_PowerGoesWhileTheWriteAheadLogIsCutBack_HoldsAllThatWasTold()
+    public void Ledger_PowerGoesWhileTheWriteAheadLogIsCutBack_HoldsAllThatWasReported()
     {
         const int PointsAround = 30;
         var seed = CrashSeed.Draw(output);
-        using var story = new CrashStory(seed);
-        story.Live(100, readsFor: 70);
-        story.Failure.ShouldBeNull();
-        var operations = story.Disk.Operations.ToList();
+        using var workload = new CrashWorkload(seed);
+        workload.Live(100, readsFor: 70);
+        workload.Failure.ShouldBeNull();
+        var operations = workload.Disk.Operations.ToList();
         var cut = operations.FindIndex(static one =>
             one is DiskOperation.Truncated { File: "ledger.db-wal", Size: > 0 }
         );
         cut.ShouldBePositive();
 
-        var check = new CrashCheck(seed, story.DiskId);
+        var check = new CrashCheck(seed, workload.DiskId);
         check.Run([.. operations.Take(cut + PointsAround)], from: cut - PointsAround);
         check.Findings.ShouldBeEmpty();
         check.ImageCount.ShouldBeGreaterThan(PointsAround);
@@ -50,11 +50,11 @@ public sealed class LedgerCrashTests(ITestOutputHelper output)
     [InlineData("ledger.db", "another disk")]
     public void Ledger_FsyncLies_IsFoundByTheCheck(string file, params string[] hows)
     {
-        var check = Check(story =>
+        var check = Check(workload =>
         {
-            story.Live(5);
-            story.Disk.LiesAbout = file;
-            story.Live(45);
+            workload.Live(5);
+            workload.Disk.LiesAbout = file;
+            workload.Live(45);
         });
 
         check.Findings.ShouldNotBeEmpty();
@@ -64,14 +64,14 @@ public sealed class LedgerCrashTests(ITestOutputHelper output)
     private static bool IsJournalWrite(DiskOperation operation) =>
         operation is DiskOperation.Written { File: "ledger.mark", Offset: >= 2 * 4096 };
 
-    private CrashCheck Check(Action<CrashStory> live, bool batches = false)
+    private CrashCheck Check(Action<CrashWorkload> live, bool batches = false)
     {
         var seed = CrashSeed.Draw(output);
-        using var story = new CrashStory(seed, batches);
-        live(story);
-        story.Failure.ShouldBeNull();
-        var operations = story.Disk.Operations;
-        var check = new CrashCheck(seed, story.DiskId, batches);
+        using var workload = new CrashWorkload(seed, batches);
+        live(workload);
+        workload.Failure.ShouldBeNull();
+        var operations = workload.Disk.Operations;
+        var check = new CrashCheck(seed, workload.DiskId, batches);
         check.Run(operations);
         output.WriteLine($"{operations.Count} operations, {check.ImageCount} crash images");
         check.Findings.ForEach(output.WriteLine);

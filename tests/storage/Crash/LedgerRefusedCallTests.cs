@@ -15,7 +15,7 @@ public sealed class LedgerRefusedCallTests(ITestOutputHelper output)
         EachCall(
             call => call == DiskCall.Sync ? DiskAnswer.Done : DiskAnswer.Full,
             writesHalf: false,
-            story => story.Failure.ShouldBeNull()
+            workload => workload.Failure.ShouldBeNull()
         );
 
     [Fact]
@@ -23,7 +23,7 @@ public sealed class LedgerRefusedCallTests(ITestOutputHelper output)
         EachCall(
             call => call == DiskCall.Write ? DiskAnswer.Full : DiskAnswer.Done,
             writesHalf: true,
-            story => story.Failure.ShouldBeNull()
+            workload => workload.Failure.ShouldBeNull()
         );
 
     [Fact]
@@ -45,7 +45,7 @@ public sealed class LedgerRefusedCallTests(ITestOutputHelper output)
         EachCall(
             call => call == DiskCall.Sync ? DiskAnswer.SyncError : DiskAnswer.Done,
             writesHalf: false,
-            story => story.Failure.ShouldNotBeNull()
+            workload => workload.Failure.ShouldNotBeNull()
         );
 
     [Fact]
@@ -55,9 +55,9 @@ public sealed class LedgerRefusedCallTests(ITestOutputHelper output)
         using var hangs = new ManualResetEventSlim();
         using var folder = new TestFolder();
         using var disk = new WatchedDisk(folder.Path);
-        using var ledger = Ledger.Open(CrashStory.OptionsFor(folder.Path)).Ledger;
-        var told = new Told();
-        ledger.Start(told.Signals);
+        using var ledger = Ledger.Open(CrashWorkload.OptionsFor(folder.Path)).Ledger;
+        var events = new LedgerEvents();
+        ledger.Start(events.Signals);
         disk.Fault = (call, file) =>
         {
             if (call == DiskCall.Write && file == "ledger.db")
@@ -73,25 +73,25 @@ public sealed class LedgerRefusedCallTests(ITestOutputHelper output)
             // More pages than a checkpoint waits for.
             Entry[] many = [.. Enumerable.Range(1, 60).Select(index => Samples.Bulk(index, 1, "bulk", 3000))];
             ledger.Enqueue(new(1), Samples.Append(many)).ShouldBeTrue();
-            told.WaitForPersisted(1);
-            hangs.Wait(Told.Patience, TestContext.Current.CancellationToken).ShouldBeTrue();
+            events.WaitForPersisted(1);
+            hangs.Wait(LedgerEvents.Patience, TestContext.Current.CancellationToken).ShouldBeTrue();
 
             ledger.Enqueue(new(2), Samples.Append(Samples.Text(61, 1, "meanwhile"))).ShouldBeTrue();
             ledger.Reader.HasCommitted(default).ShouldBeTrue();
-            told.Persisted.ShouldBe([1]);
+            events.Persisted.ShouldBe([1]);
         }
         finally
         {
             goOn.Set();
         }
 
-        told.WaitForPersisted(2);
-        told.Stalled.ShouldBeEmpty();
-        told.Failed.ShouldBeEmpty();
+        events.WaitForPersisted(2);
+        events.Stalled.ShouldBeEmpty();
+        events.Failed.ShouldBeEmpty();
     }
 
     /// <summary>Plays the story again for each call that can be refused, or for some of them.</summary>
-    private void EachCall(Func<DiskCall, DiskAnswer> refuse, bool writesHalf, Action<CrashStory> expect)
+    private void EachCall(Func<DiskCall, DiskAnswer> refuse, bool writesHalf, Action<CrashWorkload> expect)
     {
         var seed = CrashSeed.Draw(output);
         EachCall(seed, batches: false, refuse, writesHalf, expect);
@@ -103,7 +103,7 @@ public sealed class LedgerRefusedCallTests(ITestOutputHelper output)
         bool batches,
         Func<DiskCall, DiskAnswer> refuse,
         bool writesHalf,
-        Action<CrashStory> expect
+        Action<CrashWorkload> expect
     )
     {
         var calls = 0;
@@ -139,12 +139,12 @@ public sealed class LedgerRefusedCallTests(ITestOutputHelper output)
                     return answer;
                 },
                 writesHalf,
-                story =>
+                workload =>
                 {
                     if (refused)
                     {
                         refusals++;
-                        expect(story);
+                        expect(workload);
                     }
                 }
             );
@@ -159,17 +159,17 @@ public sealed class LedgerRefusedCallTests(ITestOutputHelper output)
         bool batches,
         Func<DiskCall, DiskAnswer> refuse,
         bool writesHalf,
-        Action<CrashStory> expect
+        Action<CrashWorkload> expect
     )
     {
-        using var story = new CrashStory(seed, batches);
-        story.Live(1);
-        story.Refuse = refuse;
-        story.Disk.WritesHalf = writesHalf;
-        story.Live(WriteCount);
-        expect(story);
-        var check = new CrashCheck(seed, story.DiskId, batches);
-        check.Run(story.Disk.Operations, PointsOneIn);
+        using var workload = new CrashWorkload(seed, batches);
+        workload.Live(1);
+        workload.Refuse = refuse;
+        workload.Disk.WritesHalf = writesHalf;
+        workload.Live(WriteCount);
+        expect(workload);
+        var check = new CrashCheck(seed, workload.DiskId, batches);
+        check.Run(workload.Disk.Operations, PointsOneIn);
         check.Findings.ShouldBeEmpty();
     }
 }

@@ -27,7 +27,7 @@ public sealed class HangWatchTests
     public void IdleLedger_NoticesAHang_AndItsEnd()
     {
         using var folder = new TestFolder();
-        var told = new Told();
+        var events = new LedgerEvents();
         using var ledger = Ledger.Open(new() { Folder = folder.Path, HungAfter = TimeSpan.FromSeconds(1) }).Ledger;
 
         // Opening a FIFO for writing blocks until it has a reader.
@@ -37,15 +37,15 @@ public sealed class HangWatchTests
             mkfifo.WaitForExit();
         }
 
-        ledger.Start(told.Signals);
-        told.WaitForStalled();
-        var persistedWhileHung = told.Persisted;
+        ledger.Start(events.Signals);
+        events.WaitForStalled();
+        var persistedWhileHung = events.Persisted;
         using var reader = File.OpenHandle(probe, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
         File.Delete(probe);
 
-        told.WaitForResumed();
+        events.WaitForResumed();
         persistedWhileHung.ShouldBeEmpty();
-        told.Stalled[0].ShouldContain("its disk hangs");
+        events.Stalled[0].ShouldContain("its disk hangs");
     }
 
     private static void Tick(HangWatch watch, int count)

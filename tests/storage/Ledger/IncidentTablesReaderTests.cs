@@ -124,7 +124,7 @@ public sealed class IncidentTablesReaderTests : IDisposable
         using (opening.Ledger)
         {
             opening.Ledger.Enqueue(new(1), DiskWrite.Nothing with { Snapshot = opening.State.Snapshot });
-            opening.Ledger.WriteWaiting(new Told().Signals).ShouldBeTrue();
+            opening.Ledger.WriteWaiting(new LedgerEvents().Signals).ShouldBeTrue();
         }
 
         LedgerExport.Read(data).ShouldBe(opening.State);
@@ -137,18 +137,18 @@ public sealed class IncidentTablesReaderTests : IDisposable
 
     public void Dispose() => folder.Dispose();
 
-    private static IncidentBook Replay(IEnumerable<Entry> entries) =>
-        entries.Aggregate(IncidentBook.Empty, static (book, entry) => book.Apply(entry, Instant.Zero));
+    private static ClusterState Replay(IEnumerable<Entry> entries) =>
+        entries.Aggregate(ClusterState.Empty, static (state, entry) => state.Apply(entry, Instant.Zero));
 
     /// <summary>All that the tables know.</summary>
     private static object?[] Facts(Incident incident) =>
         [
-            (incident.Id, incident.OpenedIn, incident.Victim, incident.Life, incident.Claim),
+            (incident.Id, incident.OpenedIn, incident.Victim, incident.Boot, incident.SurvivedIncidents),
             (incident.Kind, incident.IsDrill, incident.FellSilent, incident.IsFoundAtBoot),
             (incident.IsAnswered, incident.Verdict, incident.Result, incident.Results),
             (incident.Closed, incident.ClosedAt, incident.ClosedBy),
             string.Join(',', incident.Handlers.Select(handler => handler.Name)),
-            .. incident.Reports.Select(report => report with { Words = report.Words with { VictimBoot = default } }),
+            .. incident.Reports.Select(report => report with { Report = report.Report with { VictimBoot = default } }),
             .. incident.Releases,
         ];
 

@@ -22,14 +22,14 @@ public sealed class LedgerBackupTests : IDisposable
     public async Task Backup_DuringWrites_HoldsEverythingPersistedBeforeIt()
     {
         using var ledger = source.Open().Ledger;
-        var told = new Told();
-        ledger.Start(told.Signals);
+        var events = new LedgerEvents();
+        ledger.Start(events.Signals);
         for (var index = 3; index <= 100; index++)
         {
             ledger.Enqueue(new(index), Append(Text(index, 1, "c")));
             if (index % 20 == 0)
             {
-                told.WaitForPersisted(index);
+                events.WaitForPersisted(index);
             }
             else if (index % 20 == 19)
             {
@@ -49,14 +49,14 @@ public sealed class LedgerBackupTests : IDisposable
     {
         var options = source.Options with { ShowWithin = TimeSpan.FromHours(1), IsCopy = isCopy };
         using var ledger = Ledger.Open(options).Ledger;
-        ledger.Start(new Told().Signals);
+        ledger.Start(new LedgerEvents().Signals);
         var opened = new Entry(new(3), new(1), Opened(new(2), EventKind.Panic, 1));
         ledger.Enqueue(new(1), Append(opened));
         ledger.Enqueue(new Effect.Committed([Text(1, 1, "a"), Text(2, 1, "b")], new(2)));
         ledger.Enqueue(new Effect.Committed([opened], new(3)));
 
         var stop = TestContext.Current.CancellationToken;
-        (await ledger.FlushAsync(stop).WaitAsync(Told.Patience, stop)).ShouldBeTrue();
+        (await ledger.FlushAsync(stop).WaitAsync(LedgerEvents.Patience, stop)).ShouldBeTrue();
 
         var saved = await SaveAsync();
         (saved.CommitIndex, saved.LastIndex).ShouldBe((3, 3));

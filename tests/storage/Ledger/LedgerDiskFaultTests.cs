@@ -46,7 +46,7 @@ public sealed class LedgerDiskFaultTests : IDisposable
     [InlineData("fsync", IoError)]
     [InlineData("fsync", NoSpace)]
     [InlineData("write", IoError)]
-    public void Ledger_MarkFails_FailsAndTheNextStartHoldsTheWriteThatWasToldBeforeIt(string call, int errno)
+    public void Ledger_MarkFails_FailsAndTheNextStartHoldsTheWriteThatWasReportedBeforeIt(string call, int errno)
     {
         // Of an earlier write the mark may still be under way when that write has been told.
         using var victim = OpenVictim();
@@ -111,7 +111,7 @@ public sealed class LedgerDiskFaultTests : IDisposable
         Heal();
         victim.End();
 
-        using (var database = Storage.Sqlite.SqliteConnection.OpenForReading(folder.Database, Told.Patience))
+        using (var database = Storage.Sqlite.SqliteConnection.OpenForReading(folder.Database, LedgerEvents.Patience))
         {
             database.Number("SELECT count(*) FROM entries").ShouldBe(outcome == "failed" ? 1 : 2);
         }
@@ -168,9 +168,9 @@ public sealed class LedgerDiskFaultTests : IDisposable
                     RedirectStandardError = true,
                 }
             )!;
-            var said = compiler.StandardError.ReadToEnd();
+            var text = compiler.StandardError.ReadToEnd();
             compiler.WaitForExit();
-            compiler.ExitCode.ShouldBe(0, said);
+            compiler.ExitCode.ShouldBe(0, text);
             return (library, null);
         }
         catch (Win32Exception absent)

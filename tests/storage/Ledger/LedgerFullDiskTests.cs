@@ -48,14 +48,14 @@ public sealed class LedgerFullDiskTests : IDisposable
         victim.Say("read");
         victim.WaitFor("read");
         victim.Say("hold");
-        string said;
+        string text;
         do
         {
             victim.Say("state");
-            said = victim.WaitFor("");
-        } while (said.StartsWith("persisted", StringComparison.Ordinal));
+            text = victim.WaitFor("");
+        } while (text.StartsWith("persisted", StringComparison.Ordinal));
 
-        said.ShouldContain("full");
+        text.ShouldContain("full");
 
         victim.Say("leave");
 
@@ -89,21 +89,21 @@ public sealed class LedgerFullDiskTests : IDisposable
     [Fact]
     public void Ledger_DatabaseIsLockedByAnotherProgram_WaitsForIt()
     {
-        var told = new Told();
+        var events = new LedgerEvents();
         using var ledger = folder.Open().Ledger;
-        ledger.Start(told.Signals);
+        ledger.Start(events.Signals);
         using (var shell = Storage.Sqlite.SqliteConnection.Open(folder.Database, create: false, TimeSpan.Zero))
         {
             shell.Execute("BEGIN IMMEDIATE");
             ledger.Enqueue(new(1), Samples.Append(Samples.Text(1, 1, "a")));
             ledger.Enqueue(new(2), Samples.Append(Samples.Text(2, 1, "b")));
-            told.WaitForStalled();
-            told.Persisted.ShouldBeEmpty();
+            events.WaitForStalled();
+            events.Persisted.ShouldBeEmpty();
         }
 
-        told.WaitForPersisted(2);
-        told.Stalled.ShouldHaveSingleItem().ShouldContain("locked");
-        told.Failed.ShouldBeEmpty();
+        events.WaitForPersisted(2);
+        events.Stalled.ShouldHaveSingleItem().ShouldContain("locked");
+        events.Failed.ShouldBeEmpty();
     }
 
     [Theory]
@@ -111,24 +111,24 @@ public sealed class LedgerFullDiskTests : IDisposable
     [InlineData(1)]
     public void Ledger_StallEndsWithAWriteThatNobodyWaitsFor_TellsItsEnd(int writesBefore)
     {
-        var told = new Told();
+        var events = new LedgerEvents();
         using var ledger = folder.Open().Ledger;
-        ledger.Start(told.Signals);
+        ledger.Start(events.Signals);
         for (var ticket = 1; ticket <= writesBefore; ticket++)
         {
             ledger.Enqueue(new(ticket), Samples.Append(Samples.Text(ticket, 1, "a")));
-            told.WaitForPersisted(ticket);
+            events.WaitForPersisted(ticket);
         }
 
         using (var shell = Storage.Sqlite.SqliteConnection.Open(folder.Database, create: false, TimeSpan.Zero))
         {
             shell.Execute("BEGIN IMMEDIATE");
             ledger.Enqueue(new Effect.Committed([Samples.Text(1, 1, "a")], new(1)));
-            told.WaitForStalled();
+            events.WaitForStalled();
         }
 
-        Until.True(() => told.Persisted.Count == writesBefore + 1, "the end of the stall");
-        told.Persisted[^1].ShouldBe(writesBefore);
+        Until.True(() => events.Persisted.Count == writesBefore + 1, "the end of the stall");
+        events.Persisted[^1].ShouldBe(writesBefore);
     }
 
     [Theory]
@@ -136,13 +136,13 @@ public sealed class LedgerFullDiskTests : IDisposable
     [InlineData(1)]
     public void Ledger_EntryIsTakenBackWhileItStalls_NeverHasItOnDisk(int groupMax)
     {
-        var told = new Told();
+        var events = new LedgerEvents();
         var ledger = Ledger.Open(folder.Options with { GroupMax = groupMax, RetryEvery = TimeSpan.Zero }).Ledger;
         using (var shell = Storage.Sqlite.SqliteConnection.Open(folder.Database, create: false, TimeSpan.Zero))
         {
             shell.Execute("BEGIN IMMEDIATE");
             ledger.Enqueue(new(1), Samples.Append(Samples.Text(1, 1, "taken back")));
-            ledger.WriteWaiting(told.Signals with { Stalled = _ => TakeBack(shell) }).ShouldBeTrue();
+            ledger.WriteWaiting(events.Signals with { Stalled = _ => TakeBack(shell) }).ShouldBeTrue();
         }
 
         // The process ends after the one transaction that the disk took.
@@ -150,7 +150,7 @@ public sealed class LedgerFullDiskTests : IDisposable
 
         var state = folder.Look().State;
         state.Entries.ShouldBeEmpty();
-        told.Persisted.ShouldBe([3]);
+        events.Persisted.ShouldBe([3]);
 
         void TakeBack(Storage.Sqlite.SqliteConnection shell)
         {
@@ -165,14 +165,14 @@ public sealed class LedgerFullDiskTests : IDisposable
     {
         using var other = new TestFolder();
         other.Keep(Samples.State(1));
-        var told = new Told();
+        var events = new LedgerEvents();
         using var ledger = folder.Open().Ledger;
-        ledger.Start(told.Signals);
+        ledger.Start(events.Signals);
         using (var shell = Storage.Sqlite.SqliteConnection.Open(folder.Database, create: false, TimeSpan.Zero))
         {
             shell.Execute("BEGIN IMMEDIATE");
             ledger.Enqueue(new(1), Samples.Append(Samples.Text(1, 1, "a")));
-            told.WaitForStalled();
+            events.WaitForStalled();
             File.Delete(folder.Database);
             File.Delete(folder.Database + "-wal");
             File.Delete(folder.Database + "-shm");
@@ -180,9 +180,9 @@ public sealed class LedgerFullDiskTests : IDisposable
             File.Move(other.Database, folder.Database);
         }
 
-        told.WaitForFailed();
-        told.Failed.ShouldHaveSingleItem().ShouldContain("ledger.db was replaced or deleted");
-        told.Persisted.ShouldBeEmpty();
+        events.WaitForFailed();
+        events.Failed.ShouldHaveSingleItem().ShouldContain("ledger.db was replaced or deleted");
+        events.Persisted.ShouldBeEmpty();
     }
 
     [Theory]
@@ -192,11 +192,11 @@ public sealed class LedgerFullDiskTests : IDisposable
     {
         using var other = new TestFolder();
         other.Keep(Samples.State(1));
-        var told = new Told();
+        var events = new LedgerEvents();
         using var ledger = folder.Open().Ledger;
-        ledger.Start(told.Signals);
+        ledger.Start(events.Signals);
         ledger.Enqueue(new(1), Samples.Append(Samples.Text(1, 1, "a")));
-        told.WaitForPersisted(1);
+        events.WaitForPersisted(1);
         if (isReplaced)
         {
             File.Move(other.Database, folder.Database, overwrite: true);
@@ -207,9 +207,9 @@ public sealed class LedgerFullDiskTests : IDisposable
         }
 
         ledger.Enqueue(new(2), Samples.Append(Samples.Text(2, 1, "b")));
-        told.WaitForFailed();
-        told.Failed.ShouldHaveSingleItem().ShouldContain("ledger.db was replaced or deleted");
-        told.Persisted.ShouldBe([1]);
+        events.WaitForFailed();
+        events.Failed.ShouldHaveSingleItem().ShouldContain("ledger.db was replaced or deleted");
+        events.Persisted.ShouldBe([1]);
     }
 
     public void Dispose() => folder.Dispose();

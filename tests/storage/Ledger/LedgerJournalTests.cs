@@ -11,7 +11,7 @@ public sealed class LedgerJournalTests : IDisposable
     private static readonly Entry[] Journaled = [Text(2, 1, "a"), Text(3, 1, "b") with { UnixMs = 1_700_000_000_000 }];
 
     private readonly TestFolder folder = new();
-    private readonly Told told = new();
+    private readonly LedgerEvents events = new();
     private long ticket;
 
     private LedgerOptions Options => folder.Options with { ShowWithin = TimeSpan.FromHours(1) };
@@ -72,7 +72,7 @@ public sealed class LedgerJournalTests : IDisposable
         {
             shell.Execute("BEGIN IMMEDIATE");
             opening = Ledger.Open(Options);
-            opening.Ledger.NextTag(isNewBoot ? new BootId(0xB2) : Boot).ShouldBe(isNewBoot ? 2 : 1);
+            opening.Ledger.NextBootCounter(isNewBoot ? new BootId(0xB2) : Boot).ShouldBe(isNewBoot ? 2 : 1);
         }
 
         ShouldBeWhole(opening.State);
@@ -152,10 +152,10 @@ public sealed class LedgerJournalTests : IDisposable
         {
             Write(ledger, Append(Journaled));
             ledger.Enqueue(new(++ticket), Append(Text(5, 1, "gap")));
-            ledger.WriteWaiting(told.Signals).ShouldBeFalse();
+            ledger.WriteWaiting(events.Signals).ShouldBeFalse();
         }
 
-        told.Failed.ShouldBe(["Entry 5 cannot follow entry 3."]);
+        events.Failed.ShouldBe(["Entry 5 cannot follow entry 3."]);
         folder.Look().State.Entries.ShouldBe([Level, .. Journaled]);
     }
 
@@ -168,9 +168,9 @@ public sealed class LedgerJournalTests : IDisposable
         folder.Keep(Append(Level));
         using (var ledger = Ledger.Open(by == "wait" ? folder.Options : Options).Ledger)
         {
-            ledger.Start(told.Signals);
+            ledger.Start(events.Signals);
             ledger.Enqueue(new(1), Append(Journaled));
-            told.WaitForPersisted(1);
+            events.WaitForPersisted(1);
             if (by == "flush")
             {
                 (await ledger.FlushAsync(TestContext.Current.CancellationToken)).ShouldBeTrue();
@@ -196,7 +196,7 @@ public sealed class LedgerJournalTests : IDisposable
     private void Crash()
     {
         var ledger = Ledger.Open(Options).Ledger;
-        ledger.NextTag(Boot);
+        ledger.NextBootCounter(Boot);
         Write(ledger, Append(Level) with { OutboxPut = [Report(1), Report(2)] });
         Write(ledger, Append(Journaled[0]) with { OutboxPut = [Report(3), Report(2, raisedNs: 7)] });
         ledger.Enqueue(Committed(Journaled[0]));
@@ -207,13 +207,13 @@ public sealed class LedgerJournalTests : IDisposable
     private void Write(Ledger ledger, DiskWrite write)
     {
         ledger.Enqueue(new(++ticket), write).ShouldBeTrue();
-        ledger.WriteWaiting(told.Signals).ShouldBeTrue();
-        told.Persisted[^1].ShouldBe(ticket);
+        ledger.WriteWaiting(events.Signals).ShouldBeTrue();
+        events.Persisted[^1].ShouldBe(ticket);
     }
 
     private long Stored()
     {
-        using var database = SqliteConnection.OpenForReading(folder.Database, Told.Patience);
+        using var database = SqliteConnection.OpenForReading(folder.Database, LedgerEvents.Patience);
         return database.Number("SELECT max(log_index) FROM entries") ?? 0;
     }
 }

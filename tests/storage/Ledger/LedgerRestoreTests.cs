@@ -35,10 +35,10 @@ public sealed class LedgerRestoreTests : IDisposable
     public void Restore_WhileTheCopyIsInUse_HasWhatItsWriteAheadLogHas()
     {
         using var ledger = folder.Open().Ledger;
-        var told = new Told();
-        ledger.Start(told.Signals);
+        var events = new LedgerEvents();
+        ledger.Start(events.Signals);
         ledger.Enqueue(new(1), Append(Text(3, 1, "c")));
-        told.WaitForPersisted(1);
+        events.WaitForPersisted(1);
 
         LedgerRestore.Run(folder.Database, other.Options);
 

@@ -28,7 +28,7 @@ public sealed class LedgerTests : IDisposable
         var opened = Entry(2, 3, Opened(new NodeId(9), EventKind.Panic, 5));
         var first = folder.Keep(
             State(3, vote),
-            Append(Entry(1, 3, new EntryPayload.Founded(Cluster, [vote])), opened),
+            Append(Entry(1, 3, new EntryPayload.Bootstrapped(Cluster, [vote])), opened),
             DiskWrite.Nothing with
             {
                 OutboxPut = [Report(1), Report(2), Report(3)],
@@ -49,7 +49,7 @@ public sealed class LedgerTests : IDisposable
                 first.State.Disk,
                 new HardState(Cluster, new Term(3), vote),
                 null,
-                [Entry(1, 3, new EntryPayload.Founded(Cluster, [vote])), opened],
+                [Entry(1, 3, new EntryPayload.Bootstrapped(Cluster, [vote])), opened],
                 [Report(1, raisedNs: 6_000), Report(3)],
                 default
             )
@@ -68,30 +68,30 @@ public sealed class LedgerTests : IDisposable
 
         opening.Condition.ShouldBe(LedgerCondition.Sound);
         opening.State.HardState.ShouldBe(retired);
-        var told = new Told();
+        var events = new LedgerEvents();
         using var ledger = folder.Open().Ledger;
-        ledger.Start(told.Signals);
+        ledger.Start(events.Signals);
         ledger.Enqueue(new(1), State(3));
-        told.WaitForFailed();
-        told.Failed.ShouldHaveSingleItem().ShouldContain("excluded by recovery 3");
+        events.WaitForFailed();
+        events.Failed.ShouldHaveSingleItem().ShouldContain("excluded by recovery 3");
     }
 
     [Fact]
     public void Enqueue_OnlyWordsThatLeaveTheOutbox_IsAnsweredWithTheNextWrite()
     {
-        var told = new Told();
+        var events = new LedgerEvents();
         using (var ledger = folder.Open().Ledger)
         {
-            ledger.Start(told.Signals);
+            ledger.Start(events.Signals);
             ledger.Enqueue(new(1), DiskWrite.Nothing with { OutboxPut = [Report(1), Report(2)] });
-            told.WaitForPersisted(1);
+            events.WaitForPersisted(1);
             ledger.Enqueue(new(2), DiskWrite.Nothing with { OutboxDrop = [Report(1).Report.Id] });
             ledger.Enqueue(new(3), Append(Text(1, 1, "a")));
-            told.WaitForPersisted(3);
+            events.WaitForPersisted(3);
             ledger.Enqueue(new(4), DiskWrite.Nothing with { OutboxDrop = [Report(2).Report.Id] });
         }
 
-        told.Persisted.ShouldNotContain(4);
+        events.Persisted.ShouldNotContain(4);
         var opening = folder.Look();
         opening.Condition.ShouldBe(LedgerCondition.Sound, opening.Reason);
         opening.State.Outbox.ShouldBeEmpty();
@@ -196,19 +196,19 @@ public sealed class LedgerTests : IDisposable
     public void Enqueue_ManyWrites_ArePersistedInOrderAndFewerTimesThanTheyAre()
     {
         var opening = folder.Open();
-        var told = new Told();
+        var events = new LedgerEvents();
         const int writes = 500;
         for (var i = 1; i <= writes; i++)
         {
             opening.Ledger.Enqueue(new(i), Append(Text(i, 1, "entry"))).ShouldBeTrue();
         }
 
-        opening.Ledger.Start(told.Signals);
-        told.WaitForPersisted(writes);
+        opening.Ledger.Start(events.Signals);
+        events.WaitForPersisted(writes);
         opening.Ledger.Dispose();
 
-        told.Persisted.ShouldBe(told.Persisted.Order());
-        told.Persisted.Count.ShouldBeLessThan(writes / 10);
+        events.Persisted.ShouldBe(events.Persisted.Order());
+        events.Persisted.Count.ShouldBeLessThan(writes / 10);
         folder.Look().State.Entries.Count.ShouldBe(writes);
     }
 
@@ -235,7 +235,7 @@ public sealed class LedgerTests : IDisposable
 
     // A node with unpersisted_max 65536 ended on a full disk, as its ledger took a quarter of that.
     [Fact]
-    public void Enqueue_AsMuchAsTheMapLetsWaitForTheDisk_IsTaken()
+    public void Enqueue_AsMuchAsTheTopologyLetsWaitForTheDisk_IsTaken()
     {
         var most = ClusterOption.UnpersistedMax.Max;
         using var ledger = folder.Open().Ledger;
@@ -300,26 +300,26 @@ public sealed class LedgerTests : IDisposable
             }
         );
         var before = folder.Look().State;
-        var told = new Told();
+        var events = new LedgerEvents();
 
         using (var ledger = folder.Open().Ledger)
         {
-            ledger.Start(told.Signals);
+            ledger.Start(events.Signals);
             ledger.Enqueue(new(1), write);
-            told.WaitForFailed();
+            events.WaitForFailed();
             ledger.Enqueue(new(2), State(10)).ShouldBeFalse(rule);
         }
 
-        told.Persisted.ShouldBeEmpty(rule);
+        events.Persisted.ShouldBeEmpty(rule);
         folder.Look().State.ShouldBe(before, rule);
     }
 
     [Fact]
-    public void NextTag_SameBootThenAnother_CountsBoots()
+    public void NextBootCounter_SameBootThenAnother_CountsBoots()
     {
-        Tag(new BootId(1)).ShouldBe(1);
-        Tag(new BootId(1)).ShouldBe(1);
-        Tag(new BootId(2)).ShouldBe(2);
+        BootCounter(new BootId(1)).ShouldBe(1);
+        BootCounter(new BootId(1)).ShouldBe(1);
+        BootCounter(new BootId(2)).ShouldBe(2);
     }
 
     [Theory]
@@ -327,24 +327,24 @@ public sealed class LedgerTests : IDisposable
     [InlineData(1, 2)]
     [InlineData(998, 999)]
     [InlineData(999, 1)]
-    public void TagAfter_EachBoot_StaysWithinThreeDigitsAndIsNeverZero(int tag, int next) =>
-        Ledger.TagAfter(tag).ShouldBe(next);
+    public void BootCounterAfter_EachBoot_StaysWithinThreeDigitsAndIsNeverZero(int bootCounter, int next) =>
+        Ledger.BootCounterAfter(bootCounter).ShouldBe(next);
 
     [Fact]
     public void Enqueue_CommittedEntriesAlone_AreShownWithoutAnotherWrite()
     {
         using var ledger = folder.Open().Ledger;
-        var told = new Told();
-        ledger.Start(told.Signals);
+        var events = new LedgerEvents();
+        ledger.Start(events.Signals);
         var opened = Entry(1, 1, Opened(new NodeId(9), EventKind.Panic, 5));
         ledger.Enqueue(new(1), Append(opened));
-        told.WaitForPersisted(1);
+        events.WaitForPersisted(1);
 
         // No other write comes, so nothing but the ledger's own timer stores it.
         ledger.Enqueue(Committed(opened));
         Until.True(() => ledger.Reader.HasCommitted(opened.Index), "the commit index is stored");
 
-        told.Persisted.ShouldBe([1L]);
+        events.Persisted.ShouldBe([1L]);
     }
 
     [Fact]
@@ -352,11 +352,11 @@ public sealed class LedgerTests : IDisposable
     {
         using (var ledger = folder.Open().Ledger)
         {
-            var told = new Told();
-            ledger.Start(told.Signals);
+            var events = new LedgerEvents();
+            ledger.Start(events.Signals);
             ledger.Enqueue(new(1), Append(Text(1, 1, "a"), Text(2, 1, "b"), Text(3, 1, "c")));
             ledger.Enqueue(Committed(Text(1, 1, "a"), Text(2, 1, "b")));
-            told.WaitForPersisted(1);
+            events.WaitForPersisted(1);
             Until.True(() => ledger.Reader.HasCommitted(new(2)), "both are known as committed");
             ledger.Reader.HasCommitted(new(3)).ShouldBeFalse();
         }
@@ -370,8 +370,8 @@ public sealed class LedgerTests : IDisposable
     public void Enqueue_PastTheCheckpoint_KeepsTheWriteAheadLogShort(int operatorReadsUntil)
     {
         using var ledger = Ledger.Open(folder.Options with { CheckpointPages = 20 }).Ledger;
-        var told = new Told();
-        ledger.Start(told.Signals);
+        var events = new LedgerEvents();
+        ledger.Start(events.Signals);
         using var shell = SqliteConnection.OpenForReading(folder.Database, TimeSpan.FromSeconds(5));
         shell.Execute("BEGIN");
         shell.Number("SELECT count(*) FROM entries").ShouldBe(0);
@@ -383,7 +383,7 @@ public sealed class LedgerTests : IDisposable
             }
 
             ledger.Enqueue(new(i), Append(Bulk(i, 1, "bulk", 2000)));
-            told.WaitForPersisted(i);
+            events.WaitForPersisted(i);
         }
 
         // 200 writes of several pages would be some 5 MB.
@@ -392,10 +392,10 @@ public sealed class LedgerTests : IDisposable
 
     public void Dispose() => folder.Dispose();
 
-    private int Tag(BootId boot)
+    private int BootCounter(BootId boot)
     {
         using var ledger = folder.Open().Ledger;
-        return ledger.NextTag(boot);
+        return ledger.NextBootCounter(boot);
     }
 
     private void Change(string sql)

@@ -14,7 +14,7 @@ public sealed class LedgerTrustTests : IDisposable
     {
         using (var ledger = folder.Open().Ledger)
         {
-            ledger.NextTag(new BootId(0xB1)).ShouldBe(1);
+            ledger.NextBootCounter(new BootId(0xB1)).ShouldBe(1);
         }
 
         folder.Keep(
@@ -82,10 +82,10 @@ public sealed class LedgerTrustTests : IDisposable
     {
         using (var ledger = folder.Open().Ledger)
         {
-            var told = new Told();
-            ledger.Start(told.Signals);
+            var events = new LedgerEvents();
+            ledger.Start(events.Signals);
             ledger.Enqueue(new(1), Append(Text(6, 1, "f")));
-            told.WaitForPersisted(1);
+            events.WaitForPersisted(1);
             // As after a crash: what was written last is in the write-ahead log alone.
             File.Copy(folder.Database, folder.Database + ".copy");
         }
@@ -225,8 +225,8 @@ public sealed class LedgerTrustTests : IDisposable
             opening.State.Disk.ShouldNotBe(kept.Disk);
 
             // The life of this boot is not the disk's: its tag must not be given twice.
-            ledger.NextTag(new BootId(0xB1)).ShouldBe(1);
-            ledger.NextTag(new BootId(0xB2)).ShouldBe(2);
+            ledger.NextBootCounter(new BootId(0xB1)).ShouldBe(1);
+            ledger.NextBootCounter(new BootId(0xB2)).ShouldBe(2);
         }
 
         Directory.GetFiles(opening.SetAside.ShouldNotBeNull()).ShouldNotBeEmpty();

@@ -11,40 +11,40 @@ public sealed class SteppedLedgerTests : IDisposable
     [Fact]
     public void WriteWaiting_WithThreeWrites_TellsTheLastAndHoldsThemAll()
     {
-        var told = new Told();
+        var events = new LedgerEvents();
         using (var ledger = folder.Open().Ledger)
         {
-            ledger.WriteWaiting(told.Signals).ShouldBeFalse("nothing waits");
+            ledger.WriteWaiting(events.Signals).ShouldBeFalse("nothing waits");
             ledger.Enqueue(new(1), State(2)).ShouldBeTrue();
             ledger.Enqueue(new(2), Append(Text(1, 2, "a"))).ShouldBeTrue();
             ledger.Enqueue(new(3), Append(Text(2, 2, "b"))).ShouldBeTrue();
-            told.Persisted.ShouldBeEmpty();
+            events.Persisted.ShouldBeEmpty();
 
-            ledger.WriteWaiting(told.Signals).ShouldBeTrue();
-            ledger.WriteWaiting(told.Signals).ShouldBeFalse("all is written");
+            ledger.WriteWaiting(events.Signals).ShouldBeTrue();
+            ledger.WriteWaiting(events.Signals).ShouldBeFalse("all is written");
         }
 
-        told.Persisted.ShouldBe([3]);
+        events.Persisted.ShouldBe([3]);
         folder.Look().State.Entries.Count.ShouldBe(2);
     }
 
     [Fact]
     public void WriteWaiting_OfALedgerWithAThread_IsRefused()
     {
-        var told = new Told();
+        var events = new LedgerEvents();
         using var ledger = folder.Open().Ledger;
-        ledger.Start(told.Signals);
+        ledger.Start(events.Signals);
 
-        Should.Throw<InvalidOperationException>(() => ledger.WriteWaiting(told.Signals));
+        Should.Throw<InvalidOperationException>(() => ledger.WriteWaiting(events.Signals));
     }
 
     [Fact]
     public void Abandon_AfterAWrite_LeavesItInTheWriteAheadLogAndForgetsWhatWaits()
     {
-        var told = new Told();
+        var events = new LedgerEvents();
         var ledger = folder.Open().Ledger;
         ledger.Enqueue(new(1), Append(Text(1, 1, "written"))).ShouldBeTrue();
-        ledger.WriteWaiting(told.Signals).ShouldBeTrue();
+        ledger.WriteWaiting(events.Signals).ShouldBeTrue();
         ledger.Enqueue(new(2), Append(Text(2, 1, "waits"))).ShouldBeTrue();
         ledger.Abandon();
 

@@ -8,7 +8,7 @@ internal static class Unarchived
 {
     public static List<Entry> In(string folder)
     {
-        using var ledger = SqliteConnection.OpenForReading(new LedgerFiles(folder).Database, Told.Patience);
+        using var ledger = SqliteConnection.OpenForReading(new LedgerFiles(folder).Database, LedgerEvents.Patience);
         List<Entry> entries = [];
         if (ledger.HasTable("unarchived"))
         {

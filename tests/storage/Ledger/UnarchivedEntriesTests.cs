@@ -10,7 +10,7 @@ public sealed class UnarchivedEntriesTests : IDisposable
 
     private readonly TestFolder folder = new();
     private readonly ArchiveProgress archive = new();
-    private readonly Told told = new();
+    private readonly LedgerEvents events = new();
     private readonly Ledger ledger;
     private long ticket;
 
@@ -112,6 +112,6 @@ public sealed class UnarchivedEntriesTests : IDisposable
     private void Write(DiskWrite write)
     {
         ledger.Enqueue(new(++ticket), write).ShouldBeTrue();
-        ledger.WriteWaiting(told.Signals).ShouldBeTrue();
+        ledger.WriteWaiting(events.Signals).ShouldBeTrue();
     }
 }

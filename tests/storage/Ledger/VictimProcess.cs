@@ -62,9 +62,9 @@ internal sealed class VictimProcess : IDisposable
                     RedirectStandardError = true,
                 }
             )!;
-            var said = trial.StandardError.ReadToEnd();
+            var text = trial.StandardError.ReadToEnd();
             trial.WaitForExit();
-            return trial.ExitCode == 0 ? null : $"no mounts in a user namespace here: {said.Trim()}";
+            return trial.ExitCode == 0 ? null : $"no mounts in a user namespace here: {text.Trim()}";
         }
         catch (System.ComponentModel.Win32Exception absent)
         {
@@ -97,9 +97,9 @@ internal sealed class VictimProcess : IDisposable
 
                 if (hasEnded || DateTime.UtcNow > until)
                 {
-                    var said = string.Join(" | ", lines.TakeLast(20));
+                    var text = string.Join(" | ", lines.TakeLast(20));
                     throw new TimeoutException(
-                        $"Waited for '{beginning}'. Said: {said}. {(hasEnded ? errors.Result : "")}"
+                        $"Waited for '{beginning}'. Said: {text}. {(hasEnded ? errors.Result : "")}"
                     );
                 }
 

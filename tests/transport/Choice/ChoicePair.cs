@@ -19,7 +19,7 @@ public sealed class ChoicePair : TransportPair
 
     public override TransportKind Kind => TransportKind.Grpc;
 
-    public WireChoice ChoiceA => (WireChoice)A;
+    public TransportSelector ChoiceA => (TransportSelector)A;
 
     /// <summary>The better wire in use, and the other beside it.</summary>
     public const string Both = "urma (simulated) + grpc";
@@ -30,8 +30,8 @@ public sealed class ChoicePair : TransportPair
         await base.OpenAsync();
         foreach (var die in (Die[])[Die0, Die1])
         {
-            await Until.SoAsync(() => ((WireChoice)A).Tell(ToB(die)) == Both);
-            await Until.SoAsync(() => ((WireChoice)B).Tell(ToA(die)) == Both);
+            await Until.SoAsync(() => ((TransportSelector)A).Tell(ToB(die)) == Both);
+            await Until.SoAsync(() => ((TransportSelector)B).Tell(ToA(die)) == Both);
         }
     }
 
@@ -54,7 +54,7 @@ public sealed class ChoicePair : TransportPair
     public override ValueTask CleanAsync() => urma.DisposeAsync();
 
     protected override ITransport CreateA() =>
-        new WireChoice([
+        new TransportSelector([
             urma.NewA(),
             new LoopbackTransport(
                 Network,
@@ -67,11 +67,11 @@ public sealed class ChoicePair : TransportPair
         ]);
 
     protected override ITransport CreateB() =>
-        new WireChoice([
+        new TransportSelector([
             urma.NewB(),
             new LoopbackTransport(Network, NodeB, Kind, [ToA(Die0), ToA(Die1)], () => LoopbackPair.NowAtB, RedialEvery),
         ])
         {
-            ReportBrought = (link, wire, report) => broughtToB.Enqueue((link, wire, report)),
+            ReportBrought = (link, transport, report) => broughtToB.Enqueue((link, transport, report)),
         };
 }

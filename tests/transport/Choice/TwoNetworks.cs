@@ -19,8 +19,8 @@ public sealed class TwoNetworks : TransportPair
         await base.OpenAsync();
         foreach (var die in (Die[])[Die0, Die1])
         {
-            await Until.SoAsync(() => ((WireChoice)A).Tell(ToB(die)) == "urma + grpc");
-            await Until.SoAsync(() => ((WireChoice)B).Tell(ToA(die)) == "urma + grpc");
+            await Until.SoAsync(() => ((TransportSelector)A).Tell(ToB(die)) == "urma + grpc");
+            await Until.SoAsync(() => ((TransportSelector)B).Tell(ToA(die)) == "urma + grpc");
         }
     }
 
@@ -40,10 +40,13 @@ public sealed class TwoNetworks : TransportPair
 
     protected override ITransport CreateB() => Choice(NodeB, NodeA, LoopbackPair.NowAtB);
 
-    private WireChoice Choice(NodeId self, NodeId peer, Instant now) =>
-        new([Wire(Better, TransportKind.Urma, self, peer, now), Wire(Other, TransportKind.Grpc, self, peer, now)]);
+    private TransportSelector Choice(NodeId self, NodeId peer, Instant now) =>
+        new([
+            Transport(Better, TransportKind.Urma, self, peer, now),
+            Transport(Other, TransportKind.Grpc, self, peer, now),
+        ]);
 
-    private static LoopbackTransport Wire(
+    private static LoopbackTransport Transport(
         LoopbackNetwork network,
         TransportKind kind,
         NodeId self,

@@ -28,8 +28,8 @@ public abstract partial class TransportContract
         pair.AtB.Hold();
         Fill(pair.A, pair.ToB(Die0));
 
-        pair.A.Send(pair.ToB(Die1), Said.Word(1)).ShouldBe(SendOutcome.Queued);
-        pair.B.Send(pair.ToA(Die0), Said.Word(2)).ShouldBe(SendOutcome.Queued);
+        pair.A.Send(pair.ToB(Die1), NumberedFrames.Word(1)).ShouldBe(SendOutcome.Queued);
+        pair.B.Send(pair.ToA(Die0), NumberedFrames.Word(2)).ShouldBe(SendOutcome.Queued);
 
         await pair.AtA.WaitForFramesAsync(pair.ToB(Die0), 1);
     }
@@ -44,12 +44,12 @@ public abstract partial class TransportContract
 
         for (var i = 1; i <= 100; i++)
         {
-            pair.A.Send(pair.ToB(Die0), Said.Beat(i)).ShouldBe(SendOutcome.Queued);
+            pair.A.Send(pair.ToB(Die0), NumberedFrames.Beat(i)).ShouldBe(SendOutcome.Queued);
         }
 
         pair.AtB.Release();
         await pair.AtB.WaitAsync(all =>
-            all.Any(one => one is Noted.Arrived arrived && arrived.Frame == Said.Beat(100))
+            all.Any(one => one is Noted.Arrived arrived && arrived.Frame == NumberedFrames.Beat(100))
         );
         pair.AtB.Frames(pair.ToA(Die0)).Count(frame => frame.Message is Message.Heartbeat).ShouldBeLessThan(100);
     }
@@ -64,7 +64,7 @@ public abstract partial class TransportContract
 
         await pair.AtA.WaitForLastAsync(pair.ToB(Die0), open: false);
         await pair.AtA.WaitForLastAsync(pair.ToB(Die1), open: false);
-        pair.A.Send(pair.ToB(Die0), Said.Word(1)).ShouldBe(SendOutcome.LinkDown);
+        pair.A.Send(pair.ToB(Die0), NumberedFrames.Word(1)).ShouldBe(SendOutcome.LinkDown);
         pair.AtA.All.ShouldNotContain(one => one is Noted.ClosedByPeer);
     }
 
@@ -81,7 +81,7 @@ public abstract partial class TransportContract
         await pair.AtA.WaitForLastAsync(pair.ToB(Die1), open: false);
         await pair.StartBAsync();
         await pair.OpenAsync();
-        pair.A.Send(pair.ToB(Die0), Said.Word(1_000_000)).ShouldBe(SendOutcome.Queued);
+        pair.A.Send(pair.ToB(Die0), NumberedFrames.Word(1_000_000)).ShouldBe(SendOutcome.Queued);
 
         await pair.AtB.WaitForFramesAsync(pair.ToA(Die0), 1);
         Numbers(pair.AtB, pair.ToA(Die0)).ShouldBe([1_000_000]);
@@ -97,8 +97,8 @@ public abstract partial class TransportContract
         await pair.AtA.WaitForLastAsync(pair.ToB(Die0), open: false);
         await pair.AtB.WaitForLastAsync(pair.ToA(Die0), open: false);
 
-        pair.A.Send(pair.ToB(Die0), Said.Word(1)).ShouldBe(SendOutcome.LinkDown);
-        pair.A.Send(pair.ToB(Die1), Said.Word(2)).ShouldBe(SendOutcome.Queued);
+        pair.A.Send(pair.ToB(Die0), NumberedFrames.Word(1)).ShouldBe(SendOutcome.LinkDown);
+        pair.A.Send(pair.ToB(Die1), NumberedFrames.Word(2)).ShouldBe(SendOutcome.Queued);
         await pair.AtB.WaitForFramesAsync(pair.ToA(Die1), 1);
         pair.AtB.All.ShouldNotContain(one =>
             one is Noted.Closed && one.Link == pair.ToA(Die1) && IsAfterOpen(pair, one)
@@ -117,7 +117,7 @@ public abstract partial class TransportContract
         pair.Heal(Die0);
         await pair.OpenAsync();
 
-        pair.A.Send(pair.ToB(Die0), Said.Word(1)).ShouldBe(SendOutcome.Queued);
+        pair.A.Send(pair.ToB(Die0), NumberedFrames.Word(1)).ShouldBe(SendOutcome.Queued);
         await pair.AtB.WaitForFramesAsync(pair.ToA(Die0), 1);
     }
 
@@ -127,11 +127,11 @@ public abstract partial class TransportContract
         await using var pair = CreatePair();
         await pair.StartAsync();
 
-        pair.A.Send(pair.ToB(Die0), Said.Refused("another cluster"));
+        pair.A.Send(pair.ToB(Die0), NumberedFrames.Refused("another cluster"));
         pair.A.Close(pair.ToB(Die0), "another cluster");
 
         await pair.AtB.WaitAsync(all => all.Any(one => one is Noted.Closed && IsAfterOpen(pair, one)));
-        pair.AtB.Frames(pair.ToA(Die0)).ShouldBe([Said.Refused("another cluster")]);
+        pair.AtB.Frames(pair.ToA(Die0)).ShouldBe([NumberedFrames.Refused("another cluster")]);
     }
 
     [Fact]
@@ -169,8 +169,8 @@ public abstract partial class TransportContract
                     {
                         for (var i = 0; !enough.IsCancellationRequested; i++)
                         {
-                            pair.A.Send(pair.ToB(Die0), Said.Word(i));
-                            pair.A.Send(pair.ToB(Die0), Said.Beat(i));
+                            pair.A.Send(pair.ToB(Die0), NumberedFrames.Word(i));
+                            pair.A.Send(pair.ToB(Die0), NumberedFrames.Beat(i));
                         }
                     },
                     TestContext.Current.CancellationToken
@@ -196,7 +196,10 @@ public abstract partial class TransportContract
 
         pair.A.Relink(pair.ToB(Die0));
         var number = 0;
-        await Eventually(() => pair.A.Send(pair.ToB(Die0), Said.Word(++number)) == SendOutcome.Queued, pair.AtA);
+        await Eventually(
+            () => pair.A.Send(pair.ToB(Die0), NumberedFrames.Word(++number)) == SendOutcome.Queued,
+            pair.AtA
+        );
 
         await pair.AtB.WaitAsync(_ => Numbers(pair.AtB, pair.ToA(Die0)).Contains(number));
         pair.AtA.All.ShouldNotContain(one => one is Noted.Closed && IsAfterOpen(pair, one));
@@ -210,7 +213,7 @@ public abstract partial class TransportContract
         await pair.StartAsync();
         var nowhere = new LinkId(new NodeId(9), Die0, pair.Kind);
 
-        pair.A.Send(nowhere, Said.Word(1)).ShouldBe(SendOutcome.LinkDown);
+        pair.A.Send(nowhere, NumberedFrames.Word(1)).ShouldBe(SendOutcome.LinkDown);
         pair.A.Relink(nowhere);
         pair.A.Close(nowhere, "test");
     }
@@ -236,12 +239,12 @@ public abstract partial class TransportContract
         Fill(pair.B, pair.ToA(Die0));
 
         await pair.A.DisposeAsync();
-        var told = pair.AtA.All.Length;
+        var reported = pair.AtA.All.Length;
         await pair.A.DisposeAsync();
         await pair.AtB.WaitForLastAsync(pair.ToA(Die0), open: false);
 
-        pair.A.Send(pair.ToB(Die0), Said.Word(1)).ShouldBe(SendOutcome.LinkDown);
-        pair.AtA.All.Length.ShouldBe(told);
+        pair.A.Send(pair.ToB(Die0), NumberedFrames.Word(1)).ShouldBe(SendOutcome.LinkDown);
+        pair.AtA.All.Length.ShouldBe(reported);
     }
 
     /// <summary>Sends different words until there is no room, and says how many were taken.</summary>
@@ -250,7 +253,7 @@ public abstract partial class TransportContract
         // Wires buffer too; but what they take must have an end.
         for (var sent = 0; sent < 1_000_000; sent++)
         {
-            if (from.Send(link, Said.Word(sent)) != SendOutcome.Queued)
+            if (from.Send(link, NumberedFrames.Word(sent)) != SendOutcome.Queued)
             {
                 return sent;
             }

@@ -70,7 +70,7 @@ public abstract partial class TransportContract
             {
                 for (var i = 0; i < 100; i++)
                 {
-                    pair.A.Send(pair.ToB(Die0), Said.Word((batch * 100) + i)).ShouldBe(SendOutcome.Queued);
+                    pair.A.Send(pair.ToB(Die0), NumberedFrames.Word((batch * 100) + i)).ShouldBe(SendOutcome.Queued);
                 }
 
                 await pair.AtB.WaitForFramesAsync(pair.ToA(Die0), (batch + 1) * 100);
@@ -119,16 +119,16 @@ public abstract partial class TransportContract
         });
 
     [Fact]
-    public async Task Frame_ToItself_GoesThroughTheWire()
+    public async Task Frame_ToItself_GoesThroughTheTransport()
     {
         await using var pair = CreatePair();
         await pair.StartAsync();
         await pair.AtA.WaitForLastAsync(pair.Self, open: true);
 
-        pair.A.Send(pair.Self, Said.Beat(7)).ShouldBe(SendOutcome.Queued);
+        pair.A.Send(pair.Self, NumberedFrames.Beat(7)).ShouldBe(SendOutcome.Queued);
 
         await pair.AtA.WaitForFramesAsync(pair.Self, 1);
-        pair.AtA.Frames(pair.Self).ShouldBe([Said.Beat(7)]);
+        pair.AtA.Frames(pair.Self).ShouldBe([NumberedFrames.Beat(7)]);
     }
 
     [Fact]
@@ -138,7 +138,7 @@ public abstract partial class TransportContract
         await pair.StartAsync();
         var before = ClockA() - TimeSpan.FromMilliseconds(1);
 
-        pair.A.Send(pair.ToB(Die0), Said.Beat(7)).ShouldBe(SendOutcome.Queued);
+        pair.A.Send(pair.ToB(Die0), NumberedFrames.Beat(7)).ShouldBe(SendOutcome.Queued);
 
         await pair.AtB.WaitForFramesAsync(pair.ToA(Die0), 1);
         var sentAt = pair.AtB.Stamps.Single().ShouldNotBeNull();
@@ -168,8 +168,9 @@ public abstract partial class TransportContract
         await using var pair = CreatePair();
         await pair.StartAsync();
 
-        pair.A.Send(pair.ToB(Die0), Said.LargeAppend(1, CodecLimits.FrameBytesMax)).ShouldBe(SendOutcome.Queued);
-        pair.A.Send(pair.ToB(Die0), Said.Word(2)).ShouldBe(SendOutcome.Queued);
+        pair.A.Send(pair.ToB(Die0), NumberedFrames.LargeAppend(1, CodecLimits.FrameBytesMax))
+            .ShouldBe(SendOutcome.Queued);
+        pair.A.Send(pair.ToB(Die0), NumberedFrames.Word(2)).ShouldBe(SendOutcome.Queued);
 
         await pair.AtB.WaitForFramesAsync(pair.ToA(Die0), 1);
         pair.AtB.Frames(pair.ToA(Die0)).Single().Sequence.ShouldBe(2ul);
@@ -184,7 +185,7 @@ public abstract partial class TransportContract
     {
         await using var pair = CreatePair();
         await pair.StartAsync();
-        var large = Said.LargeAppend(1, CodecLimits.FrameBytesMax - 1000);
+        var large = NumberedFrames.LargeAppend(1, CodecLimits.FrameBytesMax - 1000);
 
         pair.A.Send(pair.ToB(Die0), large).ShouldBe(SendOutcome.Queued);
 
@@ -201,9 +202,9 @@ public abstract partial class TransportContract
     {
         await using var pair = CreatePair();
         await pair.StartAsync();
-        var frame = Said.LargeAppend(
+        var frame = NumberedFrames.LargeAppend(
             1,
-            bytes - (FrameCodec.Encode(Said.LargeAppend(1, bytes), Instant.Zero).Length - bytes)
+            bytes - (FrameCodec.Encode(NumberedFrames.LargeAppend(1, bytes), Instant.Zero).Length - bytes)
         );
         FrameCodec.Encode(frame, Instant.Zero).Length.ShouldBe(bytes);
 
@@ -220,14 +221,17 @@ public abstract partial class TransportContract
     {
         await using var pair = CreatePair();
         await pair.StartAsync();
-        var snapshot = Said.Snapshot(1, [.. Enumerable.Range(1, 90).Select(i => Said.LargeEntry(i, 60_000))]);
+        var snapshot = NumberedFrames.Snapshot(
+            1,
+            [.. Enumerable.Range(1, 90).Select(i => NumberedFrames.LargeEntry(i, 60_000))]
+        );
         if (isRelayed)
         {
             snapshot = snapshot with { Message = new Message.Relayed(new(0), new(2), 5, 1, snapshot.Message) };
         }
 
         pair.A.Send(pair.ToB(Die0), snapshot).ShouldBe(SendOutcome.Queued);
-        pair.A.Send(pair.ToB(Die0), Said.Word(2)).ShouldBe(SendOutcome.Queued);
+        pair.A.Send(pair.ToB(Die0), NumberedFrames.Word(2)).ShouldBe(SendOutcome.Queued);
 
         await pair.AtB.WaitForFramesAsync(pair.ToA(Die0), 2);
         Numbers(pair.AtB, pair.ToA(Die0)).ShouldBe([1, 2], ignoreOrder: true);
@@ -272,7 +276,7 @@ public abstract partial class TransportContract
     {
         for (var sent = 0; sent < count; )
         {
-            if (from.Send(link, Said.Word(sent)) == SendOutcome.Queued)
+            if (from.Send(link, NumberedFrames.Word(sent)) == SendOutcome.Queued)
             {
                 sent++;
             }

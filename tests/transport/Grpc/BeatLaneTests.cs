@@ -21,8 +21,8 @@ public sealed class BeatLaneTests
     {
         await using var pair = NewPair(isSigned);
         await pair.StartAsync();
-        using var toB = new DatagramCable(pair.CablesToB[0].At, pair.DoorOfB);
-        using var toA = new DatagramCable(pair.CablesToA[0].At, pair.DoorOfA);
+        using var toB = new DatagramCable(pair.CablesToB[0].At, pair.SocketOfB);
+        using var toA = new DatagramCable(pair.CablesToA[0].At, pair.SocketOfA);
         await BeatUntilAsync(pair, () => Lane(pair).IsProven);
 
         // Nothing gets through on the connection any more, and nobody is told.
@@ -37,8 +37,8 @@ public sealed class BeatLaneTests
     {
         await using var pair = NewPair();
         await pair.StartAsync();
-        using var toB = new DatagramCable(pair.CablesToB[0].At, pair.DoorOfB);
-        using var toA = new DatagramCable(pair.CablesToA[0].At, pair.DoorOfA);
+        using var toB = new DatagramCable(pair.CablesToB[0].At, pair.SocketOfB);
+        using var toA = new DatagramCable(pair.CablesToA[0].At, pair.SocketOfA);
         await BeatUntilAsync(pair, () => Lane(pair).IsProven);
 
         toB.IsCut = true;
@@ -51,7 +51,7 @@ public sealed class BeatLaneTests
     }
 
     [Fact]
-    public async Task Beats_ToAPeerWithoutADoor_TakeTheStreams()
+    public async Task Beats_ToAPeerWithoutASocket_TakeTheStreams()
     {
         await using var pair = NewPair();
         await pair.StartAsync();
@@ -62,12 +62,12 @@ public sealed class BeatLaneTests
     }
 
     [Fact]
-    public async Task Beats_OnADoubtedLink_TakeTheStreamUntilDatagramsPassAnew()
+    public async Task Beats_OnADoubtedLink_TakeTheStreamUntilDatagramsPassAgain()
     {
         await using var pair = NewPair();
         await pair.StartAsync();
-        using var toB = new DatagramCable(pair.CablesToB[0].At, pair.DoorOfB);
-        using var toA = new DatagramCable(pair.CablesToA[0].At, pair.DoorOfA);
+        using var toB = new DatagramCable(pair.CablesToB[0].At, pair.SocketOfB);
+        using var toA = new DatagramCable(pair.CablesToA[0].At, pair.SocketOfA);
         await BeatUntilAsync(pair, () => Lane(pair).IsProven);
 
         pair.A.Relink(pair.ToB(Die0));
@@ -83,19 +83,19 @@ public sealed class BeatLaneTests
         await pair.StartAsync();
         var (ofA, ofB) = (Lane(pair).Key, pair.TransportB.BeatsOf(pair.ToA(Die0)).Key);
         using var stranger = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
-        Send(ofA + 2, ofB, Said.Beat(1));
-        Send(ofA, ofB + 2, Said.Beat(2));
-        Send(ofA, ofB, Said.Word(3));
-        stranger.SendTo([1, 2, 3], pair.DoorOfA);
+        Send(ofA + 2, ofB, NumberedFrames.Beat(1));
+        Send(ofA, ofB + 2, NumberedFrames.Beat(2));
+        Send(ofA, ofB, NumberedFrames.Word(3));
+        stranger.SendTo([1, 2, 3], pair.SocketOfA);
 
         // A frame that claims 2 GiB: the parser's sum overflows, and it throws what it does not document.
-        stranger.SendTo([0x12, 0xff, 0xff, 0xff, 0xff, 0x07], pair.DoorOfA);
+        stranger.SendTo([0x12, 0xff, 0xff, 0xff, 0xff, 0x07], pair.SocketOfA);
 
         // One door, one thread: what comes after them is taken after them.
-        Send(ofA, ofB, Said.Beat(7));
+        Send(ofA, ofB, NumberedFrames.Beat(7));
 
         await pair.AtA.WaitForFramesAsync(pair.ToB(Die0), 1);
-        pair.AtA.Frames(pair.ToB(Die0)).ShouldBe([Said.Beat(7)]);
+        pair.AtA.Frames(pair.ToB(Die0)).ShouldBe([NumberedFrames.Beat(7)]);
 
         void Send(ulong key, ulong speaker, Frame frame) =>
             stranger.SendTo(
@@ -105,7 +105,7 @@ public sealed class BeatLaneTests
                     SpeakerKey = speaker,
                     Frame = FrameCodec.ToWire(frame, default),
                 }.ToByteArray(),
-                pair.DoorOfA
+                pair.SocketOfA
             );
     }
 
@@ -115,7 +115,7 @@ public sealed class BeatLaneTests
         new()
         {
             IsSigned = isSigned,
-            HasBeatDoors = true,
+            HasHeartbeatSockets = true,
             Options = GrpcPair.Quick with
             {
                 Clock = static () => MonotonicClock.Now,
@@ -129,8 +129,8 @@ public sealed class BeatLaneTests
         var number = 0;
         await Until.SoAsync(() =>
         {
-            pair.A.Send(pair.ToB(Die0), Said.Beat(++number));
-            pair.B.Send(pair.ToA(Die0), Said.Beat(number));
+            pair.A.Send(pair.ToB(Die0), NumberedFrames.Beat(++number));
+            pair.B.Send(pair.ToA(Die0), NumberedFrames.Beat(number));
             return isSo();
         });
     }

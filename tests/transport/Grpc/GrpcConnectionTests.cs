@@ -24,7 +24,7 @@ public sealed class GrpcConnectionTests
     }
 
     [Fact]
-    public async Task Peer_GoneForGood_IsToldOnce()
+    public async Task Peer_GoneForGood_IsReportedOnce()
     {
         await using var pair = new GrpcPair();
         await pair.StartAsync();
@@ -47,7 +47,7 @@ public sealed class GrpcConnectionTests
             {
                 RedialFirst = never,
                 RedialMax = never,
-                LivesFor = never,
+                Lifetime = never,
                 ConnectWithin = never,
                 OpenWithin = never,
             },
@@ -94,7 +94,7 @@ public sealed class GrpcConnectionTests
         await pair.StartAAsync();
 
         await pair.OpenAsync();
-        pair.B.Send(pair.ToA(Die0), Said.Word(1)).ShouldBe(SendOutcome.Queued);
+        pair.B.Send(pair.ToA(Die0), NumberedFrames.Word(1)).ShouldBe(SendOutcome.Queued);
         await pair.AtA.WaitForFramesAsync(pair.ToB(Die0), 1);
     }
 
@@ -135,17 +135,17 @@ public sealed class GrpcConnectionTests
         };
         await pair.StartAsync();
         var (closer, link) = byTheDialler ? (pair.A, pair.ToB(Die0)) : (pair.B, pair.ToA(Die0));
-        var (told, there) = byTheDialler ? (pair.AtB, pair.ToA(Die0)) : (pair.AtA, pair.ToB(Die0));
+        var (reported, there) = byTheDialler ? (pair.AtB, pair.ToA(Die0)) : (pair.AtA, pair.ToB(Die0));
         var here = byTheDialler ? pair.AtA : pair.AtB;
         for (var time = 1; time <= Times; time++)
         {
             closer.Close(link, "test");
             var openings = time + 1;
-            await told.WaitAsync(all => all.Count(one => one == new Noted.Opened(there)) == openings);
+            await reported.WaitAsync(all => all.Count(one => one == new Noted.Opened(there)) == openings);
             await here.WaitAsync(all => all.Count(one => one == new Noted.Opened(link)) == openings);
         }
 
-        told.All.Count(one => one == new Noted.ClosedByPeer(there)).ShouldBe(Times);
+        reported.All.Count(one => one == new Noted.ClosedByPeer(there)).ShouldBe(Times);
     }
 
     [Fact]
@@ -154,12 +154,15 @@ public sealed class GrpcConnectionTests
         await using var pair = new GrpcPair();
         await pair.StartAsync();
         pair.CablesToB[0].Slowness = TimeSpan.FromMilliseconds(20);
-        var snapshot = Said.Snapshot(1000, [.. Enumerable.Range(1, 90).Select(i => Said.LargeEntry(i, 60_000))]);
+        var snapshot = NumberedFrames.Snapshot(
+            1000,
+            [.. Enumerable.Range(1, 90).Select(i => NumberedFrames.LargeEntry(i, 60_000))]
+        );
 
         var delivery = pair.DeliverAsync(Die0, snapshot);
         for (var i = 1; i <= 10; i++)
         {
-            await pair.DeliverAsync(Die0, Said.Word(i));
+            await pair.DeliverAsync(Die0, NumberedFrames.Word(i));
         }
 
         await delivery;
@@ -172,7 +175,10 @@ public sealed class GrpcConnectionTests
     {
         await using var pair = new GrpcPair();
         await pair.StartAsync();
-        var snapshot = Said.Snapshot(1, [.. Enumerable.Range(1, 90).Select(i => Said.LargeEntry(i, 60_000))]);
+        var snapshot = NumberedFrames.Snapshot(
+            1,
+            [.. Enumerable.Range(1, 90).Select(i => NumberedFrames.LargeEntry(i, 60_000))]
+        );
 
         pair.B.Send(pair.ToA(Die0), snapshot);
 
@@ -207,7 +213,7 @@ public sealed class GrpcConnectionTests
     public async Task Link_OpenedAndClosedManyTimes_LeavesNothingBehind()
     {
         const int Times = 200;
-        await using var pair = new GrpcPair { Options = AsShipped with { LivesFor = TimeSpan.Zero } };
+        await using var pair = new GrpcPair { Options = AsShipped with { Lifetime = TimeSpan.Zero } };
         await pair.StartAsync();
         var files = OpenFiles();
 
@@ -237,7 +243,7 @@ public sealed class GrpcConnectionTests
         pair.CablesToB[0].Freeze();
         var transport = first ? pair.TransportA : pair.TransportB;
         var link = first ? pair.ToB(Die0) : pair.ToA(Die0);
-        for (var i = 0; transport.Send(link, Said.Word(i)) == SendOutcome.Queued; i++) { }
+        for (var i = 0; transport.Send(link, NumberedFrames.Word(i)) == SendOutcome.Queued; i++) { }
 
         // Nobody else ends the dead connection.
         await transport
@@ -259,7 +265,7 @@ public sealed class GrpcConnectionTests
 
         await a.StartAsync(sink, CancellationToken.None);
         await b.StartAsync(new RecordingSink(), CancellationToken.None);
-        await Until.SoAsync(() => b.Send(toA, Said.Word(1)) == SendOutcome.Queued);
+        await Until.SoAsync(() => b.Send(toA, NumberedFrames.Word(1)) == SendOutcome.Queued);
 
         await sink.WaitForFramesAsync(toB, 1);
 
@@ -280,20 +286,20 @@ public sealed class GrpcConnectionTests
     private static int OpenFiles() => Directory.GetFiles("/proc/self/fd").Length;
 
     [Fact]
-    public async Task Peer_ThatTheMapHasNot_IsHeard_AndKeepsItsConnectionOnceTheMapHasIt()
+    public async Task Peer_ThatTheTopologyHasNot_IsHeard_AndKeepsItsConnectionOnceTheTopologyHasIt()
     {
         await using var pair = new GrpcPair();
         var toB = await EstrangeAsync(pair);
         await Until.SoAsync(() => pair.TransportB.NewestConnection(pair.ToA(Die0)) is not null);
-        pair.B.Send(pair.ToA(Die0), Said.Word(1)).ShouldBe(SendOutcome.Queued);
+        pair.B.Send(pair.ToA(Die0), NumberedFrames.Word(1)).ShouldBe(SendOutcome.Queued);
         await pair.AtA.WaitForFramesAsync(toB, 1);
-        pair.A.Send(toB, Said.Word(2)).ShouldBe(SendOutcome.Queued);
+        pair.A.Send(toB, NumberedFrames.Word(2)).ShouldBe(SendOutcome.Queued);
         await pair.AtB.WaitForFramesAsync(pair.ToA(Die0), 1);
 
         // Where the processors are busy, B may have given up an attempt that A had taken.
         var opened = OpenedAtA(pair, toB);
         pair.TransportA.Follow(pair.AddressesOfB, [toB]);
-        pair.A.Send(toB, Said.Word(3)).ShouldBe(SendOutcome.Queued);
+        pair.A.Send(toB, NumberedFrames.Word(3)).ShouldBe(SendOutcome.Queued);
         await pair.AtB.WaitForFramesAsync(pair.ToA(Die0), 2);
         OpenedAtA(pair, toB).ShouldBe(opened);
     }
@@ -305,10 +311,10 @@ public sealed class GrpcConnectionTests
         await pair.StartAsync();
         var own = new LinkId(TransportPair.NodeA, TransportPair.Die1, TransportKind.Grpc);
 
-        pair.A.Send(own, Said.Beat(7)).ShouldBe(SendOutcome.Queued);
+        pair.A.Send(own, NumberedFrames.Beat(7)).ShouldBe(SendOutcome.Queued);
 
         await pair.AtA.WaitForFramesAsync(own, 1);
-        pair.AtA.Frames(own).ShouldBe([Said.Beat(7)]);
+        pair.AtA.Frames(own).ShouldBe([NumberedFrames.Beat(7)]);
     }
 
     // Who hears itself and nobody else takes the others for dead; and the core runs on while other wires end.
@@ -322,11 +328,11 @@ public sealed class GrpcConnectionTests
 
         await stop.CancelAsync();
 
-        alone.Send(own, Said.Beat(7)).ShouldBe(SendOutcome.LinkDown);
+        alone.Send(own, NumberedFrames.Beat(7)).ShouldBe(SendOutcome.LinkDown);
     }
 
     [Fact]
-    public async Task Peer_ThatTheMapHasNot_IsSentAwayWhenItIsClosed()
+    public async Task Peer_ThatTheTopologyHasNot_IsSentAwayWhenItIsClosed()
     {
         await using var pair = new GrpcPair();
         var toB = await EstrangeAsync(pair);

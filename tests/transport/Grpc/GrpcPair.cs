@@ -35,7 +35,7 @@ public sealed class GrpcPair : TransportPair
     public GrpcTransportOptions Options { get; init; } = Quick;
 
     /// <summary>Beats may come in as datagrams, where the nodes listen.</summary>
-    public bool HasBeatDoors { get; init; }
+    public bool HasHeartbeatSockets { get; init; }
 
     /// <summary>Dials again soon.</summary>
     public static GrpcTransportOptions Quick { get; } =
@@ -45,7 +45,7 @@ public sealed class GrpcPair : TransportPair
             FreshFor = TimeSpan.MaxValue,
             RedialFirst = TimeSpan.FromMilliseconds(5),
             RedialMax = TimeSpan.FromMilliseconds(100),
-            LivesFor = TimeSpan.FromMilliseconds(5),
+            Lifetime = TimeSpan.FromMilliseconds(5),
             Clock = ClockAtA,
         };
 
@@ -60,10 +60,10 @@ public sealed class GrpcPair : TransportPair
     public GrpcTransport TransportB => ((GrpcNode)B).Transport;
 
     /// <summary>Where A listens on die 0, without a cable.</summary>
-    public IPEndPoint DoorOfA => listenA[0];
+    public IPEndPoint SocketOfA => listenA[0];
 
     /// <summary>Where B does.</summary>
-    public IPEndPoint DoorOfB => listenB[0];
+    public IPEndPoint SocketOfB => listenB[0];
 
     /// <summary>Where A dials B.</summary>
     public GrpcLinkAddress[] AddressesOfB =>
@@ -123,7 +123,7 @@ public sealed class GrpcPair : TransportPair
         );
 
     private GrpcTransportOptions With(GrpcTransportOptions options, IPEndPoint[] listen) =>
-        HasBeatDoors ? options with { BeatDoors = [.. listen] } : options;
+        HasHeartbeatSockets ? options with { HeartbeatSockets = [.. listen] } : options;
 
     private static GrpcLinkAddress Address(LinkId link, IPEndPoint peer, IPEndPoint own) =>
         HostPort.TryParse(peer.ToString(), out var at)

@@ -11,9 +11,9 @@ public sealed class GrpcRelinkTests
     private const int SnapshotBytes = 300_000;
 
     private static readonly Die Die0 = TransportPair.Die0;
-    private static readonly Frame Snapshot = Said.Snapshot(
+    private static readonly Frame Snapshot = NumberedFrames.Snapshot(
         7,
-        [.. Enumerable.Range(1, 5).Select(index => Said.LargeEntry(index, SnapshotBytes / 5))]
+        [.. Enumerable.Range(1, 5).Select(index => NumberedFrames.LargeEntry(index, SnapshotBytes / 5))]
     );
 
     // The clock stands still: nothing but a newer connection helps, however slow the machine is.
@@ -36,16 +36,16 @@ public sealed class GrpcRelinkTests
         var (from, link, at, arriving) = byFirst
             ? (pair.A, pair.ToB(Die0), pair.AtB, pair.ToA(Die0))
             : (pair.B, pair.ToA(Die0), pair.AtA, pair.ToB(Die0));
-        from.Send(link, Said.Word(1));
+        from.Send(link, NumberedFrames.Word(1));
         await at.WaitForFramesAsync(arriving, 1);
 
         pair.CablesToB[0].Freeze();
-        from.Send(link, Said.Word(2));
+        from.Send(link, NumberedFrames.Word(2));
         from.Relink(link);
         var number = 2;
         await Until.SoAsync(() =>
         {
-            from.Send(link, Said.Word(++number));
+            from.Send(link, NumberedFrames.Word(++number));
             return at.Frames(arriving).Count() > 1;
         });
 
@@ -59,9 +59,9 @@ public sealed class GrpcRelinkTests
         await pair.StartAsync();
         pair.CablesToB[0].Freeze();
         // More than the peer's window: the pump hangs in it.
-        pair.A.Send(pair.ToB(Die0), Said.LargeAppend(1, 3_000_000));
+        pair.A.Send(pair.ToB(Die0), NumberedFrames.LargeAppend(1, 3_000_000));
         var sent = 0;
-        while (pair.A.Send(pair.ToB(Die0), Said.Word(sent)) == SendOutcome.Queued)
+        while (pair.A.Send(pair.ToB(Die0), NumberedFrames.Word(sent)) == SendOutcome.Queued)
         {
             sent++;
         }
@@ -102,7 +102,7 @@ public sealed class GrpcRelinkTests
             await Until.SoAsync(() => !ends.Any(end => before.Contains(Newest(end.Node, end.Link))));
 
             // Only now, and once: a write to the old one would pass for stuck on a slow machine, and all bytes are counted below.
-            Array.ForEach(ends, end => end.Node.Send(end.Link, Said.Beat(1)));
+            Array.ForEach(ends, end => end.Node.Send(end.Link, NumberedFrames.Beat(1)));
             await Until.SoAsync(() => ends.All(end => ((GrpcNode)end.Node).Transport.ConnectionCount(end.Link) <= 2));
         }
 
@@ -116,7 +116,7 @@ public sealed class GrpcRelinkTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Relink_UnderASnapshotThatMovesNoMore_SendsItAnew(bool isFromFirst)
+    public async Task Relink_UnderASnapshotThatMovesNoMore_SendsItAgain(bool isFromFirst)
     {
         await using var pair = new GrpcPair { Options = OnlyRelinks };
         await pair.StartAsync();
@@ -133,8 +133,8 @@ public sealed class GrpcRelinkTests
 
         await Until.SoAsync(() =>
         {
-            pair.A.Send(pair.ToB(Die0), Said.Beat(1));
-            pair.B.Send(pair.ToA(Die0), Said.Beat(1));
+            pair.A.Send(pair.ToB(Die0), NumberedFrames.Beat(1));
+            pair.B.Send(pair.ToA(Die0), NumberedFrames.Beat(1));
             return at.Frames(arriving).Contains(Snapshot);
         });
         NeverClosed(pair);
@@ -159,7 +159,7 @@ public sealed class GrpcRelinkTests
         var number = 0;
         await Until.SoAsync(() =>
         {
-            pair.A.Send(pair.ToB(Die0), Said.Word(++number));
+            pair.A.Send(pair.ToB(Die0), NumberedFrames.Word(++number));
             return pair.AtB.Frames(pair.ToA(Die0)).Any();
         });
         NeverClosed(pair, atA, atB);
@@ -181,8 +181,8 @@ public sealed class GrpcRelinkTests
             var number = 0;
             await Until.SoAsync(() =>
             {
-                pair.A.Send(pair.ToB(Die0), Said.Beat(++number));
-                pair.B.Send(pair.ToA(Die0), Said.Beat(number));
+                pair.A.Send(pair.ToB(Die0), NumberedFrames.Beat(++number));
+                pair.B.Send(pair.ToA(Die0), NumberedFrames.Beat(number));
                 return Newest(pair.A, pair.ToB(Die0)) != ofA
                     && Newest(pair.B, pair.ToA(Die0)) != ofB
                     && pair.TransportA.ConnectionCount(pair.ToB(Die0)) == 1

@@ -59,7 +59,7 @@ public sealed class LinkServiceTests
     {
         await using var pair = new GrpcPair();
         await pair.StartAAsync();
-        using var channel = ClusterRas.Wire.DirectChannel.ForAddress($"http://{pair.DoorOfA}");
+        using var channel = ClusterRas.Wire.DirectChannel.ForAddress($"http://{pair.SocketOfA}");
         using var call = new Link.LinkClient(channel).Bulk(cancellationToken: Stop);
 
         await call.RequestStream.WriteAsync(new BulkChunk { Opening = FromB }, Stop);
@@ -76,7 +76,7 @@ public sealed class LinkServiceTests
     {
         await using var pair = new GrpcPair();
         await pair.StartAAsync();
-        using var channel = ClusterRas.Wire.DirectChannel.ForAddress($"http://{pair.DoorOfA}");
+        using var channel = ClusterRas.Wire.DirectChannel.ForAddress($"http://{pair.SocketOfA}");
         using var call = new Link.LinkClient(channel).Open(cancellationToken: Stop);
         await call.RequestStream.WriteAsync(new LinkFrame { Opening = FromB }, Stop);
         (await call.ResponseStream.MoveNext(Stop)).ShouldBeTrue();
@@ -104,7 +104,7 @@ public sealed class LinkServiceTests
     {
         await using var pair = new GrpcPair();
         await pair.StartAAsync();
-        using var channel = ClusterRas.Wire.DirectChannel.ForAddress($"http://{pair.DoorOfA}");
+        using var channel = ClusterRas.Wire.DirectChannel.ForAddress($"http://{pair.SocketOfA}");
         var opening = FromB;
         using var frames = new Link.LinkClient(channel).Open(cancellationToken: Stop);
         await frames.RequestStream.WriteAsync(new LinkFrame { Opening = opening }, Stop);
@@ -115,7 +115,7 @@ public sealed class LinkServiceTests
         var link = new LinkId(new NodeId(1), new Die(0), TransportKind.Grpc);
         await pair.AtA.WaitForLastAsync(link, open: true);
 
-        pair.A.Send(link, Said.Snapshot(1, Said.LargeEntry(1, 60_000)));
+        pair.A.Send(link, NumberedFrames.Snapshot(1, NumberedFrames.LargeEntry(1, 60_000)));
         (await NextAsync(bulk)).Piece.Data.Length.ShouldBe(512);
 
         // The receipt for a piece of ours comes before the next of its own.
@@ -143,7 +143,7 @@ public sealed class LinkServiceTests
     {
         await using var pair = new GrpcPair();
         await pair.StartAAsync();
-        using var channel = ClusterRas.Wire.DirectChannel.ForAddress($"http://{pair.DoorOfA}");
+        using var channel = ClusterRas.Wire.DirectChannel.ForAddress($"http://{pair.SocketOfA}");
         using var call = new Link.LinkClient(channel).Open(cancellationToken: Stop);
         await call.RequestStream.WriteAsync(new LinkFrame { Opening = FromB }, Stop);
         await pair.AtA.WaitForLastAsync(new LinkId(new NodeId(1), new Die(0), TransportKind.Grpc), open: true);
@@ -158,7 +158,7 @@ public sealed class LinkServiceTests
     {
         await using var pair = new GrpcPair();
         await pair.StartAAsync();
-        using var channel = ClusterRas.Wire.DirectChannel.ForAddress($"http://{pair.DoorOfA}");
+        using var channel = ClusterRas.Wire.DirectChannel.ForAddress($"http://{pair.SocketOfA}");
         using var call = new Link.LinkClient(channel).Open(cancellationToken: Stop);
         await call.RequestStream.WriteAsync(first, Stop);
         var failure = await Should.ThrowAsync<RpcException>(() => call.ResponseStream.MoveNext(Stop));

@@ -10,19 +10,19 @@ public sealed class SmallTalkTests
     private static readonly Instant Start = new(1_000_000_000);
 
     [Fact]
-    public void Heartbeats_MayAlways() => MayFly(new SmallTalk(QuietAfter), Said.Beat(1), 0).ShouldBeTrue();
+    public void Heartbeats_MayAlways() => MayFly(new SmallTalk(QuietAfter), NumberedFrames.Beat(1), 0).ShouldBeTrue();
 
     [Fact]
-    public void Words_MayNever() => MayFly(new SmallTalk(QuietAfter), Said.Word(1), 0).ShouldBeFalse();
+    public void Words_MayNever() => MayFly(new SmallTalk(QuietAfter), NumberedFrames.Word(1), 0).ShouldBeFalse();
 
     [Fact]
     public void RaftBeat_GoesBehindTheEntriesBeforeIt()
     {
         var talk = new SmallTalk(QuietAfter);
-        MayFly(talk, Said.EmptyAppend(1), 0).ShouldBeTrue();
-        MayFly(talk, Said.LargeAppend(2, 10), 1).ShouldBeFalse();
-        MayFly(talk, Said.EmptyAppend(3), 51).ShouldBeFalse();
-        MayFly(talk, Said.EmptyAppend(4), 52).ShouldBeTrue();
+        MayFly(talk, NumberedFrames.EmptyAppend(1), 0).ShouldBeTrue();
+        MayFly(talk, NumberedFrames.LargeAppend(2, 10), 1).ShouldBeFalse();
+        MayFly(talk, NumberedFrames.EmptyAppend(3), 51).ShouldBeFalse();
+        MayFly(talk, NumberedFrames.EmptyAppend(4), 52).ShouldBeTrue();
     }
 
     [Fact]
@@ -46,7 +46,7 @@ public sealed class SmallTalkTests
     }
 
     private static Frame Presence(params string[] handlers) =>
-        new(0, 0, 0, new Message.Presence(new Life(new BootId(1), 1), new DiskId(7), 5, new([.. handlers])));
+        new(0, 0, 0, new Message.Presence(new BootIdentity(new BootId(1), 1), new DiskId(7), 5, new([.. handlers])));
 
     private static bool MayFly(SmallTalk talk, Frame frame, int atMs) =>
         talk.MayFly(frame, Start + TimeSpan.FromMilliseconds(atMs));

@@ -6,7 +6,7 @@ namespace ClusterRas.Transport.Tests;
 public sealed class LoopbackTransportTests : TransportContract
 {
     [Fact]
-    public async Task Road_CutSilently_TellsNobodyAndHoldsFrames()
+    public async Task Route_CutSilently_TellsNobodyAndHoldsFrames()
     {
         await using var pair = new LoopbackPair();
         await pair.StartAsync();
@@ -14,9 +14,9 @@ public sealed class LoopbackTransportTests : TransportContract
         var back = pair.ToA(TransportPair.Die0);
 
         pair.Network.Cut(TransportPair.NodeA, TransportPair.NodeB, TransportPair.Die0, LoopbackCut.Silent);
-        pair.A.Send(link, Said.Word(1)).ShouldBe(SendOutcome.Queued);
+        pair.A.Send(link, NumberedFrames.Word(1)).ShouldBe(SendOutcome.Queued);
         pair.A.Relink(link);
-        pair.A.Send(pair.ToB(TransportPair.Die1), Said.Word(2)).ShouldBe(SendOutcome.Queued);
+        pair.A.Send(pair.ToB(TransportPair.Die1), NumberedFrames.Word(2)).ShouldBe(SendOutcome.Queued);
         await pair.AtB.WaitForFramesAsync(pair.ToA(TransportPair.Die1), 1);
         pair.AtB.Frames(back).ShouldBeEmpty();
 
@@ -27,14 +27,14 @@ public sealed class LoopbackTransportTests : TransportContract
     }
 
     [Fact]
-    public async Task Road_CutSilently_BecomesFull()
+    public async Task Route_CutSilently_BecomesFull()
     {
         await using var pair = new LoopbackPair();
         await pair.StartAsync();
         pair.Network.Cut(TransportPair.Die0, LoopbackCut.Silent);
 
         var sent = 0;
-        while (pair.A.Send(pair.ToB(TransportPair.Die0), Said.Word(sent)) == SendOutcome.Queued)
+        while (pair.A.Send(pair.ToB(TransportPair.Die0), NumberedFrames.Word(sent)) == SendOutcome.Queued)
         {
             sent++;
         }

@@ -12,12 +12,12 @@ public sealed class LinkQueueTests
         var queue = new LinkQueue();
         for (var i = 1; i <= 300; i++)
         {
-            queue.Enqueue(Said.Word(i)).ShouldBe(SendOutcome.Queued);
+            queue.Enqueue(NumberedFrames.Word(i)).ShouldBe(SendOutcome.Queued);
         }
 
         for (var i = 1; i <= 300; i++)
         {
-            (await queue.TakeAsync(Stop)).ShouldBe(Said.Word(i));
+            (await queue.TakeAsync(Stop)).ShouldBe(NumberedFrames.Word(i));
         }
     }
 
@@ -25,14 +25,14 @@ public sealed class LinkQueueTests
     public async Task Beats_Several_OnlyTheLatestIsKept()
     {
         var queue = new LinkQueue();
-        queue.Enqueue(Said.Beat(1));
-        queue.Enqueue(Said.Ack(1));
-        queue.Enqueue(Said.Beat(2));
-        queue.Enqueue(Said.Ack(2));
+        queue.Enqueue(NumberedFrames.Beat(1));
+        queue.Enqueue(NumberedFrames.Ack(1));
+        queue.Enqueue(NumberedFrames.Beat(2));
+        queue.Enqueue(NumberedFrames.Ack(2));
         queue.Complete();
 
-        (await queue.TakeAsync(Stop)).ShouldBe(Said.Beat(2));
-        (await queue.TakeAsync(Stop)).ShouldBe(Said.Ack(2));
+        (await queue.TakeAsync(Stop)).ShouldBe(NumberedFrames.Beat(2));
+        (await queue.TakeAsync(Stop)).ShouldBe(NumberedFrames.Ack(2));
         (await queue.TakeAsync(Stop)).ShouldBeNull();
         queue.Counts.BeatsReplaced.ShouldBe(2);
     }
@@ -41,11 +41,11 @@ public sealed class LinkQueueTests
     public async Task Beat_BehindEvents_LeavesBeforeThem()
     {
         var queue = new LinkQueue();
-        queue.Enqueue(Said.Word(1));
-        queue.Enqueue(Said.Beat(1));
+        queue.Enqueue(NumberedFrames.Word(1));
+        queue.Enqueue(NumberedFrames.Beat(1));
 
-        (await queue.TakeAsync(Stop)).ShouldBe(Said.Beat(1));
-        (await queue.TakeAsync(Stop)).ShouldBe(Said.Word(1));
+        (await queue.TakeAsync(Stop)).ShouldBe(NumberedFrames.Beat(1));
+        (await queue.TakeAsync(Stop)).ShouldBe(NumberedFrames.Word(1));
     }
 
     [Fact]
@@ -53,28 +53,28 @@ public sealed class LinkQueueTests
     {
         var queue = Full(3);
 
-        queue.Enqueue(Said.Beat(1)).ShouldBe(SendOutcome.Queued);
+        queue.Enqueue(NumberedFrames.Beat(1)).ShouldBe(SendOutcome.Queued);
     }
 
     [Fact]
     public async Task Bulk_BesideEvents_HasALaneOfItsOwn()
     {
         var queue = new LinkQueue();
-        queue.Enqueue(Said.Snapshot(1));
-        queue.Enqueue(Said.Word(1));
+        queue.Enqueue(NumberedFrames.Snapshot(1));
+        queue.Enqueue(NumberedFrames.Word(1));
 
-        (await queue.TakeAsync(Stop)).ShouldBe(Said.Word(1));
-        (await queue.TakeBulkAsync(Stop)).ShouldBe(Said.Snapshot(1));
+        (await queue.TakeAsync(Stop)).ShouldBe(NumberedFrames.Word(1));
+        (await queue.TakeBulkAsync(Stop)).ShouldBe(NumberedFrames.Snapshot(1));
     }
 
     [Fact]
     public async Task Bulk_Newer_StandsForTheOlder()
     {
         var queue = new LinkQueue();
-        queue.Enqueue(Said.Snapshot(1));
-        queue.Enqueue(Said.Snapshot(2));
+        queue.Enqueue(NumberedFrames.Snapshot(1));
+        queue.Enqueue(NumberedFrames.Snapshot(2));
 
-        (await queue.TakeBulkAsync(Stop)).ShouldBe(Said.Snapshot(2));
+        (await queue.TakeBulkAsync(Stop)).ShouldBe(NumberedFrames.Snapshot(2));
         queue.Counts.ShouldBe(new LinkQueueCounts(0, 0, 1, 0, 0));
     }
 
@@ -83,7 +83,7 @@ public sealed class LinkQueueTests
     {
         var queue = Full(3);
 
-        queue.Enqueue(Said.Snapshot(1)).ShouldBe(SendOutcome.Full);
+        queue.Enqueue(NumberedFrames.Snapshot(1)).ShouldBe(SendOutcome.Full);
         queue.Counts.ShouldBe(new LinkQueueCounts(3, 0, 0, 0, 1));
     }
 
@@ -91,11 +91,11 @@ public sealed class LinkQueueTests
     public async Task Overload_WithBulkWaiting_BulkGoesFirst()
     {
         var queue = new LinkQueue(3);
-        queue.Enqueue(Said.Snapshot(1));
-        queue.Enqueue(Said.Word(1));
-        queue.Enqueue(Said.Word(1));
+        queue.Enqueue(NumberedFrames.Snapshot(1));
+        queue.Enqueue(NumberedFrames.Word(1));
+        queue.Enqueue(NumberedFrames.Word(1));
 
-        queue.Enqueue(Said.Word(2)).ShouldBe(SendOutcome.Queued);
+        queue.Enqueue(NumberedFrames.Word(2)).ShouldBe(SendOutcome.Queued);
 
         queue.Counts.ShouldBe(new LinkQueueCounts(3, 0, 1, 0, 0));
         queue.Complete();
@@ -106,18 +106,18 @@ public sealed class LinkQueueTests
     public async Task Overload_WithCopiesWaiting_TheOldestCopyGoes()
     {
         var queue = new LinkQueue(4);
-        queue.Enqueue(Said.Word(1));
-        queue.Enqueue(Said.Word(2) with { Sequence = 100 });
-        queue.Enqueue(Said.Word(1) with { Sequence = 101 });
-        queue.Enqueue(Said.Word(2) with { Sequence = 102 });
+        queue.Enqueue(NumberedFrames.Word(1));
+        queue.Enqueue(NumberedFrames.Word(2) with { Sequence = 100 });
+        queue.Enqueue(NumberedFrames.Word(1) with { Sequence = 101 });
+        queue.Enqueue(NumberedFrames.Word(2) with { Sequence = 102 });
 
-        queue.Enqueue(Said.Word(3)).ShouldBe(SendOutcome.Queued);
+        queue.Enqueue(NumberedFrames.Word(3)).ShouldBe(SendOutcome.Queued);
 
         queue.Counts.ShouldBe(new LinkQueueCounts(4, 0, 0, 1, 0));
-        (await queue.TakeAsync(Stop)).ShouldBe(Said.Word(2) with { Sequence = 100 });
-        (await queue.TakeAsync(Stop)).ShouldBe(Said.Word(1) with { Sequence = 101 });
-        (await queue.TakeAsync(Stop)).ShouldBe(Said.Word(2) with { Sequence = 102 });
-        (await queue.TakeAsync(Stop)).ShouldBe(Said.Word(3));
+        (await queue.TakeAsync(Stop)).ShouldBe(NumberedFrames.Word(2) with { Sequence = 100 });
+        (await queue.TakeAsync(Stop)).ShouldBe(NumberedFrames.Word(1) with { Sequence = 101 });
+        (await queue.TakeAsync(Stop)).ShouldBe(NumberedFrames.Word(2) with { Sequence = 102 });
+        (await queue.TakeAsync(Stop)).ShouldBe(NumberedFrames.Word(3));
     }
 
     [Fact]
@@ -125,33 +125,33 @@ public sealed class LinkQueueTests
     {
         var queue = Full(3);
 
-        queue.Enqueue(Said.Word(2) with { Sequence = 100 }).ShouldBe(SendOutcome.Queued);
+        queue.Enqueue(NumberedFrames.Word(2) with { Sequence = 100 }).ShouldBe(SendOutcome.Queued);
 
         queue.Counts.ShouldBe(new LinkQueueCounts(3, 0, 0, 1, 0));
     }
 
     [Fact]
-    public void Overload_OfDifferentWords_RefusesTheNewcomer()
+    public void Overload_OfDifferentReports_RefusesTheNewcomer()
     {
         var queue = Full(3);
 
-        queue.Enqueue(Said.Word(4)).ShouldBe(SendOutcome.Full);
+        queue.Enqueue(NumberedFrames.Word(4)).ShouldBe(SendOutcome.Full);
 
         queue.Counts.ShouldBe(new LinkQueueCounts(3, 0, 0, 0, 1));
     }
 
     [Fact]
-    public void Overload_OfBeatsOfTheMaster_NeverCostsAWord()
+    public void Overload_OfBeatsOfTheMaster_NeverCostsAReport()
     {
         var queue = new LinkQueue(8);
         for (var i = 0; i < 100; i++)
         {
-            queue.Enqueue(Said.EmptyAppend(i)).ShouldBe(SendOutcome.Queued);
+            queue.Enqueue(NumberedFrames.EmptyAppend(i)).ShouldBe(SendOutcome.Queued);
         }
 
         for (var i = 0; i < 7; i++)
         {
-            queue.Enqueue(Said.Word(i)).ShouldBe(SendOutcome.Queued);
+            queue.Enqueue(NumberedFrames.Word(i)).ShouldBe(SendOutcome.Queued);
         }
 
         queue.Counts.CopiesShed.ShouldBe(99);
@@ -169,14 +169,14 @@ public sealed class LinkQueueTests
     [Fact]
     public void Copies_OnDifferentRelays_AreNotTheSame()
     {
-        var word = Said.Word(1).Message;
-        var direct = CopyKey.Of(word);
-        var relayed = CopyKey.Of(new Message.Relayed(new(1), new(2), 1, 1, word));
-        var elsewhere = CopyKey.Of(new Message.Relayed(new(1), new(3), 1, 1, word));
+        var report = NumberedFrames.Word(1).Message;
+        var direct = CopyKey.Of(report);
+        var relayed = CopyKey.Of(new Message.Relayed(new(1), new(2), 1, 1, report));
+        var elsewhere = CopyKey.Of(new Message.Relayed(new(1), new(3), 1, 1, report));
 
         relayed.ShouldNotBe(direct);
         relayed.ShouldNotBe(elsewhere);
-        CopyKey.Of(new Message.Relayed(new(1), new(2), 9, 2, word)).ShouldBe(relayed);
+        CopyKey.Of(new Message.Relayed(new(1), new(2), 9, 2, report)).ShouldBe(relayed);
     }
 
     [Fact]
@@ -186,20 +186,20 @@ public sealed class LinkQueueTests
         var taking = queue.TakeAsync(Stop).AsTask();
         taking.IsCompleted.ShouldBeFalse();
 
-        queue.Enqueue(Said.Word(1));
+        queue.Enqueue(NumberedFrames.Word(1));
 
-        (await taking).ShouldBe(Said.Word(1));
+        (await taking).ShouldBe(NumberedFrames.Word(1));
     }
 
     [Fact]
     public async Task Pump_OfACompleteQueue_DrainsAndEnds()
     {
         var queue = new LinkQueue();
-        queue.Enqueue(Said.Word(1));
+        queue.Enqueue(NumberedFrames.Word(1));
         queue.Complete();
 
-        queue.Enqueue(Said.Word(2)).ShouldBe(SendOutcome.LinkDown);
-        (await queue.TakeAsync(Stop)).ShouldBe(Said.Word(1));
+        queue.Enqueue(NumberedFrames.Word(2)).ShouldBe(SendOutcome.LinkDown);
+        (await queue.TakeAsync(Stop)).ShouldBe(NumberedFrames.Word(1));
         (await queue.TakeAsync(Stop)).ShouldBeNull();
         (await queue.TakeBulkAsync(Stop)).ShouldBeNull();
     }
@@ -254,7 +254,10 @@ public sealed class LinkQueueTests
                             var mine = 0;
                             for (var i = 0; i < EachMax; i++)
                             {
-                                mine += queue.Enqueue(Said.Word((thread * EachMax) + i)) == SendOutcome.Queued ? 1 : 0;
+                                mine +=
+                                    queue.Enqueue(NumberedFrames.Word((thread * EachMax) + i)) == SendOutcome.Queued
+                                        ? 1
+                                        : 0;
                             }
 
                             return mine;
@@ -275,7 +278,7 @@ public sealed class LinkQueueTests
         var queue = new LinkQueue(framesMax);
         for (var i = 1; i <= framesMax; i++)
         {
-            queue.Enqueue(Said.Word(i)).ShouldBe(SendOutcome.Queued);
+            queue.Enqueue(NumberedFrames.Word(i)).ShouldBe(SendOutcome.Queued);
         }
 
         return queue;

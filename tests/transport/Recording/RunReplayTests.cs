@@ -104,7 +104,7 @@ public sealed class RunReplayTests
         TopologyDie.TryGetGrpcDefault(eid, out var address).ShouldBeTrue();
         var node = new TopologyNode(new NodeId(0), "alone", new Cna(1), [new TopologyDie(new Die(0), eid, address)]);
         return new RunStart(
-            new NodeIdentity(new NodeId(0), Samples.Life, Seed: 42),
+            new NodeIdentity(new NodeId(0), Samples.Boot, Seed: 42),
             Topology.Create("one", [node], [new NodeId(0)]),
             new ProtocolOptions(),
             StoredState.Empty(Samples.Disk),

@@ -37,8 +37,12 @@ public sealed class StepCodecTests
             new Input.AgentsObserved(Samples.Observation, new Instant(5)),
             new Input.DeathAsked(new(9, new IncidentId(new LogIndex(42)), 60_000)),
             new Input.WallClockSet(1_800_000_000_000),
-            new Input.FoundingOrdered(9, [new NodeId(2), new NodeId(4)], new Warrant("anna", "no power supply", 5)),
-            new Input.FoundingOrdered(9, [], new Warrant("anna", "no backup", 5)) { StartsEmpty = true },
+            new Input.BootstrapOrdered(
+                9,
+                [new NodeId(2), new NodeId(4)],
+                new AuditDetails("anna", "no power supply", 5)
+            ),
+            new Input.BootstrapOrdered(9, [], new AuditDetails("anna", "no backup", 5)) { StartsEmpty = true },
             new Input.RecoveryOrdered(9, Order),
             new Input.Returned(Given),
         ];
@@ -75,7 +79,7 @@ public sealed class StepCodecTests
             ],
             [new NodeId(3), new NodeId(4)],
             "abc",
-            new Warrant("me", "fire", 123)
+            new AuditDetails("me", "fire", 123)
         );
 
     [Theory]

@@ -108,7 +108,7 @@ public sealed partial class NativeMemoryTests
         await a.StartAsync(new RecordingSink(), CancellationToken.None);
         await b.StartAsync(sink, CancellationToken.None);
         // More than a queue holds: of two that say the same an overload drops one.
-        var frames = Enumerable.Range(0, 2 * LinkQueue.FramesMaxDefault).Select(Said.Word).ToArray();
+        var frames = Enumerable.Range(0, 2 * LinkQueue.FramesMaxDefault).Select(NumberedFrames.Word).ToArray();
         await Until.SoAsync(() => a.Send(pair.ToB(Die0), frames[^1]) == SendOutcome.Queued);
         await SendAsync(Frames / 4);
         var codec = CodecBytes(frames[1], Frames);
@@ -170,7 +170,7 @@ public sealed partial class NativeMemoryTests
             var sink = new RecordingSink();
             await a.StartAsync(sink, CancellationToken.None);
             await sink.WaitForAsync(new Noted.Opened(pair.ToB(Die0)));
-            a.Send(pair.ToB(Die0), Said.LargeAppend(1, 10_000));
+            a.Send(pair.ToB(Die0), NumberedFrames.LargeAppend(1, 10_000));
             await pair.AtB.WaitForFramesAsync(pair.ToA(Die0), 1);
             await a.DisposeAsync();
             await pair.StopBAsync();

@@ -70,7 +70,7 @@ internal sealed class UrmaChild : IDisposable
             for (
                 var number = 0;
                 isSender;
-                number += transport.Send(link, Said.Word(number)) == SendOutcome.Queued ? 1 : 0
+                number += transport.Send(link, NumberedFrames.Word(number)) == SendOutcome.Queued ? 1 : 0
             )
             {
                 // Until it is killed.

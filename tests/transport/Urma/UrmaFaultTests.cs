@@ -22,9 +22,9 @@ public sealed class UrmaFaultTests
     {
         _ = Simulation.LibraryPath;
 
-        UrmaLibrary.TryLoad(Path.Combine(Simulation.Folder, file), out _, out var said).ShouldBeFalse();
+        UrmaLibrary.TryLoad(Path.Combine(Simulation.Folder, file), out _, out var text).ShouldBeFalse();
 
-        said.ShouldContain(reason);
+        text.ShouldContain(reason);
     }
 
     [Theory]
@@ -118,12 +118,12 @@ public sealed class UrmaFaultTests
         Simulation.Command($"kill {pair.DevicesOfA[0]}");
         await pair.AtA.WaitForLastAsync(pair.ToB(Die0), open: false);
         await pair.AtB.WaitForLastAsync(pair.ToA(Die0), open: false);
-        pair.A.Send(pair.ToB(Die1), Said.Word(1)).ShouldBe(SendOutcome.Queued);
+        pair.A.Send(pair.ToB(Die1), NumberedFrames.Word(1)).ShouldBe(SendOutcome.Queued);
         await pair.AtB.WaitForFramesAsync(pair.ToA(Die1), 1);
 
         Simulation.Command($"revive {pair.DevicesOfA[0]}");
         await pair.OpenAsync();
-        pair.A.Send(pair.ToB(Die0), Said.Word(2)).ShouldBe(SendOutcome.Queued);
+        pair.A.Send(pair.ToB(Die0), NumberedFrames.Word(2)).ShouldBe(SendOutcome.Queued);
         await pair.AtB.WaitForFramesAsync(pair.ToA(Die0), 1);
     }
 
@@ -136,7 +136,7 @@ public sealed class UrmaFaultTests
     [InlineData(10)]
     [InlineData(11)]
     [InlineData(12)]
-    public async Task Device_ThatTellsOfAnError_IsOpenedAnewAtOnce(int eventType)
+    public async Task Device_ThatTellsOfAnError_IsOpenedAgainAtOnce(int eventType)
     {
         await using var pair = new UrmaPair { LookAgainAfter = TimeSpan.FromHours(1) };
         await pair.StartAsync();
@@ -190,7 +190,7 @@ public sealed class UrmaFaultTests
             await stranger.StartAsync(sink, CancellationToken.None);
             // Its hellos arrive at the device and are left without an answer.
             await sink.WaitForAsync(new Noted.Closed(pair.ToA(Die0), LinkLoss.Unreachable));
-            pair.B.Send(pair.ToA(Die0), Said.Word(1)).ShouldBe(SendOutcome.Queued);
+            pair.B.Send(pair.ToA(Die0), NumberedFrames.Word(1)).ShouldBe(SendOutcome.Queued);
             await pair.AtA.WaitForFramesAsync(pair.ToB(Die0), 1);
             sink.All.ShouldNotContain(one => one is Noted.Opened);
         }
@@ -234,7 +234,7 @@ public sealed class UrmaFaultTests
         await using var pair = new UrmaPair { OpenWithin = TimeSpan.FromMilliseconds(20) };
         await pair.StartAsync();
         pair.AtB.Hold();
-        pair.A.Send(pair.ToB(Die0), Said.Refused("another cluster")).ShouldBe(SendOutcome.Queued);
+        pair.A.Send(pair.ToB(Die0), NumberedFrames.Refused("another cluster")).ShouldBe(SendOutcome.Queued);
 
         pair.A.Close(pair.ToB(Die0), "another cluster");
 
@@ -242,7 +242,7 @@ public sealed class UrmaFaultTests
         await pair.AtA.WaitAsync(all => all.Contains(new Noted.Closed(pair.ToB(Die0), LinkLoss.Unreachable)));
         pair.AtB.Release();
         await pair.AtB.WaitForFramesAsync(pair.ToA(Die0), 1);
-        pair.AtB.Frames(pair.ToA(Die0)).ShouldBe([Said.Refused("another cluster")]);
+        pair.AtB.Frames(pair.ToA(Die0)).ShouldBe([NumberedFrames.Refused("another cluster")]);
     }
 
     [Fact]
@@ -271,7 +271,7 @@ public sealed class UrmaFaultTests
     {
         await using var pair = new UrmaPair();
         await pair.StartAAsync();
-        for (var life = 1; life <= 3; life++)
+        for (var boot = 1; boot <= 3; boot++)
         {
             var before = pair.AtA.Frames(pair.ToB(Die0)).Count();
             using (var child = UrmaChild.StartSender(pair))
@@ -285,7 +285,7 @@ public sealed class UrmaFaultTests
 
         await pair.StartBAsync();
         await pair.OpenAsync();
-        pair.A.Send(pair.ToB(Die0), Said.Word(1)).ShouldBe(SendOutcome.Queued);
+        pair.A.Send(pair.ToB(Die0), NumberedFrames.Word(1)).ShouldBe(SendOutcome.Queued);
         await pair.AtB.WaitForFramesAsync(pair.ToA(Die0), 1);
     }
 }

@@ -13,7 +13,7 @@ public sealed class UrmaKernelTests
     private readonly ConcurrentQueue<NodeMessage> heard = [];
 
     [Fact]
-    public async Task Panic_OfANodeThatLeavesTheMap_IsHeard()
+    public async Task Panic_OfANodeThatLeavesTheTopology_IsHeard()
     {
         await using var pair = new UrmaPair();
         await using var a = pair.NewA();

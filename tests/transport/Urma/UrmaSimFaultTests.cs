@@ -93,32 +93,34 @@ public sealed class UrmaSimFaultTests : IDisposable
     [InlineData((int)UrmaStatus.Flushed)]
     [InlineData((int)UrmaStatus.Suspended)]
     [InlineData((int)UrmaStatus.LocalPoison)]
-    public async Task Message_ThatOnlyItsReceiverKnowsAsLost_IsALinkThatBeginsAnew(int status)
+    public async Task Message_ThatOnlyItsReceiverKnowsAsLost_IsALinkThatRestarts(int status)
     {
         await using var pair = new UrmaPair();
         await pair.StartAsync();
         Simulation.Command($"receive-status {status}");
 
-        pair.A.Send(pair.ToB(Die0), Said.Word(1));
+        pair.A.Send(pair.ToB(Die0), NumberedFrames.Word(1));
 
         await pair.AtB.WaitForLastAsync(pair.ToA(Die0), open: false);
         Simulation.Command("receive-status 0");
         await Until.SoAsync(() =>
-            pair.A.Send(pair.ToB(Die0), Said.Word(2)) == SendOutcome.Queued && pair.AtB.Frames(pair.ToA(Die0)).Any()
+            pair.A.Send(pair.ToB(Die0), NumberedFrames.Word(2)) == SendOutcome.Queued
+            && pair.AtB.Frames(pair.ToA(Die0)).Any()
         );
     }
 
     [Fact]
-    public async Task Piece_WithADamagedHeader_IsALinkThatBeginsAnew()
+    public async Task Piece_WithADamagedHeader_IsALinkThatRestarts()
     {
         await using var pair = new UrmaPair();
         await pair.StartAsync();
         Simulation.Command($"damage-over {Packet.Size + SessionOffer.Size}");
 
-        pair.A.Send(pair.ToB(Die0), Said.Word(1));
+        pair.A.Send(pair.ToB(Die0), NumberedFrames.Word(1));
 
         await Until.SoAsync(() =>
-            pair.A.Send(pair.ToB(Die0), Said.Word(2)) == SendOutcome.Queued && pair.AtB.Frames(pair.ToA(Die0)).Any()
+            pair.A.Send(pair.ToB(Die0), NumberedFrames.Word(2)) == SendOutcome.Queued
+            && pair.AtB.Frames(pair.ToA(Die0)).Any()
         );
         pair.AtB.Frames(pair.ToA(Die0)).First().Sequence.ShouldBe(2UL);
     }
@@ -132,7 +134,7 @@ public sealed class UrmaSimFaultTests : IDisposable
 
         for (var number = 0; number < 50; number++)
         {
-            pair.A.Send(pair.ToB(Die0), Said.Word(number)).ShouldBe(SendOutcome.Queued);
+            pair.A.Send(pair.ToB(Die0), NumberedFrames.Word(number)).ShouldBe(SendOutcome.Queued);
         }
 
         // Nothing is taken now: what has gone out lies before a receiver that retries are made to, for some seconds.
@@ -152,7 +154,7 @@ public sealed class UrmaSimFaultTests : IDisposable
         await pair.StartAsync();
         Simulation.Command("not-ready on");
 
-        pair.A.Send(pair.ToB(Die0), Said.Word(1)).ShouldBe(SendOutcome.Queued);
+        pair.A.Send(pair.ToB(Die0), NumberedFrames.Word(1)).ShouldBe(SendOutcome.Queued);
 
         await pair.AtA.WaitForLastAsync(pair.ToB(Die0), open: false);
         pair.TransportA.WhyNot(pair.ToB(Die0)).ShouldNotBeNull().ShouldContain("completion status 10");
@@ -172,7 +174,7 @@ public sealed class UrmaSimFaultTests : IDisposable
         // More than there are send slots, so that late records are waited for.
         for (var number = 0; number < 400; number++)
         {
-            pair.A.Send(pair.ToB(Die0), Said.Word(number)).ShouldBe(SendOutcome.Queued);
+            pair.A.Send(pair.ToB(Die0), NumberedFrames.Word(number)).ShouldBe(SendOutcome.Queued);
         }
 
         await pair.AtB.WaitForFramesAsync(pair.ToA(Die0), 400);

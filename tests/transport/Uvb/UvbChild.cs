@@ -29,7 +29,11 @@ internal sealed class UvbChild : IDisposable
             new UvbTransportOptions { LibraryPath = library, DevicePath = device }
         );
         await transport.StartAsync(new RecordingSink(), CancellationToken.None);
-        for (var number = 0; ; number += transport.Send(link, Said.Word(number)) == SendOutcome.Queued ? 1 : 0)
+        for (
+            var number = 0;
+            ;
+            number += transport.Send(link, NumberedFrames.Word(number)) == SendOutcome.Queued ? 1 : 0
+        )
         {
             // Until it is killed.
         }

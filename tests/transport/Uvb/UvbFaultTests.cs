@@ -19,9 +19,9 @@ public sealed class UvbFaultTests
     {
         _ = UvbPair.Library;
 
-        UvbLibrary.TryLoad(Path.Combine(Simulation.Folder, file), out _, out var said).ShouldBeFalse();
+        UvbLibrary.TryLoad(Path.Combine(Simulation.Folder, file), out _, out var text).ShouldBeFalse();
 
-        said.ShouldNotBeNull().ShouldContain(reason);
+        text.ShouldNotBeNull().ShouldContain(reason);
     }
 
     [Fact]
@@ -139,7 +139,7 @@ public sealed class UvbFaultTests
         {
             await a.StartAsync(sink, CancellationToken.None);
             await sink.WaitForAsync(new Noted.Opened(pair.ToB(Die0)));
-            a.Send(pair.ToB(Die0), Said.Word(1)).ShouldBe(SendOutcome.Queued);
+            a.Send(pair.ToB(Die0), NumberedFrames.Word(1)).ShouldBe(SendOutcome.Queued);
             await pair.AtB.WaitForFramesAsync(pair.ToA(Die0), 1);
             sink.All.ShouldBe([new Noted.Opened(pair.ToB(Die0))]);
             // What waits for them ends when they are gone.
@@ -155,7 +155,7 @@ public sealed class UvbFaultTests
     {
         await using var pair = new UvbPair();
         await pair.StartAAsync();
-        for (var life = 0; life < 3; life++)
+        for (var boot = 0; boot < 3; boot++)
         {
             using (var child = new UvbChild(pair))
             {
@@ -169,7 +169,7 @@ public sealed class UvbFaultTests
 
         await pair.StartBAsync();
         await pair.OpenAsync();
-        await pair.DeliverAsync(Die0, Said.Word(1));
+        await pair.DeliverAsync(Die0, NumberedFrames.Word(1));
         await pair.AtB.WaitForFramesAsync(pair.ToA(Die0), 1);
     }
 
@@ -181,7 +181,7 @@ public sealed class UvbFaultTests
         pair.AtB.Hold();
         for (var number = 0; number < 3; number++)
         {
-            pair.A.Send(pair.ToB(Die0), Said.Word(number)).ShouldBe(SendOutcome.Queued);
+            pair.A.Send(pair.ToB(Die0), NumberedFrames.Word(number)).ShouldBe(SendOutcome.Queued);
         }
 
         pair.A.Close(pair.ToB(Die0), "test");

@@ -67,7 +67,7 @@ public sealed class UvbHelloTests
         var answering = AnswerAllAsync(b);
 
         // The first is being handed up, and sixteen wait.
-        var frame = FrameCodec.Encode(Said.Word(1), Instant.Zero);
+        var frame = FrameCodec.Encode(NumberedFrames.Word(1), Instant.Zero);
         byte[] part = [.. BitConverter.GetBytes(frame.Length), .. frame];
         var status = UvbStatus.Done;
         for (uint number = 0; status == UvbStatus.Done; number++)

@@ -46,7 +46,7 @@ public sealed class UvbMemoryTests
             var sink = new RecordingSink();
             await a.StartAsync(sink, CancellationToken.None);
             await sink.WaitForAsync(new Noted.Opened(pair.ToB(TransportPair.Die0)));
-            a.Send(pair.ToB(TransportPair.Die0), Said.LargeAppend(1, 10_000));
+            a.Send(pair.ToB(TransportPair.Die0), NumberedFrames.LargeAppend(1, 10_000));
             await pair.AtB.WaitForFramesAsync(pair.ToA(TransportPair.Die0), 1);
             await a.DisposeAsync();
             await pair.StopBAsync();

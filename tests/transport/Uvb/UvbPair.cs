@@ -25,7 +25,7 @@ public sealed class UvbPair : TransportPair
             FreshFor = TimeSpan.MaxValue,
             RedialFirst = TimeSpan.FromMilliseconds(5),
             RedialMax = TimeSpan.FromMilliseconds(100),
-            LivesFor = TimeSpan.Zero,
+            Lifetime = TimeSpan.Zero,
             ProbeAfter = TimeSpan.FromMilliseconds(100),
             OpenWithin = TimeSpan.FromMilliseconds(500),
             LookAgainAfter = TimeSpan.FromMilliseconds(50),

@@ -13,7 +13,7 @@ public sealed class UvbSendLaneTests
         using var session = new UvbSession(new UvbLink(transport, pair.AddressesOfA[0], Task.CompletedTask), 1, 1000);
         var lane = session.Sends[0];
         lane.Window = 1;
-        var frame = Said.LargeAppend(1, 3000);
+        var frame = NumberedFrames.LargeAppend(1, 3000);
         var roomMax = 0;
 
         for (var part = 0; part < 2000; part++)

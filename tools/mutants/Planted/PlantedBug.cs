@@ -8,22 +8,22 @@ internal sealed record PlantedBug(string Folder)
     public const string AloneVerb = "--plant-alone";
 
     /// <summary>What the simulator is told, so that it plays the lives in which the bug is sought.</summary>
-    public string[] Lives => File.ReadAllLines(Path.Combine(Folder, "lives"));
+    public string[] Runs => File.ReadAllLines(Path.Combine(Folder, "lives"));
 
     /// <summary>The patched texts, by the names of their files in the room.</summary>
     public Dictionary<string, string> ReadFiles()
     {
-        var room = Path.Combine(Folder, "src", "Protocol");
+        var project = Path.Combine(Folder, "src", "Protocol");
         return Directory
-            .EnumerateFiles(room, "*.cs", SearchOption.AllDirectories)
-            .ToDictionary(path => Path.GetRelativePath(room, path), File.ReadAllText);
+            .EnumerateFiles(project, "*.cs", SearchOption.AllDirectories)
+            .ToDictionary(path => Path.GetRelativePath(project, path), File.ReadAllText);
     }
 
     /// <summary>Leaves the room's assembly with this bug alone, and <c>errors</c>, which is empty if it compiles.</summary>
-    public void CompileAlone(Room room) =>
+    public void CompileAlone(SourceProject project) =>
         File.WriteAllLines(
             Path.Combine(Folder, "errors"),
-            room.EmitWith(ReadFiles(), Path.Combine(Folder, room.AssemblyFile)).Select(error => error.ToString())
+            project.EmitWith(ReadFiles(), Path.Combine(Folder, project.AssemblyFile)).Select(error => error.ToString())
         );
 
     /// <summary>Leaves what an oracle has said of it.</summary>

@@ -34,7 +34,7 @@ internal static class ConfigSentryctlCommand
         command.SetAction(parsed =>
         {
             var problems = new ProblemList();
-            var judged = CommandJudge.Judge(
+            var judged = CommandChecker.Judge(
                 [.. parsed.GetValue(lines)!.Select(Read)],
                 () => new StockMachine(),
                 problems
@@ -67,8 +67,8 @@ internal static class ConfigSentryctlCommand
             return (new SourceText("line", Encoding.UTF8.GetBytes(fileOrLine)), null);
         }
 
-        return MapFiles.TryReadBytes(fileOrLine, out var bytes, out var problem)
-            ? (new SourceText(fileOrLine, bytes), MapFiles.NodeNameOf(fileOrLine))
+        return TopologyLoader.TryReadBytes(fileOrLine, out var bytes, out var problem)
+            ? (new SourceText(fileOrLine, bytes), TopologyLoader.NodeNameOf(fileOrLine))
             : throw RefusedException.Usage(problem.ToString());
     }
 }

@@ -12,7 +12,7 @@ internal static class EventsExportCommand
 {
     private const int CountDefault = 20;
 
-    private const string Notice =
+    private const string Notification =
         "It can hold user and job names, host names and addresses: review it before you share it.";
 
     public static Command Create(AskingOptions asking, Surroundings surroundings)
@@ -69,9 +69,9 @@ internal static class EventsExportCommand
                         json.WriteString("path", path);
                         json.WordList("files", archive.Names);
                         json.WordList("unavailable", unavailable);
-                        json.WriteString("notice", Notice);
+                        json.WriteString("notice", Notification);
                     })
-                    : $"wrote {(pipe is null ? Printable.Of(path) : "the archive")} ({crash?.Summary ?? $"{archive.Names.Count} files"}). {Notice}";
+                    : $"wrote {(pipe is null ? Printable.Of(path) : "the archive")} ({crash?.Summary ?? $"{archive.Names.Count} files"}). {Notification}";
                 if (pipe is null)
                 {
                     OutputFile.Write(path, archive.Finish(), parsed.GetValue(force), isPrivate: true);
@@ -127,7 +127,7 @@ internal static class EventsExportCommand
     {
         var (notes, unavailable) = (new List<string>(), new List<string>());
         var readme =
-            $"This is a ClusterRas export of {crash?.Summary ?? $"incident {id}"}, without crash dumps.\n{Notice}\n";
+            $"This is a ClusterRas export of {crash?.Summary ?? $"incident {id}"}, without crash dumps.\n{Notification}\n";
         if (crash is not null)
         {
             var rows = crash.Chosen.Select(one =>

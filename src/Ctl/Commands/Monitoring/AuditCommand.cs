@@ -56,16 +56,16 @@ internal static class AuditCommand
         CancellationToken stop
     )
     {
-        var acts = new List<Act>();
+        var entries = new List<Act>();
         while (true)
         {
-            request.Count = (uint)Math.Min(wanted - acts.Count, PageCountMax);
+            request.Count = (uint)Math.Min(wanted - entries.Count, PageCountMax);
             var page = await asked.ReadAsync(asked.Cluster.ListActsAsync, request, ReachedNode.CheckCluster, stop);
-            acts.AddRange(page.Acts);
-            if (page.NextBefore == 0 || acts.Count >= wanted)
+            entries.AddRange(page.Acts);
+            if (page.NextBefore == 0 || entries.Count >= wanted)
             {
                 page.Acts.Clear();
-                page.Acts.Add(acts);
+                page.Acts.Add(entries);
                 return page;
             }
 
@@ -76,14 +76,14 @@ internal static class AuditCommand
     private static Sheet Table(ListActsReply reply)
     {
         var sheet = new Sheet("ENTRY", "TIME", "BY", "ACTION", "WHY");
-        foreach (var act in reply.Acts)
+        foreach (var entry in reply.Acts)
         {
             sheet.Add(
-                $"{act.LogIndex}",
-                act.HasSaidUnixMs ? Spans.Time(act.SaidUnixMs) : "",
-                Printable.Of(act.By),
-                Printable.Of(ActText.Sentence(act)),
-                Printable.Of(act.Why)
+                $"{entry.LogIndex}",
+                entry.HasSaidUnixMs ? Spans.Time(entry.SaidUnixMs) : "",
+                Printable.Of(entry.By),
+                Printable.Of(AuditText.Sentence(entry)),
+                Printable.Of(entry.Why)
             );
         }
 

@@ -96,7 +96,7 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
         capture.AcceptOnlyFromAmong([.. Methods.Keys]);
         reporting.AcceptOnlyFromAmong([.. Reporting.Keys]);
         severity.AcceptOnlyFromAmong([.. Severities.Keys]);
-        problem.AcceptOnlyFromAmong([.. AgentFaultPicture.All.Select(static known => known.Code)]);
+        problem.AcceptOnlyFromAmong([.. AgentFaultViewBuilder.All.Select(static known => known.Code)]);
         limit.Description = $"Maximum number of nodes. Default: {LimitDefault}";
         var command = listsConditions
             ? new Command(name, description) { hosts, labels, severity, type, limit, hostList }

@@ -21,11 +21,11 @@ internal static class TransferCommand
         command.SetAction(
             async (parsed, stop) =>
             {
-                var wished = parsed.GetValue(to);
+                var requested = parsed.GetValue(to);
                 using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
                 var was = new NodeNames(asked.Status).Of(asked.Status.Master);
                 var isJson = asking.IsJson(parsed);
-                if (wished is not null && wished == was)
+                if (requested is not null && requested == was)
                 {
                     Write(isJson, surroundings, was, asked.Status.Master.Term, was);
                     return ExitCode.Done;
@@ -33,17 +33,17 @@ internal static class TransferCommand
 
                 var request = new TransferRequest
                 {
-                    ToNodeName = wished ?? "",
+                    ToNodeName = requested ?? "",
                     By = signing.By(parsed),
                     Why = signing.Why(parsed),
                 };
                 var advice = "check the master with rasctl status; rasctl audit shows whether the request was recorded";
                 var reply = await asked.ChangeAsync(asked.Cluster.TransferAsync, request, advice, stop);
                 Write(isJson, surroundings, reply.MasterNodeName, reply.Term, was);
-                return wished is null || wished == reply.MasterNodeName
+                return requested is null || requested == reply.MasterNodeName
                     ? ExitCode.Done
                     : throw RefusedException.No(
-                        $"{asked.Title} says: {Printable.Of(reply.MasterNodeName)} is master now, not {wished}.\n"
+                        $"{asked.Title} says: {Printable.Of(reply.MasterNodeName)} is master now, not {requested}.\n"
                             + "  an election interrupted the transfer; try again"
                     );
             }

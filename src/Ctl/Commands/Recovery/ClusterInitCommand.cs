@@ -74,13 +74,13 @@ internal static class ClusterInitCommand
     )
     {
         var plan = asking.Plan(parsed, surroundings);
-        if (plan.Map is not { Path: var path })
+        if (plan.Topology is not { Path: var path })
         {
             return plan;
         }
 
-        var map = MapFiles.LoadToAsk(path, "");
-        string[] group = [.. map.ControlGroup.Select(node => map[node].Name)];
+        var topology = TopologyLoader.LoadToAsk(path, "");
+        string[] group = [.. topology.ControlGroup.Select(node => topology[node].Name)];
         if (!startsEmpty && missing.Except(group).ToArray() is { Length: > 0 } others)
         {
             throw RefusedException.Usage(
@@ -93,11 +93,14 @@ internal static class ClusterInitCommand
             return plan;
         }
 
-        Door[] doors = [.. group.Except(missing).SelectMany(name => plan.Doors.Where(door => door.NodeName == name))];
-        return doors.Length > 0
+        NodeEndpoint[] endpoints =
+        [
+            .. group.Except(missing).SelectMany(name => plan.Endpoints.Where(endpoint => endpoint.NodeName == name)),
+        ];
+        return endpoints.Length > 0
             ? plan with
             {
-                Doors = [.. doors],
+                Endpoints = [.. endpoints],
             }
             : throw RefusedException.Usage("--without: cannot exclude all control nodes; list only the missing ones.");
     }

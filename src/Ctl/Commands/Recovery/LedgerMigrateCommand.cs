@@ -29,8 +29,8 @@ internal static class LedgerMigrateCommand
             async (parsed, stop) =>
             {
                 using var etcd = new EtcdConnection(flags.Read(parsed));
-                var cluster = asking.Plan(parsed, surroundings).Map is { } map
-                    ? MapFiles.LoadToAsk(map.Path, "").Cluster
+                var cluster = asking.Plan(parsed, surroundings).Topology is { } topology
+                    ? TopologyLoader.LoadToAsk(topology.Path, "").Cluster
                     : throw RefusedException.Usage(
                         "the topology names the cluster's keys in etcd: pass --topology FILE."
                     );

@@ -45,8 +45,8 @@ internal static class LedgerRestoreCommand
             async (parsed, stop) =>
             {
                 var plan = asking.Plan(parsed, surroundings);
-                var topology = plan is { IsOneNode: false, Map: { } map }
-                    ? MapFiles.LoadToAsk(map.Path, "")
+                var topology = plan is { IsOneNode: false, Topology: { } clusterTopology }
+                    ? TopologyLoader.LoadToAsk(clusterTopology.Path, "")
                     : throw RefusedException.Usage("restore asks every server: --node and --address cannot be given.");
                 if (plan.Credentials?.Node is { } own && topology.Nodes.Length > 1)
                 {
@@ -65,7 +65,7 @@ internal static class LedgerRestoreCommand
 
                 var target = new V1.RestoreTarget
                 {
-                    FirstEntry = ByteString.CopyFrom(EntryCodec.Encode(backup.Book.Founding!)),
+                    FirstEntry = ByteString.CopyFrom(EntryCodec.Encode(backup.State.BootstrapEntry!)),
                     LastIndex = (ulong)backup.Last.Index.Value,
                     LastTerm = (ulong)backup.Last.Term.Value,
                     Discard = parsed.GetValue(discard) ?? "",
@@ -147,9 +147,9 @@ internal static class LedgerRestoreCommand
         Topology topology
     )
     {
-        var book = backup.Book;
-        var names = new SiteDirectory(topology, book.Map.Change?.Former ?? [], book.Agents);
-        var quarantined = book
+        var state = backup.State;
+        var names = new SiteDirectory(topology, state.TopologyRecord.Change?.Former ?? [], state.Agents);
+        var quarantined = state
             .Conditions.Active.Where(static one => one.Condition.Type == Condition.Quarantine)
             .Select(one => names.NameOf(one.Node))
             .ToList();
@@ -161,7 +161,7 @@ internal static class LedgerRestoreCommand
         };
         output.WriteLine(Printable.Of($"{path} ends at entry {backup.Last.Index}{time}. Anything later is lost."));
         output.WriteLine($"  contents:    {extras}");
-        output.WriteLine($"  agents:      {book.Agents.Active.Count}");
+        output.WriteLine($"  agents:      {state.Agents.Active.Count}");
         output.WriteLine(
             Printable.Of(
                 $"  quarantined: {(quarantined.Count > 0 ? HostList.Compress(quarantined, HostListCharsMax) : "none")}"

@@ -33,11 +33,11 @@ internal static class TopologyApplyCommand
             async (parsed, stop) =>
             {
                 var path = parsed.GetValue(file)!;
-                var next = MapFiles.Load(path, surroundings);
+                var next = TopologyLoader.Load(path, surroundings);
                 var wanted = OntoOf(parsed.GetValue(onto));
                 var plan = asking.Plan(parsed, surroundings);
                 using var asked = await ReachMemberAsync(plan, surroundings, stop);
-                var live = await LiveMap.OfAsync(asked, stop);
+                var live = await LiveTopology.OfAsync(asked, stop);
                 var (now, version, _) = live;
                 var isOntoOther =
                     wanted is not null && !now.Digest.ToString().StartsWith(wanted, StringComparison.Ordinal);
@@ -56,7 +56,7 @@ internal static class TopologyApplyCommand
                 }
 
                 RefuseNewLinkLocal(now, next);
-                var change = new MapChange(
+                var change = new TopologyChange(
                     now,
                     version,
                     next,
@@ -109,7 +109,13 @@ internal static class TopologyApplyCommand
     }
 
     /// <param name="Version">Of <paramref name="Before"/>.</param>
-    private sealed record MapChange(Topology Before, ulong Version, Topology After, TopologyDiff Diff, bool UsesTls);
+    private sealed record TopologyChange(
+        Topology Before,
+        ulong Version,
+        Topology After,
+        TopologyDiff Diff,
+        bool UsesTls
+    );
 
     /// <summary>Prefers a server that belongs to a cluster: empty ones may be unable to join until this very file is applied.</summary>
     private static async Task<ReachedNode> ReachMemberAsync(
@@ -119,7 +125,7 @@ internal static class TopologyApplyCommand
     )
     {
         var asked = await Reach.AnyAsync(plan, surroundings, stop);
-        if (asked.Status.Cluster.Length > 0 || plan.IsOneNode || plan.Map is null)
+        if (asked.Status.Cluster.Length > 0 || plan.IsOneNode || plan.Topology is null)
         {
             return asked;
         }
@@ -139,8 +145,8 @@ internal static class TopologyApplyCommand
             throw RefusedException.Usage("rasd cannot listen on a link-local address; nothing was changed.");
         }
 
-        static IEnumerable<HostPort> Addresses(Topology map) =>
-            map.Nodes.SelectMany(node => node.Dies).Select(die => die.Grpc);
+        static IEnumerable<HostPort> Addresses(Topology topology) =>
+            topology.Nodes.SelectMany(node => node.Dies).Select(die => die.Grpc);
     }
 
     private static string? OntoOf(string? given)
@@ -158,7 +164,7 @@ internal static class TopologyApplyCommand
             );
     }
 
-    private static void Tell(bool isJson, Surroundings surroundings, MapChange change, ulong? applied, string path)
+    private static void Tell(bool isJson, Surroundings surroundings, TopologyChange change, ulong? applied, string path)
     {
         if (isJson)
         {
@@ -192,7 +198,7 @@ internal static class TopologyApplyCommand
     }
 
     // The cluster follows by itself; machines that come, go or move do not.
-    private static void WriteWhatIsLeft(Page page, MapChange change, string path)
+    private static void WriteWhatIsLeft(Page page, TopologyChange change, string path)
     {
         Line(
             "start rasd with this topology on",
@@ -222,5 +228,5 @@ internal static class TopologyApplyCommand
         }
     }
 
-    private static string Short(Topology map) => map.Digest.ToString()[..12];
+    private static string Short(Topology topology) => topology.Digest.ToString()[..12];
 }

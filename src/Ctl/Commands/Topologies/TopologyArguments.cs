@@ -51,16 +51,16 @@ internal static class TopologyArguments
         };
 
     /// <summary>Names between commas, each with its place in the option.</summary>
-    public static List<Said<string>> Names(string option, string? text)
+    public static List<Located<string>> Names(string option, string? text)
     {
         var source = new SourceText(option, System.Text.Encoding.UTF8.GetBytes(text ?? ""));
-        var names = new List<Said<string>>();
+        var names = new List<Located<string>>();
         var at = 0;
         foreach (var part in (text ?? "").Split(','))
         {
             if (part.Trim().Length > 0)
             {
-                names.Add(new Said<string>(part.Trim(), source.At(at)));
+                names.Add(new Located<string>(part.Trim(), source.At(at)));
             }
 
             at += part.Length + 1;
@@ -70,8 +70,8 @@ internal static class TopologyArguments
     }
 
     /// <summary>An option's text with its place; null: not given.</summary>
-    public static Said<string>? Said(string option, string? text) =>
+    public static Located<string>? Located(string option, string? text) =>
         text is null
             ? null
-            : new Said<string>(text, new SourceText(option, System.Text.Encoding.UTF8.GetBytes(text)).At(0));
+            : new Located<string>(text, new SourceText(option, System.Text.Encoding.UTF8.GetBytes(text)).At(0));
 }

@@ -17,17 +17,17 @@ internal static class TopologyCheckCommand
         var command = new Command("check", "Validate topology files.") { files, limit };
         command.SetAction(parsed =>
         {
-            var maps = MapFiles.Read(parsed.GetValue(files)!, TopologyArguments.LimitOf(parsed, limit));
+            var topologies = TopologyLoader.Read(parsed.GetValue(files)!, TopologyArguments.LimitOf(parsed, limit));
             if (asking.IsJson(parsed))
             {
-                surroundings.Out.WriteLine(JsonLine.Of(json => ProblemJson.Write(json, maps)));
+                surroundings.Out.WriteLine(JsonLine.Of(json => ProblemJson.Write(json, topologies)));
             }
             else
             {
-                ProblemText.Write(Page.On(surroundings), maps);
+                ProblemText.Write(Page.On(surroundings), topologies);
             }
 
-            return ExitCode.Of(maps.Max(map => ProblemText.WorstOf(map.Reading)));
+            return ExitCode.Of(topologies.Max(topology => ProblemText.WorstOf(topology.Reading)));
         });
         return command;
     }

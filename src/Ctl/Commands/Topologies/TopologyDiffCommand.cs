@@ -17,8 +17,8 @@ internal static class TopologyDiffCommand
         var command = new Command("diff", "Compare two topologies and show the affected links.") { before, after };
         command.SetAction(parsed =>
         {
-            var old = MapFiles.Load(parsed.GetValue(before)!, surroundings);
-            var next = MapFiles.Load(parsed.GetValue(after)!, surroundings);
+            var old = TopologyLoader.Load(parsed.GetValue(before)!, surroundings);
+            var next = TopologyLoader.Load(parsed.GetValue(after)!, surroundings);
             var diff = TopologyDiff.Between(old, next);
             if (asking.IsJson(parsed))
             {

@@ -27,8 +27,10 @@ internal static class TopologyExportCommand
         command.SetAction(parsed =>
         {
             var path = parsed.GetValue(file)!;
-            var map = MapFiles.Load(path, surroundings);
-            var nodes = asking.NodeName(parsed) is { } name ? [AskingOptions.Find(map, path, name)] : map.Nodes;
+            var topology = TopologyLoader.Load(path, surroundings);
+            var nodes = asking.NodeName(parsed) is { } name
+                ? [AskingOptions.Find(topology, path, name)]
+                : topology.Nodes;
             var ordinary = nodes.Where(node => !node.Dies[0].HasEid).Select(node => node.Name).ToList();
             if (ordinary.Count > 0)
             {
@@ -37,7 +39,7 @@ internal static class TopologyExportCommand
                 );
             }
 
-            if (map.Ub.Jetty is null)
+            if (topology.Ub.Jetty is null)
             {
                 surroundings.Note($"{path} has no jetty, so URMA commands are omitted.");
             }
@@ -45,11 +47,11 @@ internal static class TopologyExportCommand
             var mayReplace = parsed.GetValue(force);
             if (parsed.GetValue(folder) is { } target)
             {
-                WriteFiles(map, nodes, target, mayReplace, surroundings);
+                WriteFiles(topology, nodes, target, mayReplace, surroundings);
             }
             else
             {
-                surroundings.Out.Write(string.Join('\n', nodes.Select(node => SettingsScript.Of(map, node))));
+                surroundings.Out.Write(string.Join('\n', nodes.Select(node => SettingsScript.Of(topology, node))));
             }
 
             return ExitCode.Done;
@@ -58,7 +60,7 @@ internal static class TopologyExportCommand
     }
 
     private static void WriteFiles(
-        Topology map,
+        Topology topology,
         IReadOnlyList<TopologyNode> nodes,
         string target,
         bool mayReplace,
@@ -85,7 +87,7 @@ internal static class TopologyExportCommand
 
         foreach (var (path, node) in files)
         {
-            OutputFile.Write(path, SettingsScript.Of(map, node), mayReplace);
+            OutputFile.Write(path, SettingsScript.Of(topology, node), mayReplace);
         }
 
         surroundings.Note($"wrote {files.Count} files to {target}");

@@ -18,14 +18,14 @@ internal static class TopologyGetCommand
             async (parsed, stop) =>
             {
                 using var asked = await asking.ConnectToReadAsync(parsed, surroundings, stop);
-                var live = await LiveMap.OfAsync(asked, stop);
-                var (map, version, _) = live;
-                var text = TopologyFile.WriteShort(map);
+                var live = await LiveTopology.OfAsync(asked, stop);
+                var (topology, version, _) = live;
+                var text = TopologyFile.WriteShort(topology);
                 if (parsed.GetValue(output) is { } path and not "-")
                 {
                     OutputFile.Write(path, text, parsed.GetValue(force));
-                    TopologyBase.Record(path, [map.Digest.ToString()], live.Removed);
-                    surroundings.Note($"wrote {path}: version {version}, {map}");
+                    TopologyBase.Record(path, [topology.Digest.ToString()], live.Removed);
+                    surroundings.Note($"wrote {path}: version {version}, {topology}");
                 }
                 else
                 {

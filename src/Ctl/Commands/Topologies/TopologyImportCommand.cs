@@ -67,11 +67,11 @@ internal static class TopologyImportCommand
         });
         command.SetAction(parsed =>
         {
-            var options = new SettingsMapOptions
+            var options = new SettingsTopologyOptions
             {
                 Names = [.. TopologyArguments.Names("--names", parsed.GetValue(names)).Select(name => name.Value)],
                 Control = TopologyArguments.Names("--control", parsed.GetValue(control)),
-                GrpcPattern = TopologyArguments.Said("--grpc", parsed.GetValue(grpc)),
+                GrpcPattern = TopologyArguments.Located("--grpc", parsed.GetValue(grpc)),
             };
             var nodeCountMax = TopologyArguments.LimitOf(parsed, limit);
             var name = parsed.GetValue(cluster);
@@ -82,7 +82,7 @@ internal static class TopologyImportCommand
                 parsed.GetValue(root) is { } folder ? ReadTree(folder, options, name, nodeCountMax)
                 : given.Exists(value => value.Text is not null) ? ReadValues(given, options, name, nodeCountMax)
                 : ReadFiles(parsed.GetValue(files)!, options, name, nodeCountMax);
-            return MapOutput.Write(reading, parsed.GetValue(output), parsed.GetValue(force), surroundings);
+            return TopologyOutput.Write(reading, parsed.GetValue(output), parsed.GetValue(force), surroundings);
         });
         return command;
     }
@@ -102,7 +102,7 @@ internal static class TopologyImportCommand
 
     private static TopologyReading ReadFiles(
         string[] paths,
-        SettingsMapOptions options,
+        SettingsTopologyOptions options,
         string? cluster,
         int? nodeCountMax
     )
@@ -111,7 +111,7 @@ internal static class TopologyImportCommand
         var scripts = new List<SourceText>();
         foreach (var path in paths)
         {
-            if (MapFiles.TryReadBytes(path, out var bytes, out var problem))
+            if (TopologyLoader.TryReadBytes(path, out var bytes, out var problem))
             {
                 scripts.Add(SourceText.Decode(path, bytes));
             }
@@ -123,24 +123,32 @@ internal static class TopologyImportCommand
 
         return unreadable.Count > 0
             ? new TopologyReading.Refused([.. unreadable])
-            : MapFiles.ReadScripts(scripts, options, cluster, nodeCountMax);
+            : TopologyLoader.ReadScripts(scripts, options, cluster, nodeCountMax);
     }
 
     private static TopologyReading ReadTree(
         string folder,
-        SettingsMapOptions options,
+        SettingsTopologyOptions options,
         string? cluster,
         int? nodeCountMax
     )
     {
         var problems = new ProblemList();
         var nodes = ProcTree.Read(folder, problems);
-        return MapFiles.Build(nodes, options with { Cluster = cluster ?? options.Cluster }, problems, nodeCountMax);
+        return TopologyLoader.Build(
+            nodes,
+            options with
+            {
+                Cluster = cluster ?? options.Cluster,
+            },
+            problems,
+            nodeCountMax
+        );
     }
 
     private static TopologyReading ReadValues(
         List<(string Setting, string Option, string? Text)> given,
-        SettingsMapOptions options,
+        SettingsTopologyOptions options,
         string? cluster,
         int? nodeCountMax
     )
@@ -154,6 +162,14 @@ internal static class TopologyImportCommand
             files.TakeOption(setting, new SourceText(option, Encoding.UTF8.GetBytes(text!)));
         }
 
-        return MapFiles.Build([node], options with { Cluster = cluster ?? options.Cluster }, problems, nodeCountMax);
+        return TopologyLoader.Build(
+            [node],
+            options with
+            {
+                Cluster = cluster ?? options.Cluster,
+            },
+            problems,
+            nodeCountMax
+        );
     }
 }

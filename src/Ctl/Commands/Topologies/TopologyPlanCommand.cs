@@ -36,12 +36,12 @@ internal static class TopologyPlanCommand
             var options = new InventoryOptions(
                 parsed.GetValue(cluster),
                 TopologyArguments.Names("--control", parsed.GetValue(control)),
-                TopologyArguments.Said("--grpc", parsed.GetValue(grpc))
+                TopologyArguments.Located("--grpc", parsed.GetValue(grpc))
             );
-            var reading = MapFiles.TryReadBytes(path, out var bytes, out var problem)
+            var reading = TopologyLoader.TryReadBytes(path, out var bytes, out var problem)
                 ? HostInventory.Read(SourceText.Decode(path, bytes), options, TopologyArguments.LimitOf(parsed, limit))
                 : new TopologyReading.Refused([problem]);
-            return MapOutput.Write(reading, parsed.GetValue(output), parsed.GetValue(force), surroundings);
+            return TopologyOutput.Write(reading, parsed.GetValue(output), parsed.GetValue(force), surroundings);
         });
         return command;
     }

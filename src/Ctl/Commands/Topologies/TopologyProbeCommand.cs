@@ -21,13 +21,13 @@ internal static class TopologyProbeCommand
         command.SetAction(
             async (parsed, stop) =>
             {
-                var path = parsed.GetValue(file) ?? asking.MapPath(parsed, surroundings);
-                var map = MapFiles.Load(path, surroundings);
+                var path = parsed.GetValue(file) ?? asking.TopologyPath(parsed, surroundings);
+                var topology = TopologyLoader.Load(path, surroundings);
                 var probe = await Probe.RunAsync(
-                    map,
+                    topology,
                     path,
                     asking.Within(parsed),
-                    asking.Credentials(parsed, surroundings, map.Cluster),
+                    asking.Credentials(parsed, surroundings, topology.Cluster),
                     stop
                 );
                 if (asking.IsJson(parsed))

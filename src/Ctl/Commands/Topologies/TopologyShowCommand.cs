@@ -22,10 +22,10 @@ internal static class TopologyShowCommand
         var command = new Command("show", "Show a topology's nodes and links.") { file, svg, force };
         command.SetAction(parsed =>
         {
-            var map = MapFiles.Load(parsed.GetValue(file)!, surroundings);
+            var topology = TopologyLoader.Load(parsed.GetValue(file)!, surroundings);
             if (parsed.GetValue(svg) is { } target)
             {
-                var picture = MapPicture.Of(map);
+                var picture = TopologyDiagram.Of(topology);
                 if (target == "-")
                 {
                     surroundings.Out.Write(picture);
@@ -37,11 +37,11 @@ internal static class TopologyShowCommand
             }
             else if (asking.IsJson(parsed))
             {
-                surroundings.Out.WriteLine(JsonLine.Of(json => MapJson.Write(json, map)));
+                surroundings.Out.WriteLine(JsonLine.Of(json => TopologyJson.Write(json, topology)));
             }
             else
             {
-                MapText.Write(Page.On(surroundings), map);
+                TopologyText.Write(Page.On(surroundings), topology);
             }
 
             return ExitCode.Done;

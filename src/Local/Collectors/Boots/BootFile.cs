@@ -6,9 +6,9 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Local.Collectors.Boots;
 
 /// <summary>A boot in which rasd has not stopped in an orderly way.</summary>
-/// <param name="Life">Zero: the previous boot of a node that lost its data directory with it.</param>
+/// <param name="Boot">Zero: the previous boot of a node that lost its data directory with it.</param>
 /// <param name="AliveUnixMs">When it was last known to run.</param>
-internal sealed record UnfinishedBoot(Life Life, long AliveUnixMs);
+internal sealed record UnfinishedBoot(BootIdentity Boot, long AliveUnixMs);
 
 /// <summary>The file that lists the running boot, and earlier unfinished ones until the cluster has recorded them.</summary>
 /// <remarks>One sector that is overwritten in place, so that neither a full disk nor a power cut loses it.</remarks>
@@ -54,7 +54,7 @@ public static class BootFile
         var lines = boots
             .TakeLast(BootsMax)
             .Select(static boot =>
-                FormattableString.Invariant($"{boot.Life.Boot.Value:x32} {boot.Life.Tag} {boot.AliveUnixMs}\n")
+                FormattableString.Invariant($"{boot.Boot.Id.Value:x32} {boot.Boot.Counter} {boot.AliveUnixMs}\n")
             );
         var isNew = !File.Exists(path);
         using var file = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite);
@@ -73,9 +73,9 @@ public static class BootFile
     private static UnfinishedBoot? Parse(string line) =>
         line.Split(' ') is [{ Length: 32 } id, var counter, { Length: <= 15 } time]
         && UInt128.TryParse(id, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var boot)
-        && int.TryParse(counter, NumberStyles.None, CultureInfo.InvariantCulture, out var tag)
-        && tag <= Life.TagMax
+        && int.TryParse(counter, NumberStyles.None, CultureInfo.InvariantCulture, out var bootCounter)
+        && bootCounter <= BootIdentity.CounterMax
         && long.TryParse(time, NumberStyles.None, CultureInfo.InvariantCulture, out var unixMs)
-            ? new UnfinishedBoot(new Life(new BootId(boot), tag), unixMs)
+            ? new UnfinishedBoot(new BootIdentity(new BootId(boot), bootCounter), unixMs)
             : null;
 }

@@ -5,11 +5,11 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Local.Collectors.Boots;
 
 /// <summary>Notes on disk that this boot runs, and has the cluster record earlier boots that ended uncleanly without an incident.</summary>
-/// <param name="readLife">An agent knows its boot counter only when it has joined.</param>
+/// <param name="readBoot">An agent knows its boot counter only when it has joined.</param>
 /// <param name="lostPrevious">The data directory is volatile and was empty, so nothing shows how the previous boot ended.</param>
 internal sealed partial class UncleanBoots(
     string path,
-    Func<CancellationToken, Task<Life>> readLife,
+    Func<CancellationToken, Task<BootIdentity>> readBoot,
     bool lostPrevious,
     ILocalEvidenceSink sink,
     Func<Func<EntryPayload>, CancellationToken, Task<string>> ask,
@@ -27,7 +27,7 @@ internal sealed partial class UncleanBoots(
     private readonly Stopwatch running = Stopwatch.StartNew();
     private List<UnfinishedBoot> earlier = [];
     private Task disk = Task.CompletedTask;
-    private Life life;
+    private BootIdentity bootIdentity;
     private bool hasFailed;
 
     /// <summary>Completes when earlier boots have the incidents that they are going to get from here.</summary>
@@ -38,7 +38,7 @@ internal sealed partial class UncleanBoots(
     /// <summary>Runs until cancelled, which counts as an orderly stop.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        life = await readLife(stop);
+        bootIdentity = await readBoot(stop);
         try
         {
             await OnDisk(Load).WaitAsync(stop);
@@ -68,7 +68,7 @@ internal sealed partial class UncleanBoots(
 
     private void Load()
     {
-        earlier = [.. BootFile.Read(path).Where(boot => boot.Life.Boot != life.Boot)];
+        earlier = [.. BootFile.Read(path).Where(boot => boot.Boot.Id != bootIdentity.Id)];
         if (lostPrevious && earlier.Count == 0)
         {
             earlier.Add(new UnfinishedBoot(default, NowUnixMs));
@@ -79,7 +79,7 @@ internal sealed partial class UncleanBoots(
 
     private void Save(bool isRunning, bool sync)
     {
-        BootFile.Write(path, isRunning ? earlier.Append(new UnfinishedBoot(life, NowUnixMs)) : earlier, sync);
+        BootFile.Write(path, isRunning ? earlier.Append(new UnfinishedBoot(bootIdentity, NowUnixMs)) : earlier, sync);
         hasFailed = false;
     }
 
@@ -109,22 +109,25 @@ internal sealed partial class UncleanBoots(
         if (boots.Count > 0)
         {
             var joined = await sink.WatchViewAsync(stop)
-                .FirstAsync(status => status.Book.Lives.GetValueOrDefault(status.Node)?.Current == life, stop);
-            var lives = joined.Book.Lives[joined.Node];
-            var (previous, resumedAt) = (lives.Previous, joined.History.ResumedAt.Value);
+                .FirstAsync(
+                    status => status.State.NodeBoots.GetValueOrDefault(status.Node)?.Current == bootIdentity,
+                    stop
+                );
+            var nodeBoots = joined.State.NodeBoots[joined.Node];
+            var (previous, resumedAt) = (nodeBoots.Previous, joined.History.ResumedAt.Value);
 
             // The boots between the log's previous one and this one may be in lost history.
-            var followsLoss = lives.PreviousIndex?.Value < resumedAt && lives.CurrentIndex.Value >= resumedAt;
+            var followsLoss = nodeBoots.PreviousIndex?.Value < resumedAt && nodeBoots.CurrentIndex.Value >= resumedAt;
 
             // An agent notes a boot only once it has joined, so a file without its previous boot is from a copied disk.
             var isCopied =
                 joined.Node.IsAgent
                 && !followsLoss
-                && !boots.Exists(boot => boot.Life == default || boot.Life.Boot == previous?.Boot);
+                && !boots.Exists(boot => boot.Boot == default || boot.Boot.Id == previous?.Id);
             Task? lateReports = null;
             foreach (var boot in isCopied ? [] : boots)
             {
-                if ((boot.Life == default ? previous : boot.Life) is not { } ended)
+                if ((boot.Boot == default ? previous : boot.Boot) is not { } ended)
                 {
                     continue;
                 }
@@ -132,11 +135,11 @@ internal sealed partial class UncleanBoots(
                 // A restored master that misses the node blames the last boot that it knows.
                 var blamed =
                     followsLoss && boot == boots[^1]
-                        ? UncleanEnd.Find(joined.Book, joined.Node, previous!.Value)
+                        ? UncleanEnd.Find(joined.State, joined.Node, previous!.Value)
                         : null;
                 if (
                     (
-                        UncleanEnd.Find(joined.Book, joined.Node, ended)
+                        UncleanEnd.Find(joined.State, joined.Node, ended)
                         ?? (blamed?.Id.Index.Value >= resumedAt ? blamed : null)
                     )
                     is not { } known
@@ -145,7 +148,7 @@ internal sealed partial class UncleanBoots(
                     await (lateReports ??= Task.Delay(LateReportsWait, stop));
                     await RecordAsync(joined.Node, boot, ended, stop);
                 }
-                else if (known.IsPresumedShutdown && boot.Life != default)
+                else if (known.IsPresumedShutdown && boot.Boot != default)
                 {
                     await AttachEvidenceAsync(known.Id, boot, boot.AliveUnixMs, stop);
                 }
@@ -155,19 +158,19 @@ internal sealed partial class UncleanBoots(
         recorded.TrySetResult();
     }
 
-    private async Task RecordAsync(Fabric.NodeId node, UnfinishedBoot boot, Life ended, CancellationToken stop)
+    private async Task RecordAsync(Fabric.NodeId node, UnfinishedBoot boot, BootIdentity ended, CancellationToken stop)
     {
         // The wall clock may be behind after a power cut.
         EntryPayload Request() =>
             UncleanEnd.Request(node, ended, Math.Max(NowUnixMs - boot.AliveUnixMs, running.ElapsedMilliseconds));
 
         var refusal = await ask(Request, stop);
-        var book = (await sink.ViewAsync(stop)).Book;
+        var state = (await sink.ViewAsync(stop)).State;
         if (refusal.Length > 0)
         {
-            LogUnrecorded(log, ended.Boot, refusal);
+            LogUnrecorded(log, ended.Id, refusal);
         }
-        else if (UncleanEnd.Find(book, node, ended) is { IsFoundAtBoot: true } incident)
+        else if (UncleanEnd.Find(state, node, ended) is { IsFoundAtBoot: true } incident)
         {
             await AttachEvidenceAsync(incident.Id, boot, incident.OpenedUnixMs ?? boot.AliveUnixMs, stop);
         }
@@ -181,7 +184,7 @@ internal sealed partial class UncleanBoots(
     )
     {
         var summary =
-            boot.Life == default
+            boot.Boot == default
                 ? "The data directory is volatile, so it is not known when or how the boot ended"
                 : "Last known to be running; rasd was never stopped in this boot";
         var attachment = new Attachment(AttachmentTypes.Boot, AttachmentSources.Host, unixMs, summary)

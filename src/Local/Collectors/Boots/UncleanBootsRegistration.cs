@@ -11,13 +11,13 @@ internal static class UncleanBootsRegistration
     public static IServiceCollection AddUncleanBoots(
         this IServiceCollection services,
         LocalOptions options,
-        Func<CancellationToken, Task<Life>> readLife,
+        Func<CancellationToken, Task<BootIdentity>> readBoot,
         bool isDataNew
     ) =>
         services
             .AddSingleton(provider => new UncleanBoots(
                 BootFile.PathIn(options.DataFolder),
-                readLife,
+                readBoot,
                 isDataNew && options.VolatileStorage is not null,
                 provider.GetRequiredService<ILocalEvidenceSink>(),
                 provider.GetRequiredService<ILocalNode>().RequestAsync,

@@ -22,10 +22,10 @@ internal sealed class PreviousBoot(
     {
         var joined = await sink.WatchViewAsync(stop)
             .FirstOrDefaultAsync(
-                status => status.Book.Lives.GetValueOrDefault(status.Node)?.Current.Boot == options.Boot,
+                status => status.State.NodeBoots.GetValueOrDefault(status.Node)?.Current.Id == options.Boot,
                 stop
             );
-        if (joined?.Book.Lives[joined.Node].Previous is not { } previous)
+        if (joined?.State.NodeBoots[joined.Node].Previous is not { } previous)
         {
             return;
         }
@@ -49,8 +49,8 @@ internal sealed class PreviousBoot(
         {
             await Task.Delay(TimeSpan.FromSeconds(seconds), stop);
             var view = await sink.ViewAsync(stop);
-            var book = view.Book;
-            if (IncidentMatch.OfBoot(book, joined.Node, previous.Boot) is not { } incident)
+            var state = view.State;
+            if (IncidentMatch.OfBoot(state, joined.Node, previous.Id) is not { } incident)
             {
                 continue;
             }
@@ -74,7 +74,7 @@ internal sealed class PreviousBoot(
 
             if (
                 !options.Sources.Contains(HostSource.Pstore)
-                || await pstore.CollectAsync(book, incident, bootUnixMs, stop)
+                || await pstore.CollectAsync(state, incident, bootUnixMs, stop)
             )
             {
                 return;

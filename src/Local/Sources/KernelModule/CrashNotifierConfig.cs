@@ -24,8 +24,8 @@ internal static class CrashNotifierConfig
             $"""
             # Written by rasd. The key is valid only for this node and boot.
             node {view.Node.Value}
-            boot {view.Life.Boot.Value:x32}
-            counter {view.Life.Tag}
+            boot {view.Boot.Id.Value:x32}
+            counter {view.Boot.Counter}
             key {Convert.ToHexStringLower(view.Key)}
             window_ms {view.Windows.PanicMs ?? BlockingTimeouts.MsDefault}
             {string.Concat(peers.Take(ModuleConfig.TargetsMax).Order(StringComparer.Ordinal))}

@@ -11,7 +11,7 @@ public interface IArmingView
 
     NodeId Node { get; }
 
-    Life Life { get; }
+    BootIdentity Boot { get; }
 
     /// <summary>Valid only for this node and boot.</summary>
     byte[] Key { get; }

@@ -80,7 +80,7 @@ internal sealed partial class ModuleArmer(LocalOptions options, ILocalNode node,
             shutdown.Delay,
             view.CanAckReboot(isStopping)
         );
-        return new(view.Node, view.Life, view.Key, wait, options.HostEvents, targets) { LogKib = options.PanicLogKib };
+        return new(view.Node, view.Boot, view.Key, wait, options.HostEvents, targets) { LogKib = options.PanicLogKib };
     }
 
     // A container has the host's sysfs, but the notifier's hook is in the host's own files.

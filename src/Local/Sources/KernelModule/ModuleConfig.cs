@@ -25,7 +25,7 @@ public sealed record ModuleTarget(
 /// <param name="Targets">Best first; none disarms.</param>
 public sealed record ModuleConfig(
     NodeId Node,
-    Life Boot,
+    BootIdentity Boot,
     byte[] Key,
     WaitPolicy Wait,
     IReadOnlySet<EventKind> Kinds,
@@ -53,10 +53,10 @@ public sealed record ModuleConfig(
         BitConverter.TryWriteBytes(bytes[4..], Node.Value);
         BitConverter.TryWriteBytes(bytes[16..], Wait.Panic.Ms);
         BitConverter.TryWriteBytes(bytes[20..], Wait.Reboot.Ms);
-        BitConverter.TryWriteBytes(bytes[24..], (ushort)Boot.Tag);
+        BitConverter.TryWriteBytes(bytes[24..], (ushort)Boot.Counter);
         BitConverter.TryWriteBytes(bytes[26..], (ushort)events);
         BitConverter.TryWriteBytes(bytes[28..], Targets.Count);
-        BinaryPrimitives.WriteUInt128BigEndian(bytes[32..], Boot.Boot.Value);
+        BinaryPrimitives.WriteUInt128BigEndian(bytes[32..], Boot.Id.Value);
         Key.CopyTo(bytes[48..]);
         foreach (var (index, target) in Targets.Index())
         {

@@ -104,7 +104,7 @@ internal sealed class KmsgCursor
     }
 
     private static bool IsValid(HostReport? report) =>
-        report is { Origin: ReportDoor.Said or ReportDoor.KernelLog, WindowMs: null, RaisedAtNs: >= 0 }
+        report is { Origin: ReportOrigin.Said or ReportOrigin.KernelLog, WindowMs: null, RaisedAtNs: >= 0 }
         && report.Kind.IsReportable();
 }
 

@@ -130,7 +130,7 @@ internal sealed class KmsgSource(
         }
 
         var report = new HostReport(
-            ReportDoor.KernelLog,
+            ReportOrigin.KernelLog,
             kind,
             new UInt128(NoncePrefix, (ulong)record.Sequence),
             text,

@@ -142,7 +142,7 @@ internal sealed class LogindSource(
 
         // Always KernelReboot: PowerOff is a request that handlers can veto, and would not correlate with the module's report.
         var report = new HostReport(
-            ReportDoor.Logind,
+            ReportOrigin.Logind,
             EventKind.KernelReboot,
             (UInt128)now,
             $"systemd: {type}",

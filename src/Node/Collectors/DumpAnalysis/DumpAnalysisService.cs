@@ -21,7 +21,7 @@ internal sealed class DumpAnalysisService(DumpAnalyzer analyzer, IEvidenceSink s
     {
         var stop = context.CancellationToken;
         var status = await sink.ViewAsync(stop);
-        if (!status.Book.Incidents.TryGetValue(IdOf(request.Incident), out var incident))
+        if (!status.State.Incidents.TryGetValue(IdOf(request.Incident), out var incident))
         {
             throw new RpcException(
                 new(
@@ -50,8 +50,8 @@ internal sealed class DumpAnalysisService(DumpAnalyzer analyzer, IEvidenceSink s
             nodes = [chosen.Value];
         }
 
-        var warrant = ClusterService.Signed(request.By, $"incident {incident.Id}");
-        if (await sink.AuditAsync("analyze", incident.Victim, name, warrant, stop) is { } refusal)
+        var audit = ClusterService.Signed(request.By, $"incident {incident.Id}");
+        if (await sink.AuditAsync("analyze", incident.Victim, name, audit, stop) is { } refusal)
         {
             throw Refused(refusal);
         }
@@ -89,7 +89,7 @@ internal sealed class DumpAnalysisService(DumpAnalyzer analyzer, IEvidenceSink s
     private static IncidentId IdOf(ulong number) => new(new((long)number));
 
     private static long NewestIndex(ClusterView status, IncidentId id) =>
-        status.Book.Incidents.GetValueOrDefault(id)?.Attachments is [.., var newest] ? newest.Index.Value : 0;
+        status.State.Incidents.GetValueOrDefault(id)?.Attachments is [.., var newest] ? newest.Index.Value : 0;
 
     private static RpcException Refused(string reason) => new(new Status(StatusCode.FailedPrecondition, reason));
 

@@ -24,7 +24,7 @@ internal static class KernelLogRegistration
     ) =>
         services
             .AddNetconsoleSender(options, provider =>
-                Targets(options, listening, provider.GetRequiredService<CurrentMap>().Topology)
+                Targets(options, listening, provider.GetRequiredService<CurrentTopology>().Topology)
             )
             .AddWorker("netconsole receiver", (provider, stop) => ReceiveAsync(provider, options, listening, stop));
 
@@ -57,11 +57,11 @@ internal static class KernelLogRegistration
         CancellationToken stop
     )
     {
-        var (map, log) = (provider.GetRequiredService<CurrentMap>(), provider.Logger("source"));
+        var (currentTopology, log) = (provider.GetRequiredService<CurrentTopology>(), provider.Logger("source"));
         var tracker = provider.GetRequiredService<PanicReportingTracker>();
         var settings = options.KernelLogs.Netconsole;
         var named = settings?.Receivers.Keys.Union(settings.Addresses.Values) ?? [];
-        foreach (var name in named.Where(name => map.Nodes.FindHost(name) is null))
+        foreach (var name in named.Where(name => currentTopology.Nodes.FindHost(name) is null))
         {
             KernelLogEvents.UnknownNode(log, name);
         }
@@ -108,7 +108,7 @@ internal static class KernelLogRegistration
         Task ListenAsync(int at, NetconsoleSettings? configured)
         {
             var counters = provider.GetRequiredService<EvidenceCounters>();
-            var listener = new NetconsoleListener(configured, map, tracker, follower, counters, log);
+            var listener = new NetconsoleListener(configured, currentTopology, tracker, follower, counters, log);
             return OwnThread.RunAsync(() => listener.Run(listening, at, all.Token), CancellationToken.None);
         }
     }

@@ -17,7 +17,7 @@ namespace ClusterRas.Node.Collectors.KernelLogs;
 /// <param name="settings">Null: this port is open only for the agents that send netconsole.</param>
 internal sealed class NetconsoleListener(
     NetconsoleSettings? settings,
-    CurrentMap map,
+    CurrentTopology currentTopology,
     PanicReportingTracker tracker,
     LogFollower follower,
     EvidenceCounters counters,
@@ -66,7 +66,7 @@ internal sealed class NetconsoleListener(
         // An address that several nodes share identifies none of them.
         var paths = tracker.AgentPaths;
         senders = (
-            from node in map.Nodes.Nodes
+            from node in currentTopology.Nodes.Nodes
             where settings is not null || paths.GetValueOrDefault(node.Id).HasFlag(CapturePaths.NetconsoleSetUp)
             from address in node.Dies.SelectMany(die => hosts.Of(die.Grpc.Host, MonotonicClock.Now)).Distinct()
             group node.Id by address into owners
@@ -75,7 +75,7 @@ internal sealed class NetconsoleListener(
         ).ToDictionary(owners => owners.Key, owners => owners.First());
         foreach (var (address, name) in settings?.Addresses ?? ImmutableDictionary<IPAddress, string>.Empty)
         {
-            if (map.Nodes.FindHost(name) is { } node)
+            if (currentTopology.Nodes.FindHost(name) is { } node)
             {
                 senders[address] = node.Id;
             }

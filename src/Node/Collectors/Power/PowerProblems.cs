@@ -79,7 +79,7 @@ internal static class PowerProblems
     public static IEnumerable<HealthProblem> LeftOff(NodeStatus status)
     {
         var now = ClusterTime.UnixMs;
-        return from incident in HangRules.OpenIncidents(status.Book)
+        return from incident in HangRules.OpenIncidents(status.State)
             where RecoveryRules.MayBeLeftOff(incident, now)
             let node = status.Nodes.NameOf(incident.Victim)
             select HealthProblem.Critical(

@@ -94,13 +94,14 @@ internal static class PowerRegistration
             .AddSingleton<PowerCycler>()
             .AddSingleton(provider =>
             {
-                var (map, log) = (provider.GetRequiredService<CurrentMap>(), provider.Logger("bmc"));
+                var (currentTopology, log) = (provider.GetRequiredService<CurrentTopology>(), provider.Logger("bmc"));
                 return new PowerRecovery(
                     provider.GetRequiredService<IEvidenceSink>(),
                     provider.GetRequiredService<BmcMonitor>(),
                     provider.GetRequiredService<PowerCycler>(),
                     settings,
-                    (incident, decision) => PowerLog.Recovery(log, map.Name(incident.Victim), incident.Id, decision)
+                    (incident, decision) =>
+                        PowerLog.Recovery(log, currentTopology.Name(incident.Victim), incident.Id, decision)
                 );
             })
             .AddWorker("power recovery", (provider, stop) =>

@@ -40,7 +40,7 @@ internal sealed class ConsoleLocator(LocalConsoles local, StatusFeed feed, PeerC
             {
                 if (answer.Reply.Problem.Length > 0)
                 {
-                    problems.Add($"{status.Map.Topology.NameOf(answer.Node)}: {answer.Reply.Problem}");
+                    problems.Add($"{status.TopologyStatus.Topology.NameOf(answer.Node)}: {answer.Reply.Problem}");
                 }
                 else if (answer.Reply.Found && (via == "" || answer.Node != target.Id))
                 {
@@ -114,7 +114,7 @@ internal sealed class ConsoleLocator(LocalConsoles local, StatusFeed feed, PeerC
     {
         yield return new(status.Node, null, await local.FindAsync(request, stop));
         var calls = status
-            .Map.Topology.Nodes.Where(
+            .TopologyStatus.Topology.Nodes.Where(
                 (node, at) => node.Id != status.Node && status.Health[at] is NodeHealth.Up or NodeHealth.Degraded
             )
             .Select(node => AskAsync(node, request, stop));

@@ -15,7 +15,7 @@ namespace ClusterRas.Node.Collectors.Serial;
 /// <summary>Serves the consoles that this node has.</summary>
 internal sealed class LocalConsoles(
     NodeOptions options,
-    CurrentMap map,
+    CurrentTopology currentTopology,
     ConsolePorts ports,
     IEvidenceSink sink,
     SysRqAttacher attacher,
@@ -40,7 +40,7 @@ internal sealed class LocalConsoles(
         );
 
     public TopologyNode NodeOf(string name) =>
-        map.Nodes.FindNode(name)
+        currentTopology.Nodes.FindNode(name)
         ?? throw new RpcException(new(StatusCode.NotFound, $"no node {Spelling.Shown(name)} has joined the cluster"));
 
     public override Task<V1.FindConsoleReply> FindConsole(V1.FindConsoleRequest request, ServerCallContext context) =>
@@ -97,7 +97,7 @@ internal sealed class LocalConsoles(
         {
             var port = await ports.FindAsync(node, request.Via, stop) ?? throw NotHere(node);
             var view = await sink.ViewAsync(stop);
-            if (ProofRules.WrongBmc(view.Book, node.Id, port) is { } wrong)
+            if (ProofRules.WrongBmc(view.State, node.Id, port) is { } wrong)
             {
                 throw Refusal(
                     $"nothing was sent to {port.Location}: {wrong}; correct sol_consoles on {options.Node.Name}"
@@ -120,7 +120,7 @@ internal sealed class LocalConsoles(
                 Via = port.Source,
             };
             SerialLog.Sent(log, node.Name, reply.Summary, request.By);
-            if (await attacher.AttachAsync(node.Id, before.Book, port, result, stop) is { } incident)
+            if (await attacher.AttachAsync(node.Id, before.State, port, result, stop) is { } incident)
             {
                 reply.Incident = (ulong)incident.Index.Value;
             }
@@ -161,8 +161,8 @@ internal sealed class LocalConsoles(
     public override async Task<V1.VouchReply> RelayVouch(V1.VouchRequest request, ServerCallContext context)
     {
         var kind = request.Console ? AccessKind.Console : AccessKind.Bmc;
-        var warrant = new Warrant(request.By, request.Why, ClusterTime.UnixMs);
-        var order = new VouchOrder(kind, warrant, request.Withdraw, request.Force);
+        var audit = new AuditDetails(request.By, request.Why, ClusterTime.UnixMs);
+        var order = new VouchOrder(kind, audit, request.Withdraw, request.Force);
         try
         {
             var target = await vouching.RunAsync(NodeOf(request.NodeName), order, context.CancellationToken);
@@ -250,8 +250,8 @@ internal sealed class LocalConsoles(
         string? refusal;
         try
         {
-            var warrant = new Warrant(by, why, ClusterTime.UnixMs);
-            refusal = await sink.AuditAsync(action, node.Id, detail, warrant, timeout.Token);
+            var audit = new AuditDetails(by, why, ClusterTime.UnixMs);
+            refusal = await sink.AuditAsync(action, node.Id, detail, audit, timeout.Token);
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {

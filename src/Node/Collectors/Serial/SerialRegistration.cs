@@ -46,11 +46,11 @@ internal static class SerialRegistration
 
     private static Task FollowLogsAsync(IServiceProvider provider, string pattern, CancellationToken stop)
     {
-        var (map, log) = (provider.GetRequiredService<CurrentMap>(), provider.Logger("serial"));
+        var (currentTopology, log) = (provider.GetRequiredService<CurrentTopology>(), provider.Logger("serial"));
         (SiteDirectory? Of, IReadOnlyList<TopologyNode> List) nodes = (null, []);
         return new ConsoleLogPoller(
             pattern,
-            () => (nodes = map.Nodes is var now && now == nodes.Of ? nodes : (now, [.. now.Nodes])).List,
+            () => (nodes = currentTopology.Nodes is var now && now == nodes.Of ? nodes : (now, [.. now.Nodes])).List,
             provider.GetRequiredService<ConsoleOutput>(),
             provider.GetRequiredService<EvidenceCounters>(),
             count => SerialLog.Following(log, pattern, count),
@@ -60,33 +60,33 @@ internal static class SerialRegistration
 
     private static Task FollowServerAsync(IServiceProvider provider, HostPort server, CancellationToken stop)
     {
-        var (map, log, location) = (
-            provider.GetRequiredService<CurrentMap>(),
+        var (currentTopology, log, location) = (
+            provider.GetRequiredService<CurrentTopology>(),
             provider.Logger("serial"),
             server.ToString()
         );
         return new ConmanFollower(
             server,
-            () => map.Topology,
+            () => currentTopology.Topology,
             provider.GetRequiredService<ConsoleOutput>(),
             count => SerialLog.Following(log, location, count),
             problem => SerialLog.Unavailable(log, problem)
         )
         {
-            Nodes = () => map.Nodes,
+            Nodes = () => currentTopology.Nodes,
         }.RunAsync(stop);
     }
 
     private static Task RunPolicyAsync(IServiceProvider provider, SerialConsoleOptions options, CancellationToken stop)
     {
-        var (map, log) = (provider.GetRequiredService<CurrentMap>(), provider.Logger("serial"));
+        var (currentTopology, log) = (provider.GetRequiredService<CurrentTopology>(), provider.Logger("serial"));
         return new HangPolicy(
             provider.GetRequiredService<IEvidenceSink>(),
             provider.GetRequiredService<ConsolePorts>(),
             provider.GetRequiredService<KernelLogClassifier>(),
             options.HangDelay,
             crashes: options.HangPolicy == "crash",
-            (incident, decision) => SerialLog.Policy(log, map.Name(incident.Victim), incident.Id, decision)
+            (incident, decision) => SerialLog.Policy(log, currentTopology.Name(incident.Victim), incident.Id, decision)
         )
         {
             PreparesRecovery = options.Power.Recovery != "off",

@@ -17,7 +17,7 @@ internal sealed class SysRqAttacher(IEvidenceSink sink, IServiceProvider service
     /// <returns>Null: not attached, or not yet.</returns>
     public async Task<IncidentId?> AttachAsync(
         NodeId node,
-        IncidentBook before,
+        ClusterState before,
         ConsolePort port,
         SysRqResult result,
         CancellationToken stop
@@ -30,7 +30,7 @@ internal sealed class SysRqAttacher(IEvidenceSink sink, IServiceProvider service
 
     private async Task<IncidentId?> WaitAndAttachAsync(
         NodeId node,
-        IncidentBook before,
+        ClusterState before,
         ConsolePort port,
         SysRqResult result
     )
@@ -41,7 +41,7 @@ internal sealed class SysRqAttacher(IEvidenceSink sink, IServiceProvider service
         {
             var incident = IncidentMatch.Open(before, node)
                 ?? IncidentMatch
-                    .Failures(status.Book, node)
+                    .Failures(status.State, node)
                     .LastOrDefault(failure => !before.Incidents.ContainsKey(failure.Id));
             if (incident is not null)
             {

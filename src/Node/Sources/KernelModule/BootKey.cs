@@ -11,12 +11,12 @@ namespace ClusterRas.Node.Sources.KernelModule;
 internal static class BootKey
 {
     /// <summary>The key of one boot of one node.</summary>
-    public static byte[] Derive(ImmutableArray<byte> clusterKey, string cluster, NodeId node, Life boot) =>
+    public static byte[] Derive(ImmutableArray<byte> clusterKey, string cluster, NodeId node, BootIdentity boot) =>
         HMACSHA256.HashData(
             clusterKey.AsSpan(),
             Encoding.ASCII.GetBytes(
                 FormattableString.Invariant(
-                    $"clusterras kernel key 1 {cluster} {node.Value} {boot.Boot.Value:x32} {boot.Tag}"
+                    $"clusterras kernel key 1 {cluster} {node.Value} {boot.Id.Value:x32} {boot.Counter}"
                 )
             )
         );

@@ -12,10 +12,10 @@ internal sealed class BootKeyCache(ImmutableArray<ImmutableArray<byte>> clusterK
     [ThreadStatic]
     private static (byte[] Key, IncrementalHash Hash)? signer;
 
-    private readonly ConcurrentDictionary<NodeId, (Life Boot, byte[] Key)> verified = [];
+    private readonly ConcurrentDictionary<NodeId, (BootIdentity Boot, byte[] Key)> verified = [];
 
     /// <summary>The key that the datagram is signed with; null: none of this cluster.</summary>
-    public byte[]? KeyOf(ReadOnlySpan<byte> datagram, NodeId node, Life boot, bool isLogPiece = false)
+    public byte[]? KeyOf(ReadOnlySpan<byte> datagram, NodeId node, BootIdentity boot, bool isLogPiece = false)
     {
         if (
             verified.TryGetValue(node, out var last)

@@ -27,7 +27,7 @@ internal enum DatagramType
 }
 
 /// <summary>Identifies a panic or reboot across all its datagrams and witnesses.</summary>
-internal readonly record struct KernelEventId(NodeId Node, Life Boot, EventKind Kind, UInt128 Nonce)
+internal readonly record struct KernelEventId(NodeId Node, BootIdentity Boot, EventKind Kind, UInt128 Nonce)
 {
     /// <summary>The nonce of its reports. An agent's includes its id, so that no agent can choose the report id of another node.</summary>
     public UInt128 ReportNonce =>
@@ -35,7 +35,9 @@ internal readonly record struct KernelEventId(NodeId Node, Life Boot, EventKind 
 
     /// <summary>A kernel could have sent it.</summary>
     public bool IsInRange =>
-        Kind is EventKind.Panic or EventKind.KernelReboot && Boot.Tag <= Life.TagMax && Boot.Boot != default;
+        Kind is EventKind.Panic or EventKind.KernelReboot
+        && Boot.Counter <= BootIdentity.CounterMax
+        && Boot.Id != default;
 }
 
 /// <summary>A datagram of the kernel module. The layout is in docs/internals/kernel-module.md; the other side is native/kmod/wire.c.</summary>
@@ -109,7 +111,7 @@ internal sealed record KernelDatagram(
     public static KernelEventId ReadEvent(ReadOnlySpan<byte> header) =>
         new(
             new NodeId(ReadInt32BigEndian(header[8..])),
-            new Life(new BootId(ReadUInt128BigEndian(header[16..])), ReadUInt16BigEndian(header[48..])),
+            new BootIdentity(new BootId(ReadUInt128BigEndian(header[16..])), ReadUInt16BigEndian(header[48..])),
             (EventKind)header[6],
             ReadUInt128BigEndian(header[32..])
         );
@@ -153,9 +155,9 @@ internal sealed record KernelDatagram(
         );
         WriteInt32BigEndian(bytes[8..], Event.Node.Value);
         WriteInt32BigEndian(bytes[12..], Witness.Value);
-        WriteUInt128BigEndian(bytes[16..], Event.Boot.Boot.Value);
+        WriteUInt128BigEndian(bytes[16..], Event.Boot.Id.Value);
         WriteUInt128BigEndian(bytes[32..], Event.Nonce);
-        WriteUInt16BigEndian(bytes[48..], (ushort)Event.Boot.Tag);
+        WriteUInt16BigEndian(bytes[48..], (ushort)Event.Boot.Counter);
         WriteUInt16BigEndian(bytes[50..], (ushort)message.Length);
         WriteInt32BigEndian(bytes[52..], Sequence);
         WriteInt32BigEndian(bytes[56..], WindowMs);

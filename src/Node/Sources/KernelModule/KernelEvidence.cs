@@ -87,7 +87,7 @@ internal sealed class KernelEvidence(
             var isRecent = MonotonicClock.Now - spool.ChangedAt < 2 * LostAfter;
             await (
                 due.Count > 0
-                    ? Task.WhenAll(due.Select(item => FinishAsync(item, status.Book, stop)))
+                    ? Task.WhenAll(due.Select(item => FinishAsync(item, status.State, stop)))
                     : Task.Delay(isRecent ? CheckEvery : CheckOldEvery, stop)
             );
         }
@@ -98,8 +98,8 @@ internal sealed class KernelEvidence(
             .Current(incident, new(AttachmentTypes.KernelLog, AttachmentSources.KernelModule, 0, ""))
             ?.Attachment;
 
-    private static Incident? IncidentOf(SpooledEvent item, IncidentBook book) =>
-        IncidentMatch.OfBoot(book, item.Id.Node, item.Id.Boot.Boot);
+    private static Incident? IncidentOf(SpooledEvent item, ClusterState state) =>
+        IncidentMatch.OfBoot(state, item.Id.Node, item.Id.Boot.Id);
 
     private List<SpooledEvent> TakeDue(NodeStatus status)
     {
@@ -154,7 +154,7 @@ internal sealed class KernelEvidence(
         }
 
         var id = item.Id;
-        if (IncidentOf(item, status.Book) is not { } incident)
+        if (IncidentOf(item, status.State) is not { } incident)
         {
             return now - item.ChangedAt > IncidentWithin || IsOfOldBoot(id, status);
         }
@@ -187,7 +187,7 @@ internal sealed class KernelEvidence(
     /// <summary>A server that has just started cannot tell. The incident of a boot may also be recorded after the next boot.</summary>
     private bool IsOfOldBoot(KernelEventId id, NodeStatus status) =>
         status.CopyAge is not null
-        && status.Book.Lives.GetValueOrDefault(id.Node)?.Previous?.Boot != id.Boot.Boot
+        && status.State.NodeBoots.GetValueOrDefault(id.Node)?.Previous?.Id != id.Boot.Id
         && !ReplayCheck.IsCurrentBoot(id, status, tracker.LastBootOf(id.Node));
 
     private bool MayGetMore(SpooledEvent item, Instant now)
@@ -202,12 +202,12 @@ internal sealed class KernelEvidence(
     }
 
     /// <summary>One log that cannot be handled costs no other.</summary>
-    private async Task FinishAsync(SpooledEvent item, IncidentBook book, CancellationToken stop)
+    private async Task FinishAsync(SpooledEvent item, ClusterState state, CancellationToken stop)
     {
         var arrivals = spool.ArrivalsOf(item);
         try
         {
-            if (arrivals != item.AttachedArrivals && !await TryFinishAsync(item, arrivals, book, stop))
+            if (arrivals != item.AttachedArrivals && !await TryFinishAsync(item, arrivals, state, stop))
             {
                 spool.PutBack(item);
                 return;
@@ -222,9 +222,9 @@ internal sealed class KernelEvidence(
     }
 
     /// <returns>False: the spool keeps the event, for another attempt or for its missing pieces.</returns>
-    private async Task<bool> TryFinishAsync(SpooledEvent item, int arrivals, IncidentBook book, CancellationToken stop)
+    private async Task<bool> TryFinishAsync(SpooledEvent item, int arrivals, ClusterState state, CancellationToken stop)
     {
-        if (IncidentOf(item, book) is not { } incident)
+        if (IncidentOf(item, state) is not { } incident)
         {
             Count("expired");
             return true;

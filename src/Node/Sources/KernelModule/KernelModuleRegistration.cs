@@ -27,7 +27,7 @@ internal static class KernelModuleRegistration
                 options,
                 listening,
                 provider.GetRequiredService<StatusFeed>(),
-                provider.GetRequiredService<CurrentMap>(),
+                provider.GetRequiredService<CurrentTopology>(),
                 provider.GetRequiredService<PanicReportingTracker>(),
                 provider.GetRequiredService<ShutdownWait>(),
                 provider.GetRequiredService<ClusterClient>()
@@ -40,8 +40,8 @@ internal static class KernelModuleRegistration
             )
             .AddSingleton(provider =>
             {
-                var map = provider.GetRequiredService<CurrentMap>();
-                return new BootKeyCache(options.ClusterKeys, () => map.Topology.Cluster);
+                var currentTopology = provider.GetRequiredService<CurrentTopology>();
+                return new BootKeyCache(options.ClusterKeys, () => currentTopology.Topology.Cluster);
             })
             .AddSingleton(provider => new PanicLogSpool(
                 files,
@@ -86,7 +86,7 @@ internal static class KernelModuleRegistration
         var witness = new KernelWitness(
             number,
             provider.GetRequiredService<Witness>(),
-            provider.GetRequiredService<CurrentMap>(),
+            provider.GetRequiredService<CurrentTopology>(),
             provider.GetRequiredService<BootKeyCache>(),
             provider.GetRequiredService<PanicReportingTracker>(),
             provider.GetRequiredService<KernelEvidence>(),

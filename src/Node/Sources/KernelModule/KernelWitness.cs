@@ -11,7 +11,7 @@ namespace ClusterRas.Node.Sources.KernelModule;
 internal sealed class KernelWitness(
     int number,
     Witness self,
-    CurrentMap map,
+    CurrentTopology currentTopology,
     BootKeyCache keys,
     PanicReportingTracker tracker,
     KernelEvidence evidence,
@@ -140,7 +140,11 @@ internal sealed class KernelWitness(
         if (
             datagram?.Type is DatagramType.Ack or DatagramType.ProbeAnswer
             || KernelDatagram.ReadWitness(bytes) != self.Node
-            || (node.IsAgent ? !map.Book.Agents.Active.ContainsKey(node) : map.Topology.FindNode(node) is null)
+            || (
+                node.IsAgent
+                    ? !currentTopology.State.Agents.Active.ContainsKey(node)
+                    : currentTopology.Topology.FindNode(node) is null
+            )
         )
         {
             return DatagramResult.Misaddressed;
@@ -165,10 +169,10 @@ internal sealed class KernelWitness(
         }
 
         // This needs only the committed log, so it does not wait for the core.
-        var book = map.Book;
+        var state = currentTopology.State;
         lock (gate)
         {
-            var result = Take(arrival, book, id => ReplayCheck.IsStaleForAgent(id, book));
+            var result = Take(arrival, state, id => ReplayCheck.IsStaleForAgent(id, state));
             var isReport = result == DatagramResult.Accepted && datagram.Type == DatagramType.Report;
             reported = isReport ? datagram.Event : null;
             return result;
@@ -193,7 +197,7 @@ internal sealed class KernelWitness(
         lock (gate)
         {
             tracker.Count(
-                Take(arrival, status.Book, id => ReplayCheck.IsStale(id, status, tracker.LastBootOf(id.Node)))
+                Take(arrival, status.State, id => ReplayCheck.IsStale(id, status, tracker.LastBootOf(id.Node)))
             );
         }
     }
@@ -210,7 +214,7 @@ internal sealed class KernelWitness(
         }
     }
 
-    private string Take(Verified arrival, IncidentBook book, Func<KernelEventId, bool> isStale)
+    private string Take(Verified arrival, ClusterState state, Func<KernelEventId, bool> isStale)
     {
         var datagram = arrival.Datagram;
         if (datagram.Type == DatagramType.Probe)
@@ -259,15 +263,15 @@ internal sealed class KernelWitness(
     {
         var datagram = arrival.Datagram;
         var (node, boot, kind, _) = datagram.Event;
-        var origin = datagram.IsFromCrashKernel ? ReportDoor.CrashKernel : ReportDoor.KernelModule;
+        var origin = datagram.IsFromCrashKernel ? ReportOrigin.CrashKernel : ReportOrigin.KernelModule;
         var report = new Report(
-            new Words(
+            new EventReport(
                 ReportId.ForNonce(self.Node, self.Boot, origin, kind, datagram.Event.ReportNonce),
                 VictimEid: null,
                 VictimCna: null,
                 node,
-                boot.Boot,
-                boot.Tag,
+                boot.Id,
+                boot.Counter,
                 datagram.Waits ? Waiter.Ours : Waiter.Nobody,
                 datagram.Waits ? datagram.WindowMs : null,
                 datagram.Message.Length > 0 ? new EventDetail.Text(datagram.Message) : null
@@ -313,14 +317,14 @@ internal sealed class KernelWitness(
         lock (gate)
         {
             isAdmitSet = false;
-            admission.Settle(map.Book, map.Master, MonotonicClock.Now);
+            admission.Settle(currentTopology.State, currentTopology.Master, MonotonicClock.Now);
             Admit();
         }
     }
 
     private void Admit()
     {
-        while (admission.Next(map.Book, map.Master, MonotonicClock.Now) is { } exchange)
+        while (admission.Next(currentTopology.State, currentTopology.Master, MonotonicClock.Now) is { } exchange)
         {
             Raise(exchange);
         }

@@ -21,9 +21,9 @@ internal sealed class MemberArmingView(
 
     public NodeId Node => status.Node;
 
-    public Life Life => status.Life;
+    public BootIdentity Boot => status.Boot;
 
-    public byte[] Key => BootKey.Derive(clusterKey, Topology.Cluster, Node, Life);
+    public byte[] Key => BootKey.Derive(clusterKey, Topology.Cluster, Node, Boot);
 
     public BlockingTimeouts Windows => Topology.FindNode(Node) is { } self ? Topology.TimeoutsOf(self) : default;
 
@@ -37,7 +37,7 @@ internal sealed class MemberArmingView(
     // With etcd any one survivor can ack.
     public bool SpreadsTargets => status.Store is not null;
 
-    private Topology Topology => status.Map.Topology;
+    private Topology Topology => status.TopologyStatus.Topology;
 
     public bool IsVoter(NodeId peer) => status.Voters.Any(voter => voter.Node == peer);
 

@@ -150,7 +150,7 @@ internal sealed class PanicReportingTracker(NodeId self, ImmutableArray<Immutabl
     public void Note(NodeId node, Frame frame)
     {
         // A new boot joins before its first heartbeat, and what the last boot had armed is gone.
-        if (frame.Message is Message.Hello hello && peers.TryGetValue(node, out var old) && old.Boot != hello.Life.Boot)
+        if (frame.Message is Message.Hello hello && peers.TryGetValue(node, out var old) && old.Boot != hello.Boot.Id)
         {
             peers[node] = old with
             {
@@ -174,7 +174,7 @@ internal sealed class PanicReportingTracker(NodeId self, ImmutableArray<Immutabl
         var heard = new Peer(
             beat.PanicReporting,
             beat.KeyIds,
-            beat.Life.Boot,
+            beat.Boot.Id,
             beat.SelfTestUnixSeconds,
             beat.UsesSentryDrivers,
             beat.CapturePaths

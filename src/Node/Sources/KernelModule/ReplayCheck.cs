@@ -12,27 +12,27 @@ internal static class ReplayCheck
     /// <summary>The event belongs to an earlier boot, or the ledger shows that its kernel has stopped waiting.</summary>
     /// <param name="lastHeard">The boot in the victim's last heartbeat.</param>
     public static bool IsStale(KernelEventId id, NodeStatus status, BootId? lastHeard) =>
-        !IsCurrentBoot(id, status, lastHeard) || IsOver(id, status.Book);
+        !IsCurrentBoot(id, status, lastHeard) || IsOver(id, status.State);
 
     /// <summary>The same for an agent, whose kernel has no key before its boot is committed.</summary>
-    public static bool IsStaleForAgent(KernelEventId id, IncidentBook book) =>
-        book.Lives.GetValueOrDefault(id.Node)?.Current != id.Boot || IsOver(id, book);
+    public static bool IsStaleForAgent(KernelEventId id, ClusterState state) =>
+        state.NodeBoots.GetValueOrDefault(id.Node)?.Current != id.Boot || IsOver(id, state);
 
     /// <summary>The log has the event, and shows that its kernel no longer waits.</summary>
-    public static bool IsOver(KernelEventId id, IncidentBook book) =>
-        book.OutagesOf(id.Node).Any(incident => IsOver(id, incident));
+    public static bool IsOver(KernelEventId id, ClusterState state) =>
+        state.OutagesOf(id.Node).Any(incident => IsOver(id, incident));
 
     /// <summary>The event belongs to the boot that its node is in.</summary>
     public static bool IsCurrentBoot(KernelEventId id, NodeStatus status, BootId? lastHeard)
     {
-        var boot = id.Boot.Boot;
-        var registered = status.Book.Lives.GetValueOrDefault(id.Node);
+        var boot = id.Boot.Id;
+        var registered = status.State.NodeBoots.GetValueOrDefault(id.Node);
 
         // A node can panic before its boot is committed. One whose certificate or clock keeps it out never commits it.
         var links = status.Links.Where(link => link.Link.Peer == id.Node);
-        return boot == registered?.Current.Boot
+        return boot == registered?.Current.Id
             || (
-                boot != registered?.Previous?.Boot
+                boot != registered?.Previous?.Id
                 && (
                     (boot == lastHeard && links.Any(link => link.HeardAgo < HeartbeatCountsFor))
                     || (
@@ -49,7 +49,7 @@ internal static class ReplayCheck
 
     private static bool IsOver(KernelEventId id, Incident incident) =>
         incident.Reports.Exists(report =>
-            IsOfEvent(report.Words.Id, id) && (!incident.IsOpen || report.Words.Waiter == Waiter.Nobody)
+            IsOfEvent(report.Report.Id, id) && (!incident.IsOpen || report.Report.Waiter == Waiter.Nobody)
         )
         // Overtaken means that a witness restarted; the kernel may still wait.
         || incident.Releases.Exists(release =>

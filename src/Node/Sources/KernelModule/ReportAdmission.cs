@@ -35,18 +35,18 @@ internal sealed class ReportAdmission(NodeId self)
     public void Add(KernelExchange exchange, Instant now) => waiting.Enqueue((exchange, now));
 
     /// <summary>Frees the places of the reports that the log has.</summary>
-    public void Settle(IncidentBook book, NodeId? master, Instant now)
+    public void Settle(ClusterState state, NodeId? master, Instant now)
     {
-        var hasNews = !ReferenceEquals(settledWith, book.ByReport);
-        settledWith = book.ByReport;
+        var hasNews = !ReferenceEquals(settledWith, state.ByReport);
+        settledWith = state.ByReport;
         if (hasNews)
         {
-            NoteProgress(book, master, now);
+            NoteProgress(state, master, now);
         }
 
         foreach (var (report, at) in uncommitted)
         {
-            if ((hasNews && book.ByReport.ContainsKey(report)) || now - at > PlaceLasts)
+            if ((hasNews && state.ByReport.ContainsKey(report)) || now - at > PlaceLasts)
             {
                 uncommitted.Remove(report);
             }
@@ -54,7 +54,7 @@ internal sealed class ReportAdmission(NodeId self)
     }
 
     /// <summary>The next exchange whose report is to be raised; null: none now.</summary>
-    public KernelExchange? Next(IncidentBook book, NodeId? master, Instant now)
+    public KernelExchange? Next(ClusterState state, NodeId? master, Instant now)
     {
         var isMaster = master == self;
         while (acked.TryPeek(out var oldest) && now - oldest.At >= AckRecordedWithin)
@@ -72,7 +72,7 @@ internal sealed class ReportAdmission(NodeId self)
         lastMaster = master;
         while (waiting.TryPeek(out var first) && (isMaster || now - first.At >= MasterGoesFirstFor))
         {
-            var isNeeded = !first.Exchange.IsDropped && !ReplayCheck.IsOver(first.Exchange.Event, book);
+            var isNeeded = !first.Exchange.IsDropped && !ReplayCheck.IsOver(first.Exchange.Event, state);
             if (isNeeded && first.Exchange.IsConfirmed && now - first.At < AckRecordedWithin)
             {
                 acked.Enqueue(waiting.Dequeue());
@@ -85,7 +85,7 @@ internal sealed class ReportAdmission(NodeId self)
                 && !isMaster
                 && waiting.Count + withHandlers.Count > UncommittedElsewhereMax
                 && !IsLastChance(first.Exchange, first.At, now)
-                && WaitsForHandlers(first.Exchange, book, master)
+                && WaitsForHandlers(first.Exchange, state, master)
             )
             {
                 withHandlers.Enqueue(waiting.Dequeue());
@@ -112,10 +112,10 @@ internal sealed class ReportAdmission(NodeId self)
     }
 
     /// <summary>The master has committed its own report of this event, and holds the ack for a required handler.</summary>
-    private static bool WaitsForHandlers(KernelExchange exchange, IncidentBook book, NodeId? master) =>
-        book.OpenFatal(exchange.Event.Node) is { IsAnswered: false, RequiresHandlers: true } incident
+    private static bool WaitsForHandlers(KernelExchange exchange, ClusterState state, NodeId? master) =>
+        state.OpenFatal(exchange.Event.Node) is { IsAnswered: false, RequiresHandlers: true } incident
         && incident.Reports.Exists(report =>
-            report.Words.Id.Witness == master && ReplayCheck.IsOfEvent(report.Words.Id, exchange.Event)
+            report.Report.Id.Witness == master && ReplayCheck.IsOfEvent(report.Report.Id, exchange.Event)
         );
 
     /// <summary>The last tenth of its window has begun. The master's acks may not reach this kernel.</summary>
@@ -129,10 +129,10 @@ internal sealed class ReportAdmission(NodeId self)
         return now - masterProgressAt < MasterGoesFirstFor && now - at < window * 0.75;
     }
 
-    private void NoteProgress(IncidentBook book, NodeId? master, Instant now)
+    private void NoteProgress(ClusterState state, NodeId? master, Instant now)
     {
         var known = newestIncident;
-        foreach (var incident in book.NewestFirst().Take(UncommittedElsewhereMax))
+        foreach (var incident in state.NewestFirst().Take(UncommittedElsewhereMax))
         {
             if (incident.Id.Index.Value <= known)
             {
@@ -141,7 +141,7 @@ internal sealed class ReportAdmission(NodeId self)
 
             newestIncident = Math.Max(newestIncident, incident.Id.Index.Value);
             if (
-                incident is { Victim.IsAgent: true, Reports: [{ Words.Id: var report }, ..] }
+                incident is { Victim.IsAgent: true, Reports: [{ Report.Id: var report }, ..] }
                 && report.Witness == master
             )
             {

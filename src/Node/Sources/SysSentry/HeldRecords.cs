@@ -8,7 +8,7 @@ namespace ClusterRas.Node.Sources;
 internal sealed record HeldRecord(Report Report, byte[] Bytes)
 {
     /// <summary>What its last copy says.</summary>
-    public Words Last { get; init; } = Report.Words;
+    public EventReport Last { get; init; } = Report.Event;
 
     /// <summary>Its copies are about one victim.</summary>
     /// <remarks>
@@ -16,8 +16,8 @@ internal sealed record HeldRecord(Report Report, byte[] Bytes)
     /// rail breaks, the next copy names the second DIE.
     /// </remarks>
     public bool IsOfOneVictim =>
-        Last.VictimCna == Report.Words.VictimCna
-        && (Last.VictimCna is not null || Last.VictimEid == Report.Words.VictimEid);
+        Last.VictimCna == Report.Event.VictimCna
+        && (Last.VictimCna is not null || Last.VictimEid == Report.Event.VictimEid);
 }
 
 /// <summary>The last record read with each msgid, for a kernel matches answers by that number alone (D2).</summary>
@@ -35,7 +35,7 @@ internal sealed class HeldRecords(int limit)
         var msgid = report.Id.High;
         if (byMsgid.TryGetValue(msgid, out var held) && held.Report.Id == report.Id)
         {
-            byMsgid[msgid] = held with { Last = report.Words };
+            byMsgid[msgid] = held with { Last = report.Event };
             return;
         }
 
@@ -60,12 +60,12 @@ internal sealed class HeldRecords(int limit)
         for (var at = 0; at < byMsgid.Count; at++)
         {
             var old = byMsgid.GetAt(at).Value.Report;
-            if (old.Words.Waiter == Waiter.Nobody || old.WindowEnds <= now)
+            if (old.Event.Waiter == Waiter.Nobody || old.WindowEnds <= now)
             {
                 return at;
             }
 
-            noted ??= old.Words.Kind.IsOnlyNoted() ? at : null;
+            noted ??= old.Event.Kind.IsOnlyNoted() ? at : null;
         }
 
         return noted ?? 0;

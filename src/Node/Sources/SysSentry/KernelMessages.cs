@@ -272,7 +272,7 @@ internal sealed class KernelMessages(
                 MayEndAt = isLate
                     ? Instant.Min(
                         MayEndAt ?? Instant.Never,
-                        since + TimeSpan.FromMilliseconds(Report.Words.WindowMs ?? 0)
+                        since + TimeSpan.FromMilliseconds(Report.Event.WindowMs ?? 0)
                     )
                     : MayEndAt,
             };

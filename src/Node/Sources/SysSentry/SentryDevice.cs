@@ -27,7 +27,7 @@ internal sealed class SentryDevice : IEventSource
     private readonly ThreadKick kick;
     private readonly ManualResetEventSlim stop = new();
     private readonly TaskCompletionSource ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly ReleaseDesk desk;
+    private readonly AckWriter writer;
     private readonly string kinds;
     private Action<Input> into = static _ => { };
     private volatile string refusedBefore = "";
@@ -44,7 +44,7 @@ internal sealed class SentryDevice : IEventSource
         this.log = log;
         kinds = options.Kinds.Count == 0 ? "none" : string.Join(", ", options.Kinds.Order());
         kick = new ThreadKick(options.KickEvery);
-        desk = new ReleaseDesk(options, clock, counters, Tell, log);
+        writer = new AckWriter(options, clock, counters, Tell, log);
     }
 
     /// <summary>The path of the device.</summary>
@@ -75,11 +75,11 @@ internal sealed class SentryDevice : IEventSource
         this.into = into;
         isStarted = true;
         new Thread(ReadAlways) { Name = $"sentry-{Number} read", IsBackground = true }.Start();
-        desk.Start();
+        writer.Start();
     }
 
     /// <inheritdoc />
-    public void Release(Effect.Release release) => desk.Take(release);
+    public void Release(Effect.Release release) => writer.Take(release);
 
     /// <summary>Writes what was already to be released, then ends both threads within a second.</summary>
     public async ValueTask DisposeAsync()
@@ -87,7 +87,7 @@ internal sealed class SentryDevice : IEventSource
         if (isStarted)
         {
             var patience = Task.Delay(TimeSpan.FromMilliseconds(900));
-            await Task.WhenAny(desk.DisposeAsync().AsTask(), patience);
+            await Task.WhenAny(writer.DisposeAsync().AsTask(), patience);
             stop.Set();
             while (!ended.Task.IsCompleted && !patience.IsCompleted)
             {
@@ -155,7 +155,7 @@ internal sealed class SentryDevice : IEventSource
 
         refusedBefore = "";
         var device = new DeviceRef(Number, counters.Opened(), channel.KeepsCopies);
-        desk.Open(channel, device);
+        writer.Open(channel, device);
         (isSecond, isOpen) = (false, true);
         SourceLog.Opened(log, Name, channel.Kind, device.Epoch, kinds);
         if (device.Epoch > 1)
@@ -174,7 +174,7 @@ internal sealed class SentryDevice : IEventSource
         finally
         {
             isOpen = false;
-            desk.Close();
+            writer.Close();
         }
     }
 
@@ -213,7 +213,7 @@ internal sealed class SentryDevice : IEventSource
                     stop.Wait(ShortWait);
                     break;
                 case Errno.Interrupted or Errno.Restart:
-                    desk.Tidy();
+                    writer.Tidy();
                     if (channel.IsReplaced())
                     {
                         return "the path was removed or replaced";
@@ -267,10 +267,10 @@ internal sealed class SentryDevice : IEventSource
     private void Raise(DeviceRecord record, ReadOnlySpan<byte> bytes, DeviceRef device, Instant now)
     {
         var report = witness.Report(record, now);
-        var kind = report.Words.Kind;
+        var kind = report.Event.Kind;
 
         // Also where its kind is off: the kernel has given the msgid to this record, so an older one has lost it.
-        if (!desk.Remember(report, bytes))
+        if (!writer.Remember(report, bytes))
         {
             SourceLog.SharedMsgid(log, report.Id, Name);
         }
@@ -279,7 +279,7 @@ internal sealed class SentryDevice : IEventSource
         if (options.Kinds.Contains(kind))
         {
             counters.Raised();
-            if (options.Neighbours?.TryTake(report, result => desk.LetGo(report.Id, device, result)) != true)
+            if (options.Neighbours?.TryTake(report, result => writer.LetGo(report.Id, device, result)) != true)
             {
                 options.Heard?.Invoke(report);
                 Tell(new Input.Raised(report, device));
@@ -289,9 +289,9 @@ internal sealed class SentryDevice : IEventSource
         }
 
         // Unanswered, a power-off is vetoed and a reclaim stalls. A remote panic is different: its ack promises a commit.
-        if (report.Words.Waiter == Waiter.StockLocal)
+        if (report.Event.Waiter == Waiter.StockLocal)
         {
-            desk.LetGo(report.Id, device);
+            writer.LetGo(report.Id, device);
         }
 
         if (counters.Off(kind) == 1)

@@ -42,7 +42,7 @@ internal static class SysSentryRegistration
         }
 
         services.AddProblemSource(provider => status => UnreadableDevices(provider, status.OwnName()));
-        return options.Wires.Contains(TransportKind.Urma) ? services.AddEventSource(NewUrmaSource) : services;
+        return options.Transports.Contains(TransportKind.Urma) ? services.AddEventSource(NewUrmaSource) : services;
     }
 
     private static IEnumerable<SentryDevice> DevicesOf(IServiceProvider provider) =>
@@ -118,9 +118,9 @@ internal static class SysSentryRegistration
 
     private static NeighbourRelay NewNeighbourRelay(IServiceProvider provider)
     {
-        var map = provider.GetRequiredService<CurrentMap>();
+        var currentTopology = provider.GetRequiredService<CurrentTopology>();
         return new(
-            () => map.Nodes,
+            () => currentTopology.Nodes,
             provider.GetService<AlarmHub>(),
             () => MonotonicClock.Now,
             provider.Logger("source")

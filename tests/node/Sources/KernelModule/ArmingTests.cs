@@ -90,8 +90,8 @@ public sealed class ArmingTests
         var beat = new Message.Heartbeat(new(new(1), 1), []) { PanicReporting = PanicReportingState.Armed };
         tracker.Note(peer, new Frame(0, 0, 0, beat));
 
-        var life = new Life(new((UInt128)boot), boot);
-        tracker.Note(peer, new Frame(0, 0, 0, new Message.Hello(peer, life, default, default, "", 7, 0, true)));
+        var bootIdentity = new BootIdentity(new((UInt128)boot), boot);
+        tracker.Note(peer, new Frame(0, 0, 0, new Message.Hello(peer, bootIdentity, default, default, "", 7, 0, true)));
 
         tracker.Status().Nodes[peer].ShouldBe(expected);
     }

@@ -15,7 +15,7 @@ public sealed class KernelDatagramTests
             + "3faa9d37687bdbfad19a96dcff9fc0ae148a6d76408fff2e0dc7da0d2a5fdfc2"
     );
 
-    private static readonly Life Boot = new(new BootId(UInt128.MaxValue / 15), 7);
+    private static readonly BootIdentity Boot = new(new BootId(UInt128.MaxValue / 15), 7);
     private static readonly byte[] Key = BootKey.Derive(
         [.. Enumerable.Range(0, 32).Select(n => (byte)n)],
         "lab",
@@ -28,7 +28,7 @@ public sealed class KernelDatagramTests
     {
         var report = KernelDatagram.Parse(Report).ShouldNotBeNull();
 
-        var id = new KernelEventId(new NodeId(3), Boot, EventKind.Panic, Boot.Boot.Value * 2);
+        var id = new KernelEventId(new NodeId(3), Boot, EventKind.Panic, Boot.Id.Value * 2);
         report.ShouldBe(new KernelDatagram(DatagramType.Report, id, new NodeId(1), 5, true, 35_000, 34_900, "test"));
         KernelDatagram.IsSigned(Report, Key).ShouldBeTrue();
         Convert

@@ -279,7 +279,7 @@ public sealed class KernelEvidenceTests : IEvidenceSink, IDisposable
         string action,
         NodeId node,
         string detail,
-        Warrant warrant,
+        AuditDetails audit,
         CancellationToken stop
     ) => throw new NotSupportedException();
 
@@ -287,7 +287,7 @@ public sealed class KernelEvidenceTests : IEvidenceSink, IDisposable
         SpinWait.SpinUntil(condition, TimeSpan.FromSeconds(30)).ShouldBeTrue();
 
     private static KernelEventId EventOf(int agent) =>
-        new(KnownSite.Agent(agent), Known.LifeOf(KnownSite.Agent(agent).Value + 1), EventKind.Panic, 0);
+        new(KnownSite.Agent(agent), Known.BootOf(KnownSite.Agent(agent).Value + 1), EventKind.Panic, 0);
 
     private (Attachment Value, string? Text) LogOf(long incident) => attached[(incident, AttachmentTypes.KernelLog)];
 

@@ -14,7 +14,7 @@ public sealed class KernelExchangeTests
         using var firstRail = Open();
         using var secondRail = Open();
         var id = new KernelEventId(KnownSite.Agent(1), new(new(7), 1), EventKind.Panic, 1);
-        var report = new Report(Known.Word(2, 1, EventKind.Panic), Known.Now, Known.Now + TimeSpan.FromSeconds(35));
+        var report = new Report(Known.Report(2, 1, EventKind.Panic), Known.Now, Known.Now + TimeSpan.FromSeconds(35));
         var exchange = new KernelExchange(Datagram(0), new byte[32], report);
         foreach (var sequence in Enumerable.Range(0, 10))
         {

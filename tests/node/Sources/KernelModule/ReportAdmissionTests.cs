@@ -18,7 +18,7 @@ public sealed class ReportAdmissionTests
     public ReportAdmissionTests()
     {
         var id = new KernelEventId(KnownSite.Agent(1), new(new(7), 1), EventKind.Panic, 1);
-        var report = new Report(Known.Word(2, 1, EventKind.Panic), now, now + TimeSpan.FromSeconds(35));
+        var report = new Report(Known.Report(2, 1, EventKind.Panic), now, now + TimeSpan.FromSeconds(35));
         admission.Add(new(new(DatagramType.Report, id, Known.Node(2), 0, true, 35_000, 35_000, ""), [], report), now);
     }
 
@@ -54,18 +54,18 @@ public sealed class ReportAdmissionTests
         foreach (var victim in Enumerable.Range(1, kernels).Select(KnownSite.Agent))
         {
             var id = new KernelEventId(victim, new(new(7), 1), EventKind.Panic, (UInt128)victim.Value);
-            var words = Known.Word(1, victim.Value + 1, EventKind.Panic) with
+            var eventReport = Known.Report(1, victim.Value + 1, EventKind.Panic) with
             {
-                Id = ReportId.ForNonce(Master, default, ReportDoor.KernelModule, id.Kind, id.ReportNonce),
+                Id = ReportId.ForNonce(Master, default, ReportOrigin.KernelModule, id.Kind, id.ReportNonce),
             };
-            site.Known.Log(new EntryPayload.Opened(victim, id.Boot, 0, id.Kind, words, 0, 35_000, [handler]));
-            var own = words with { Id = words.Id with { Witness = Known.Node(2) } };
+            site.Known.Log(new EntryPayload.Opened(victim, id.Boot, 0, id.Kind, eventReport, 0, 35_000, [handler]));
+            var own = eventReport with { Id = eventReport.Id with { Witness = Known.Node(2) } };
             var report = new Report(own, now, now + TimeSpan.FromSeconds(35));
             storm.Add(new(new(DatagramType.Report, id, Known.Node(2), 0, true, 35_000, 35_000, ""), [], report), now);
         }
 
-        var (book, seconds) = (site.Status().Book, 0.0);
-        while (seconds < 35 && storm.Next(book, seconds >= failsAfter ? null : Master, now) is null)
+        var (state, seconds) = (site.Status().State, 0.0);
+        while (seconds < 35 && storm.Next(state, seconds >= failsAfter ? null : Master, now) is null)
         {
             (now, seconds) = (now + Tick, seconds + Tick.TotalSeconds);
         }
@@ -78,7 +78,7 @@ public sealed class ReportAdmissionTests
         if (condition)
         {
             var victim = KnownSite.Agent(++committed).Value + 1;
-            site.Known.Open(victim, kind, Known.Word(witness, victim, kind, (ulong)committed));
+            site.Known.Open(victim, kind, Known.Report(witness, victim, kind, (ulong)committed));
         }
     }
 
@@ -89,9 +89,9 @@ public sealed class ReportAdmissionTests
             now += Tick;
             var seconds = (now - Known.Now).TotalSeconds;
             meanwhile(seconds);
-            var book = site.Status().Book;
-            admission.Settle(book, Master, now);
-            if (admission.Next(book, Master, now) is not null || seconds > 35)
+            var state = site.Status().State;
+            admission.Settle(state, Master, now);
+            if (admission.Next(state, Master, now) is not null || seconds > 35)
             {
                 return seconds;
             }

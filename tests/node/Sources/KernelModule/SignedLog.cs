@@ -25,8 +25,8 @@ internal static class SignedLog
         byte[] Sign(byte[] piece, int index)
         {
             var header =
-                $"0052415301040400{id.Node.Value:x8}{0:x8}{id.Boot.Boot.Value:x32}{id.Nonce:x32}"
-                + $"{id.Boot.Tag:x4}{piece.Length:x4}{index:x8}{plain.Length:x8}{0:x24}";
+                $"0052415301040400{id.Node.Value:x8}{0:x8}{id.Boot.Id.Value:x32}{id.Nonce:x32}"
+                + $"{id.Boot.Counter:x4}{piece.Length:x4}{index:x8}{plain.Length:x8}{0:x24}";
             byte[] body = [.. Convert.FromHexString(header), .. piece];
             return [.. body, .. HMACSHA256.HashData(key, body)];
         }

@@ -86,7 +86,7 @@ public sealed class WaitPolicyTests
             new(0, NoWaitReason.PeersDown),
             WaitConditions.Watchdog
         );
-        var boot = new Life(new BootId(UInt128.MaxValue / 15), 7);
+        var boot = new BootIdentity(new BootId(UInt128.MaxValue / 15), 7);
         var config = new ModuleConfig(
             new NodeId(3),
             boot,

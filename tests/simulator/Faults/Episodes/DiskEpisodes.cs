@@ -9,9 +9,9 @@ internal static class DiskEpisodes
     public static readonly Func<Cast, Episode>[] All =
     [
         DiskGoesBack,
-        NewestLogWithoutASeat,
+        NewestLogWithoutAVote,
         TwoStuckDisks,
-        AloneWithALostSeat,
+        AloneWithALostVote,
         ElectionBesideALostDisk,
         EmptyBesideForeign,
         RestartWithATail,
@@ -183,7 +183,7 @@ internal static class DiskEpisodes
         );
 
     // The voters that survive were cut off, so what was committed last is left only where there is no seat.
-    private static Episode NewestLogWithoutASeat(Cast cast)
+    private static Episode NewestLogWithoutAVote(Cast cast)
     {
         var lost = cast.Between(1_500, 3_000);
         var left = cast.Minority;
@@ -275,7 +275,7 @@ internal static class DiskEpisodes
         };
     }
 
-    private static Episode AloneWithALostSeat(Cast cast) =>
+    private static Episode AloneWithALostVote(Cast cast) =>
         new(
             "alone with a lost seat",
             [

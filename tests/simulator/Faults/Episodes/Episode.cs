@@ -14,22 +14,22 @@ internal sealed record Episode(string Name, ImmutableArray<Fault> Faults)
 
     private static readonly Func<Cast, Episode>[] All =
     [
-        .. WordEpisodes.All,
+        .. ReportEpisodes.All,
         .. HandlerEpisodes.All,
         .. VoterEpisodes.All,
-        .. LifeEpisodes.All,
+        .. BootEpisodes.All,
         .. ReleaseEpisodes.All,
         .. DiskEpisodes.All,
         .. LinkEpisodes.All,
-        .. SuccessionEpisodes.All,
+        .. FailoverEpisodes.All,
         .. OperatorEpisodes.All,
         .. TimingEpisodes.All,
         .. RetryEpisodes.All,
-        .. SeatEpisodes.All,
+        .. PromotionEpisodes.All,
         .. SourceEpisodes.All,
         .. RecoveryEpisodes.All,
         .. PairEpisodes.All,
-        .. MapEpisodes.All,
+        .. TopologyEpisodes.All,
         .. OwnTimingEpisodes.All,
         .. CallEpisodes.All,
     ];
@@ -50,7 +50,7 @@ internal sealed record Episode(string Name, ImmutableArray<Fault> Faults)
     public TableLimits? Tables { get; init; }
 
     /// <summary>Null: any.</summary>
-    public NodeSet? Untagged { get; init; }
+    public NodeSet? WithoutCounter { get; init; }
 
     /// <summary>These nodes make a snapshot every few entries, and the others make none. Null: any.</summary>
     public NodeSet? CompactsAlone { get; init; }

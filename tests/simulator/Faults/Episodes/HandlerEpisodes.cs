@@ -14,9 +14,9 @@ internal static class HandlerEpisodes
         MasterSleepsOnAStart,
         BackBeforeTheAnswer,
         ReloadUnderATask,
-        WordAfterTheVerdict,
+        ReportAfterTheVerdict,
         StartReadLate,
-        FenceWithoutAWord,
+        FenceWithoutAReport,
         StartBehindAHandover,
         SilenceOverBeforeItsCommit,
         DroppedWhileAway,
@@ -138,7 +138,7 @@ internal static class HandlerEpisodes
     // The reboot's handler is done at about the time when the panic, which calls another, is appended and not yet committed.
     private static Episode PanicBehindAReboot(Cast cast)
     {
-        var (latency, said) = (cast.Between(100, 200), cast.Between(100, 200));
+        var (latency, reported) = (cast.Between(100, 200), cast.Between(100, 200));
         return new(
             "panic behind a reboot",
             [
@@ -148,9 +148,9 @@ internal static class HandlerEpisodes
                     cast.Between(2_000, 3_000),
                     latency
                 )),
-                new Fault.ForgedRecord(said, cast.Witness, cast.Victim, EventKind.KernelReboot, 6_000, true),
+                new Fault.ForgedRecord(reported, cast.Witness, cast.Victim, EventKind.KernelReboot, 6_000, true),
                 new Fault.Panic(
-                    said + cast.Dice.Chance.Below(latency * 2),
+                    reported + cast.Dice.Chance.Below(latency * 2),
                     cast.Victim,
                     6_000,
                     cast.Between(1_000, 4_000)
@@ -248,7 +248,7 @@ internal static class HandlerEpisodes
         };
 
     // The next master finds the handlers' verdict in the log, and a victim that is long dead.
-    private static Episode WordAfterTheVerdict(Cast cast)
+    private static Episode ReportAfterTheVerdict(Cast cast)
     {
         var fence = Handler(cast, "fence", cast.Witness, EventKind.Panic);
         return new(
@@ -276,7 +276,7 @@ internal static class HandlerEpisodes
                     SilentPermille = 1_000,
                 },
             ],
-            Untagged = default(NodeSet),
+            WithoutCounter = default(NodeSet),
         };
     }
 
@@ -305,7 +305,7 @@ internal static class HandlerEpisodes
         };
     }
 
-    private static Episode FenceWithoutAWord(Cast cast)
+    private static Episode FenceWithoutAReport(Cast cast)
     {
         var fence = Handler(cast, "fence", cast.Master, EventKind.Silent);
         return new("fence without a word", [new Fault.PowerCut(default, cast.Victim, cast.Between(12_000, 20_000))])

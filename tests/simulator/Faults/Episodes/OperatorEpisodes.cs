@@ -9,21 +9,21 @@ internal static class OperatorEpisodes
     [
         HasteWithoutTheMaster,
         LeaverRestarts,
-        MapAskedOfTwoMasters,
-        SeatBehindAMap,
-        WordOnAFormerNode,
+        TopologyAskedOfTwoMasters,
+        PromotionAfterATopologyChange,
+        ReportOnAFormerNode,
         RecoveryThatLoses,
         ControlNodeThatIsOff,
         RecoveryOnlyHeardOf,
         StopTakenBackAtOnce,
         RestartsBehindAReturn,
         QuestionFromBeforeARecovery,
-        MapWithoutAMajority,
-        RefusedBehindAnotherMap,
+        TopologyWithoutAMajority,
+        RefusedBehindAnotherTopology,
     ];
 
     // That map is taken back, and then the refused wish comes over the other rail, and fits (S10).
-    private static Episode RefusedBehindAnotherMap(Cast cast) =>
+    private static Episode RefusedBehindAnotherTopology(Cast cast) =>
         new(
             "refused behind another map",
             [
@@ -34,9 +34,15 @@ internal static class OperatorEpisodes
                     Holds = true,
                 },
                 .. cast.StallFollowers(default, 150, 200),
-                new Fault.Apply(cast.Between(1, 10), cast.Victim, MapAct.Misaddress, default) { AskedAt = cast.Master },
-                new Fault.Apply(cast.Between(20, 50), cast.Witness, MapAct.Move, default) { AskedAt = cast.Witness },
-                new Fault.Apply(cast.Between(900, 1_200), cast.Victim, MapAct.Readdress, default)
+                new Fault.Apply(cast.Between(1, 10), cast.Victim, TopologyEditKind.Misaddress, default)
+                {
+                    AskedAt = cast.Master,
+                },
+                new Fault.Apply(cast.Between(20, 50), cast.Witness, TopologyEditKind.Move, default)
+                {
+                    AskedAt = cast.Witness,
+                },
+                new Fault.Apply(cast.Between(900, 1_200), cast.Victim, TopologyEditKind.Readdress, default)
                 {
                     AskedAt = cast.Master,
                 },
@@ -47,7 +53,7 @@ internal static class OperatorEpisodes
         };
 
     // The victim is all that makes the voters who answer a majority (M2).
-    private static Episode MapWithoutAMajority(Cast cast) =>
+    private static Episode TopologyWithoutAMajority(Cast cast) =>
         new(
             "map without a majority",
             [
@@ -57,7 +63,12 @@ internal static class OperatorEpisodes
                     cast.Between(5_000, 7_000),
                     0
                 )),
-                new Fault.Apply(cast.Between(1_200, 2_500), cast.Victim, MapAct.Remove, cast.Between(8_000, 10_000))
+                new Fault.Apply(
+                    cast.Between(1_200, 2_500),
+                    cast.Victim,
+                    TopologyEditKind.Remove,
+                    cast.Between(8_000, 10_000)
+                )
                 {
                     AskedAt = cast.Master,
                 },
@@ -90,7 +101,7 @@ internal static class OperatorEpisodes
         new(
             "restarts behind a return",
             [
-                new Fault.Apply(default, cast.Victim, MapAct.Remove, cast.Between(3_000, 6_000)),
+                new Fault.Apply(default, cast.Victim, TopologyEditKind.Remove, cast.Between(3_000, 6_000)),
                 .. cast.Survivors.Select(voter => new Fault.ProcessCrash(
                     cast.Between(12_000, 12_200),
                     voter,
@@ -130,7 +141,7 @@ internal static class OperatorEpisodes
             "control node that is off",
             [
                 new Fault.PowerCut(default, cast.Spare, cast.Between(10_000, 14_000)),
-                new Fault.Apply(cast.Between(2_000, 3_000), cast.Spare, MapAct.Seat, default),
+                new Fault.Apply(cast.Between(2_000, 3_000), cast.Spare, TopologyEditKind.Seat, default),
             ]
         )
         {
@@ -156,19 +167,22 @@ internal static class OperatorEpisodes
     }
 
     // The asker hears of the next master, and cannot tell it what its log lacks (S10).
-    private static Episode MapAskedOfTwoMasters(Cast cast) =>
+    private static Episode TopologyAskedOfTwoMasters(Cast cast) =>
         new(
             "map asked of two masters",
             [
                 cast.Deafen(cast.Victim, cast.Between(250, 300)),
                 new Fault.StalledDisk(default, cast.Victim, cast.Between(1_500, 2_500)),
-                new Fault.Apply(cast.Between(1, 10), cast.Witness, MapAct.Move, default) { AskedAt = cast.Victim },
+                new Fault.Apply(cast.Between(1, 10), cast.Witness, TopologyEditKind.Move, default)
+                {
+                    AskedAt = cast.Victim,
+                },
                 new Fault.Handover(cast.Between(100, 150), cast.Witness),
             ]
         );
 
     // Neither entry is committed when the master reads them from its disk (M3).
-    private static Episode SeatBehindAMap(Cast cast)
+    private static Episode PromotionAfterATopologyChange(Cast cast)
     {
         var stalls = cast.Between(5_000, 6_000);
         return new(
@@ -182,7 +196,7 @@ internal static class OperatorEpisodes
                 )),
                 new Fault.Panic(cast.Between(1_000, 1_500), cast.Victim, 2_000, cast.Between(12_000, 15_000)),
                 .. cast.StallFollowers(stalls, 3_500, 4_500),
-                new Fault.Apply(stalls, cast.Witness, MapAct.Move, default) { AskedAt = cast.Master },
+                new Fault.Apply(stalls, cast.Witness, TopologyEditKind.Move, default) { AskedAt = cast.Master },
                 new Fault.ProcessCrash(stalls + cast.Between(1_500, 2_500), cast.Master, cast.Between(50, 300), 0),
             ]
         )
@@ -192,11 +206,11 @@ internal static class OperatorEpisodes
     }
 
     // Every voter holds the word yet when its victim is in the map again, and one of them begins to lead (F5).
-    private static Episode WordOnAFormerNode(Cast cast) =>
+    private static Episode ReportOnAFormerNode(Cast cast) =>
         new(
             "word on a former node",
             [
-                new Fault.Apply(default, cast.Spare, MapAct.Remove, cast.Between(6_000, 7_000)),
+                new Fault.Apply(default, cast.Spare, TopologyEditKind.Remove, cast.Between(6_000, 7_000)),
                 new Fault.ForgedRecord(
                     cast.Between(2_000, 3_000),
                     cast.Witness,
@@ -227,7 +241,7 @@ internal static class OperatorEpisodes
         new(
             "leaver restarts",
             [
-                new Fault.Apply(default, cast.Victim, MapAct.Remove, cast.Between(13_000, 15_000)),
+                new Fault.Apply(default, cast.Victim, TopologyEditKind.Remove, cast.Between(13_000, 15_000)),
                 new Fault.ProcessCrash(cast.Between(20, 150), cast.Victim, cast.Between(200, 600), 0),
                 new Fault.Local(cast.Between(8_000, 10_000), cast.Master, EventKind.LinkChange, 0),
             ]

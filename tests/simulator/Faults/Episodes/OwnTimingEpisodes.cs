@@ -6,7 +6,7 @@ namespace ClusterRas.Simulator.Faults.Episodes;
 /// <summary>Episodes under rhythms whose ratios no profile has, each of which once broke a rule (ADR 66).</summary>
 internal static class OwnTimingEpisodes
 {
-    public static readonly Func<Cast, Episode>[] All = [SeatBetweenTwoHeartbeats, FenceBehindASlowBeat];
+    public static readonly Func<Cast, Episode>[] All = [PromotionBetweenTwoHeartbeats, FenceBehindASlowBeat];
 
     private static readonly TimingProfile SlowHeartbeats = OwnTiming.Of(
         "heartbeat_ms:900,heartbeats_missed:2,probe_ms:60,beat_ms:50,election_min_ms:170,election_max_ms:270,seat_delay_ms:16,link_ack_ms:70"
@@ -17,10 +17,10 @@ internal static class OwnTimingEpisodes
     );
 
     // The heartbeats of the one who could have that seat are five election timeouts apart (G5).
-    private static Episode SeatBetweenTwoHeartbeats(Cast cast) =>
+    private static Episode PromotionBetweenTwoHeartbeats(Cast cast) =>
         new(
             "seat between two heartbeats",
-            [new Fault.Apply(default, cast.Victim, MapAct.Remove, cast.Between(4_000, 6_000))]
+            [new Fault.Apply(default, cast.Victim, TopologyEditKind.Remove, cast.Between(4_000, 6_000))]
         )
         {
             Profile = SlowHeartbeats,

@@ -110,7 +110,10 @@ internal static class PairEpisodes
 
         Fault[] Leave(NodeId node, TimeSpan at) =>
             [
-                new Fault.Apply(at, node, MapAct.Remove, cast.Between(4_000, 9_000)) { AskedAt = cast.Master },
+                new Fault.Apply(at, node, TopologyEditKind.Remove, cast.Between(4_000, 9_000))
+                {
+                    AskedAt = cast.Master,
+                },
                 new Fault.PowerCut(at + cast.Between(1_500, 1_900), node, cast.Between(14_000, 17_000)),
             ];
     }

@@ -37,7 +37,7 @@ internal static class RecoveryEpisodes
                     At = cast.Between(12_000, 13_000),
                 },
                 .. Enumerable
-                    .Range(0, AuditRecord.ActsMax + 30)
+                    .Range(0, AuditRecord.EntriesMax + 30)
                     .Select(_ => new Fault.Muting(
                         cast.Between(24_000, 36_000),
                         cast.Victim,

@@ -8,14 +8,14 @@ internal static class ReleaseEpisodes
     public static readonly Func<Cast, Episode>[] All =
     [
         PauseBeforeTheLastCopy,
-        TwoWordsUnderOneMsgid,
+        TwoReportsUnderOneMsgid,
         ForgottenBeforeItsAnswer,
         ForgottenBeforeItsEnding,
         AskedAgainTooLate,
         RestartUnderAPowerOff,
         PauseBehindARestart,
         MemoryFreedTooLate,
-        ReopenedUnderAWord,
+        ReopenedUnderAReport,
         TaskLetGoTwice,
         SlowOptionalHandler,
         ReopenedUnderATask,
@@ -109,7 +109,7 @@ internal static class ReleaseEpisodes
         };
 
     // The same record is read at two openings: once before it is answered (D1), and then between its ack and the copy behind that (D3).
-    private static Episode ReopenedUnderAWord(Cast cast)
+    private static Episode ReopenedUnderAReport(Cast cast)
     {
         var second = cast.Between(6_000, 7_000);
         return new(
@@ -196,7 +196,7 @@ internal static class ReleaseEpisodes
         );
 
     // The reboot is answered when its msgid is the panic's (D2).
-    private static Episode TwoWordsUnderOneMsgid(Cast cast) =>
+    private static Episode TwoReportsUnderOneMsgid(Cast cast) =>
         new(
             "two words under one msgid",
             [

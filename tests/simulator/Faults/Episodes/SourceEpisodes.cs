@@ -15,9 +15,9 @@ internal static class SourceEpisodes
         return new(
             "two sources",
             [
-                .. WordsOfBoth(default),
+                .. ReportsOfBoth(default),
                 new Fault.FifoReplaced(cast.Between(300, 350), witness),
-                .. WordsOfBoth(second),
+                .. ReportsOfBoth(second),
                 new Fault.FailedRead(second + cast.Between(300, 350), witness),
                 new Fault.ProcessCrash(third, witness, cast.Between(400, 900), 0),
                 new Fault.FifoRecord(third + cast.Between(250, 350), witness, victim, EventKind.Panic, 8_000),
@@ -33,7 +33,7 @@ internal static class SourceEpisodes
             ],
         };
 
-        Fault[] WordsOfBoth(TimeSpan at) =>
+        Fault[] ReportsOfBoth(TimeSpan at) =>
             [
                 .. cast.StallFollowers(at, 500, 900),
                 new Fault.ForgedRecord(at + cast.Between(1, 50), witness, victim, EventKind.Panic, 4_000, true),

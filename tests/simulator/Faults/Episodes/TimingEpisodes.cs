@@ -9,15 +9,15 @@ internal static class TimingEpisodes
 
     public static readonly Func<Cast, Episode>[] All =
     [
-        DeathBesideAnotherRhythm,
+        DeathBesideAnotherTiming,
         SlowerNodeIsDeaf,
         SlowerNodeBehindABridge,
         FrozenMachine,
-        DeathBehindASlowerRhythm,
+        DeathBehindASlowerTiming,
     ];
 
     // The others have known the victim as slower than they are, and it has their rhythm when it dies (S9).
-    private static Episode DeathBehindASlowerRhythm(Cast cast) =>
+    private static Episode DeathBehindASlowerTiming(Cast cast) =>
         new(
             QuickAgain,
             [
@@ -35,7 +35,7 @@ internal static class TimingEpisodes
         new("frozen machine", [new Fault.FrozenMachine(default, cast.Victim, cast.Between(3_000, 8_000))]);
 
     // Whoever has the quicker rhythm leads, and waits for what the others hear (S9).
-    private static Episode DeathBesideAnotherRhythm(Cast cast)
+    private static Episode DeathBesideAnotherTiming(Cast cast)
     {
         var (from, to) = cast.Dice.Chance.Below(3) switch
         {

@@ -11,16 +11,16 @@ internal static class VoterEpisodes
         CutWhileWritten,
         WipedMajority,
         NewControlList,
-        FalseWordBehindABridge,
+        FalseReportBehindABridge,
         RestartsBeforeARemoval,
         StalledMaster,
         AnswersOfAFormerReign,
         HandoversUnderLoad,
         AllButOneInTurn,
-        CrossedMaps,
+        CrossedTopologies,
         RemovedVoterIsNeeded,
         AddedWhileOff,
-        RemovedBeforeItsSeat,
+        RemovedBeforeItsPromotion,
         DrainsInDoubt,
         LetGoAsOneOfTwo,
         DeathAmidAnExchange,
@@ -32,7 +32,7 @@ internal static class VoterEpisodes
             "death amid an exchange",
             [
                 new Fault.StuckAtASeat(default, cast.Between(280, 380)),
-                new Fault.Apply(default, cast.Spare, MapAct.Seat, default) { AskedAt = cast.Master },
+                new Fault.Apply(default, cast.Spare, TopologyEditKind.Seat, default) { AskedAt = cast.Master },
                 new Fault.PowerCut(cast.Between(60, 150), cast.Victim, cast.Between(5_000, 8_000)),
             ]
         )
@@ -89,18 +89,18 @@ internal static class VoterEpisodes
         return new(
             "added while off",
             [
-                new Fault.Apply(default, cast.Victim, MapAct.Remove, cast.Between(4_000, 6_000)),
+                new Fault.Apply(default, cast.Victim, TopologyEditKind.Remove, cast.Between(4_000, 6_000)),
                 new Fault.PowerCut(cast.Between(2_500, 3_500), cast.Victim, cast.Between(12_000, 15_000)),
                 .. cast
                     .Followers.Concat(cast.Spares)
                     .Select(node => new Fault.StalledDisk(again, node, cast.Between(350, 450))),
-                new Fault.Apply(again, cast.Victim, MapAct.Remove, cast.Between(1_500, 2_500)),
+                new Fault.Apply(again, cast.Victim, TopologyEditKind.Remove, cast.Between(1_500, 2_500)),
             ]
         );
     }
 
     // A seat is free, and who would get it is back just when the map that removes it waits for the voters' disks (G4).
-    private static Episode RemovedBeforeItsSeat(Cast cast)
+    private static Episode RemovedBeforeItsPromotion(Cast cast)
     {
         var stalls = cast.Between(5_000, 6_000);
         return new(
@@ -116,7 +116,12 @@ internal static class VoterEpisodes
                 .. cast.StallFollowers(stalls, 2_500, 3_500),
                 .. cast
                     .Spares.Take(1)
-                    .Select(spare => new Fault.Apply(stalls, spare, MapAct.Remove, cast.Between(6_000, 8_000))),
+                    .Select(spare => new Fault.Apply(
+                        stalls,
+                        spare,
+                        TopologyEditKind.Remove,
+                        cast.Between(6_000, 8_000)
+                    )),
             ]
         )
         {
@@ -209,7 +214,7 @@ internal static class VoterEpisodes
         };
 
     // Neither the master nor a second voter has a road to one that is told to be dead, and is well.
-    private static Episode FalseWordBehindABridge(Cast cast) =>
+    private static Episode FalseReportBehindABridge(Cast cast) =>
         new(
             "false word behind a bridge",
             [
@@ -237,7 +242,8 @@ internal static class VoterEpisodes
                     .Concat(cast.Followers)
                     .Take(6)
                     .Select(
-                        (node, turn) => new Fault.Apply(TimeSpan.FromSeconds(2 * turn), node, MapAct.Seat, default)
+                        (node, turn) =>
+                            new Fault.Apply(TimeSpan.FromSeconds(2 * turn), node, TopologyEditKind.Seat, default)
                     ),
             ]
         )
@@ -287,7 +293,7 @@ internal static class VoterEpisodes
             Fits = !cast.HasSpare,
         };
 
-    private static Episode CrossedMaps(Cast cast) =>
+    private static Episode CrossedTopologies(Cast cast) =>
         new(
             "crossed maps",
             [
@@ -314,7 +320,12 @@ internal static class VoterEpisodes
                     voter,
                     cast.Between(12_000, 16_000)
                 )),
-                new Fault.Apply(cast.Between(100, 1_000), cast.Victim, MapAct.Remove, cast.Between(18_000, 20_000)),
+                new Fault.Apply(
+                    cast.Between(100, 1_000),
+                    cast.Victim,
+                    TopologyEditKind.Remove,
+                    cast.Between(18_000, 20_000)
+                ),
                 .. Enumerable
                     .Range(1, (int)cast.Dice.Chance.Below(2) * 4)
                     .Select(turn => new Fault.ProcessCrash(

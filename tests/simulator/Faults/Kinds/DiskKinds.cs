@@ -15,10 +15,10 @@ internal static class DiskKinds
         new("full disk", 3, static (dice, at) => new Fault.StalledDisk(at, dice.AnyNode(), dice.Between(200, 6_000))),
         new("failed fsync", 3, static (dice, at) => new Fault.FailedFsync(at, dice.AnyNode(), dice.Between(50, 5_000))),
         new("torn write", 3, static (dice, at) => new Fault.TornWrite(at, dice.AnyNode(), dice.Between(500, 8_000))),
-        new("bit flip", 2, DrawBitFlip) { NotBeforeFounding = FirstStart },
+        new("bit flip", 2, DrawBitFlip) { NotBeforeBootstrap = FirstStart },
         new("lost disk", 2, static (dice, at) => new Fault.LostDisk(at, dice.AnyNode(), dice.Between(1_000, 8_000)))
         {
-            NotBeforeFounding = FirstStart,
+            NotBeforeBootstrap = FirstStart,
         },
     ];
 

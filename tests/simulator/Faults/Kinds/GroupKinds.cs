@@ -8,7 +8,7 @@ internal static class GroupKinds
     public static ImmutableArray<FaultKind> All { get; } =
     [
         new("planned stop", 3, DrawStop),
-        new("unlucky seat", 2, DrawUnluckySeat),
+        new("unlucky seat", 2, DrawUnluckyVoter),
         new("deaths one by one", 1, static (dice, at) => DrawDeaths(dice, at, dice.Between(4_000, 16_000))),
     ];
 
@@ -18,7 +18,7 @@ internal static class GroupKinds
         return new Fault.PlannedStop(at, dice.AnyNode(), dice.Between(200, 6_000), back);
     }
 
-    public static Fault.UnluckySeat DrawUnluckySeat(Dice dice, TimeSpan at) => new(at, dice.Between(1_000, 6_000));
+    public static Fault.UnluckySeat DrawUnluckyVoter(Dice dice, TimeSpan at) => new(at, dice.Between(1_000, 6_000));
 
     /// <summary>Each is told, and most are healed before the next one: that is what a shrinking group is for.</summary>
     public static Fault.Series DrawDeaths(Dice dice, TimeSpan at, TimeSpan length)

@@ -10,10 +10,10 @@ internal static class OperatorKinds
         new("wrong topology", 2, static (dice, at) =>
             new Fault.WrongTopology(at, dice.AnyNode(), dice.Between(200, 6_000))
         ),
-        new("apply", 2, DrawApply) { NotBeforeFounding = NoMaster },
+        new("apply", 2, DrawApply) { NotBeforeBootstrap = NoMaster },
         new("handover", 1, static (dice, at) => new Fault.Handover(at, dice.AnyNode()))
         {
-            NotBeforeFounding = NoMaster,
+            NotBeforeBootstrap = NoMaster,
         },
     ];
 
@@ -22,10 +22,10 @@ internal static class OperatorKinds
     /// <summary>One in four is a mistake.</summary>
     public static Fault.Apply DrawApply(Dice dice, TimeSpan at)
     {
-        var (node, act, length) = (dice.AnyNode(), (MapAct)dice.Chance.Below(4), dice.Between(500, 6_000));
+        var (node, kind, length) = (dice.AnyNode(), (TopologyEditKind)dice.Chance.Below(4), dice.Between(500, 6_000));
 
         // By what is drawn already, so that all else of a seed is as it would be with one mistake only.
-        var mistake = length.Milliseconds % (MapAct.Same - MapAct.Rename + 1);
-        return new(at, node, act == MapAct.Rename ? act + mistake : act, length);
+        var mistake = length.Milliseconds % (TopologyEditKind.Same - TopologyEditKind.Rename + 1);
+        return new(at, node, kind == TopologyEditKind.Rename ? kind + mistake : kind, length);
     }
 }

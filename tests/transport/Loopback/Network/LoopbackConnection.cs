@@ -17,7 +17,7 @@ internal sealed class LoopbackConnection
 
     private const int Nobody = -1;
 
-    private readonly LoopbackRoad road;
+    private readonly LoopbackRoute route;
     private readonly LoopbackEnd[] ends;
     private readonly LinkQueue[] queues;
     private readonly Task<Task> run;
@@ -26,9 +26,9 @@ internal sealed class LoopbackConnection
     private readonly TaskCompletionSource replaced = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Between two nodes, or from a node to itself: then there is one end only, and one queue.</summary>
-    public LoopbackConnection(LoopbackRoad road, LoopbackEnd here, LoopbackEnd there)
+    public LoopbackConnection(LoopbackRoute route, LoopbackEnd here, LoopbackEnd there)
     {
-        this.road = road;
+        this.route = route;
         ends = here == there ? [here] : [here, there];
         queues = [.. ends.Select(end => new LinkQueue(end.Transport.QueueFramesMax))];
         run = new Task<Task>(RunAsync);
@@ -133,7 +133,7 @@ internal sealed class LoopbackConnection
                     continue;
                 }
 
-                await road.WhenHealedAsync(stop);
+                await route.WhenHealedAsync(stop);
                 await ArriveAsync(ends[to], bytes, isBulk, stop);
             }
         }

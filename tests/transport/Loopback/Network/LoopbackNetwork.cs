@@ -7,25 +7,25 @@ public sealed class LoopbackNetwork
 {
     private readonly Lock gate = new();
     private readonly Dictionary<NodeId, LoopbackTransport> present = [];
-    private readonly Dictionary<(NodeId Low, NodeId High, Die Die), LoopbackRoad> roads = [];
+    private readonly Dictionary<(NodeId Low, NodeId High, Die Die), LoopbackRoute> routes = [];
     private readonly Dictionary<Die, LoopbackCut> rails = [];
 
     /// <summary>Cuts or heals the road between two nodes on one die.</summary>
-    public void Cut(NodeId one, NodeId other, Die die, LoopbackCut cut) => Road(one, other, die).Cut(cut);
+    public void Cut(NodeId one, NodeId other, Die die, LoopbackCut cut) => Route(one, other, die).Cut(cut);
 
     /// <summary>Cuts or heals a whole rail: all roads of this die, also those that are first used later.</summary>
     public void Cut(Die die, LoopbackCut cut)
     {
-        List<LoopbackRoad> ofDie;
+        List<LoopbackRoute> ofDie;
         lock (gate)
         {
             rails[die] = cut;
-            ofDie = [.. roads.Where(road => road.Key.Die == die).Select(road => road.Value)];
+            ofDie = [.. routes.Where(route => route.Key.Die == die).Select(route => route.Value)];
         }
 
-        foreach (var road in ofDie)
+        foreach (var route in ofDie)
         {
-            road.Cut(cut);
+            route.Cut(cut);
         }
     }
 
@@ -59,18 +59,18 @@ public sealed class LoopbackNetwork
         }
     }
 
-    internal LoopbackRoad Road(NodeId one, NodeId other, Die die)
+    internal LoopbackRoute Route(NodeId one, NodeId other, Die die)
     {
         var key = one.CompareTo(other) <= 0 ? (one, other, die) : (other, one, die);
         lock (gate)
         {
-            if (!roads.TryGetValue(key, out var road))
+            if (!routes.TryGetValue(key, out var route))
             {
-                road = new LoopbackRoad(rails.GetValueOrDefault(die));
-                roads[key] = road;
+                route = new LoopbackRoute(rails.GetValueOrDefault(die));
+                routes[key] = route;
             }
 
-            return road;
+            return route;
         }
     }
 }

@@ -78,7 +78,7 @@ public sealed class LoopbackTransport : ITransport
     {
         if (Find(link) is not null)
         {
-            network.Road(self, link.Peer, link.Die).Replace();
+            network.Route(self, link.Peer, link.Die).Replace();
         }
     }
 
@@ -208,7 +208,7 @@ public sealed class LoopbackTransport : ITransport
 
     private async Task DialAsync(LinkId link)
     {
-        var road = network.Road(self, link.Peer, link.Die);
+        var route = network.Route(self, link.Peer, link.Die);
         var here = new LoopbackEnd(this, link);
         while (!ending.IsCancellationRequested)
         {
@@ -217,7 +217,7 @@ public sealed class LoopbackTransport : ITransport
                 NoteFailed(link, LinkLoss.Refused);
             }
             else if (
-                road.Dial(here, new LoopbackEnd(peer, new LinkId(self, link.Die, link.Transport))) is { } connection
+                route.Dial(here, new LoopbackEnd(peer, new LinkId(self, link.Die, link.Transport))) is { } connection
             )
             {
                 await Task.WhenAny(connection.Ended, connection.Replaced);

@@ -33,16 +33,18 @@ internal static class ArmingRegistration
 
     private static DriverArmer NewArmer(IServiceProvider provider, NodeOptions options, DriverHost host)
     {
-        var map = provider.GetRequiredService<CurrentMap>();
+        var currentTopology = provider.GetRequiredService<CurrentTopology>();
         var tracker = provider.GetRequiredService<PanicReportingTracker>();
         var plan = new DriverPlan(
-            map.Topology,
+            currentTopology.Topology,
             options.Node.Id,
-            provider.GetRequiredService<Witness>().Life.Tag,
+            provider.GetRequiredService<Witness>().BootIdentity.Counter,
             options.EventsOn
         )
         {
-            OwnJetty = options.Wires.Contains(TransportKind.Urma) ? SentryOptions.JettyOf(options, map.Topology) : null,
+            OwnJetty = options.Transports.Contains(TransportKind.Urma)
+                ? SentryOptions.JettyOf(options, currentTopology.Topology)
+                : null,
             SharesSwitches = options.Sentry.IsXalarmClient,
         };
         var device = provider
@@ -54,7 +56,7 @@ internal static class ArmingRegistration
             host,
             new SavedSettings(Path.Combine(options.DataFolder, "sentry-settings")),
             new LinkRecordFile(options.Sentry.Under("run/clusterras/sentry-links")),
-            () => plan with { Topology = map.Topology, LacksDevice = device?.Refusal.Length > 0 },
+            () => plan with { Topology = currentTopology.Topology, LacksDevice = device?.Refusal.Length > 0 },
             tracker.SetSentryDrivers,
             TimeProvider.System,
             provider.Logger("source")

@@ -7,9 +7,9 @@ using ClusterRas.Sentry.Settings;
 namespace ClusterRas.Node.Sources;
 
 /// <summary>Works out what the drivers' files should hold.</summary>
-/// <param name="Tag">The boot counter, carried in the last three digits of the timeouts.</param>
+/// <param name="BootCounter">The boot counter, carried in the last three digits of the timeouts.</param>
 /// <param name="Kinds">The kinds that rasd reports.</param>
-internal sealed record DriverPlan(Topology Topology, NodeId Node, int Tag, IReadOnlySet<EventKind> Kinds)
+internal sealed record DriverPlan(Topology Topology, NodeId Node, int BootCounter, IReadOnlySet<EventKind> Kinds)
 {
     private static readonly (DriverFile File, EventKind Kind)[] Switches =
     [
@@ -90,7 +90,8 @@ internal sealed record DriverPlan(Topology Topology, NodeId Node, int Tag, IRead
         {
             if (Seconds(values.GetValueOrDefault(file)) is > 0 and var seconds)
             {
-                values[file] = $"{new ArmedTimeout(Math.Min(seconds, (Limits.WindowMsMax - Tag) / 1000), Tag).Ms}";
+                values[file] =
+                    $"{new ArmedTimeout(Math.Min(seconds, (Limits.WindowMsMax - BootCounter) / 1000), BootCounter).Ms}";
             }
         }
 

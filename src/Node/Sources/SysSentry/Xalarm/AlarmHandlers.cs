@@ -26,13 +26,13 @@ internal sealed class AlarmHandlers(AlarmHub hub, HandlerRoster roster, ClusterC
             NeedsSilence: false
         );
 
-    public static TimeSpan WindowOf(Words? report) =>
+    public static TimeSpan WindowOf(EventReport? report) =>
         TimeSpan.FromMilliseconds(report?.WindowMs ?? BlockingTimeouts.MsDefault);
 
     /// <summary>The call's time, less a margin to commit its result before the ack is due.</summary>
     public static TimeSpan Patience(HandlerCall call)
     {
-        var time = call.Deadline < WindowOf(call.Words) ? call.Deadline : WindowOf(call.Words);
+        var time = call.Deadline < WindowOf(call.Report) ? call.Deadline : WindowOf(call.Report);
         return time - (time / 4 < CommitMargin ? time / 4 : CommitMargin);
     }
 

@@ -19,7 +19,7 @@ internal sealed class LocalAlarmHandler(TopologyNode node, BootId boot, AlarmHub
         }
 
         using var window = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        window.CancelAfter(AlarmHandlers.WindowOf(call.Words));
+        window.CancelAfter(AlarmHandlers.WindowOf(call.Report));
         var (id, patience) =
             record is DeviceRecord.PowerOff
                 ? (AlarmId.PowerOff, AlarmHandlers.Patience(call))
@@ -35,7 +35,11 @@ internal sealed class LocalAlarmHandler(TopologyNode node, BootId boot, AlarmHub
 
     private DeviceRecord? RecordOf(HandlerCall call)
     {
-        if (call.Words is not { Id: { Door: ReportDoor.Device } id } report || id.Witness != node.Id || id.Boot != boot)
+        if (
+            call.Report is not { Id: { Origin: ReportOrigin.Device } id } report
+            || id.Witness != node.Id
+            || id.Boot != boot
+        )
         {
             return null;
         }

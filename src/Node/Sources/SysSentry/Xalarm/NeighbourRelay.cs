@@ -24,8 +24,11 @@ internal sealed class NeighbourRelay(Func<INodeDirectory> nodes, AlarmHub? hub, 
     /// <returns>False: it is not about a neighbour, and is left to the caller.</returns>
     public bool TryTake(Report report, Func<ulong, ReleaseOutcome> ack)
     {
-        var words = report.Words;
-        if (words.Kind is not (EventKind.Panic or EventKind.KernelReboot) || VictimOf(words, nodes()) is not null)
+        var eventReport = report.Event;
+        if (
+            eventReport.Kind is not (EventKind.Panic or EventKind.KernelReboot)
+            || VictimOf(eventReport, nodes()) is not null
+        )
         {
             return false;
         }
@@ -34,19 +37,19 @@ internal sealed class NeighbourRelay(Func<INodeDirectory> nodes, AlarmHub? hub, 
         {
             if (!relays.TryGetValue(report.Id, out var relay))
             {
-                log.UnknownVictim(report.Id, AddressOf(words));
+                log.UnknownVictim(report.Id, AddressOf(eventReport));
                 MakeRoom();
                 relays[report.Id] = relay = new Relay();
             }
 
             // The kernel leaves a copy behind an ack that it took (D3). Any later copy needs another ack from a subscriber.
             var now = clock();
-            var left = report.WindowEnds - now ?? AlarmHandlers.WindowOf(words);
+            var left = report.WindowEnds - now ?? AlarmHandlers.WindowOf(eventReport);
             if (hub is not null && relay.End is null && now >= relay.QuietUntil && left > TimeSpan.Zero)
             {
                 relay.End = new CancellationTokenSource(left);
-                var asked = hub.AskAsync(RemoteAlarmHandler.RecordOf(words), yields: true, relay.End.Token);
-                _ = PassOnAsync(words, relay, asked, ack);
+                var asked = hub.AskAsync(RemoteAlarmHandler.RecordOf(eventReport), yields: true, relay.End.Token);
+                _ = PassOnAsync(eventReport, relay, asked, ack);
             }
         }
 
@@ -54,24 +57,29 @@ internal sealed class NeighbourRelay(Func<INodeDirectory> nodes, AlarmHub? hub, 
     }
 
     /// <summary>The node that a kernel's report names, found as the master finds it; null: none.</summary>
-    public static NodeId? VictimOf(Words words, INodeDirectory nodes)
+    public static NodeId? VictimOf(EventReport report, INodeDirectory nodes)
     {
-        var byEid = words.VictimEid is { } eid ? nodes.FindDie(eid)?.Node : null;
-        var byCna = words.VictimCna is { } cna ? nodes.FindNode(cna) : null;
+        var byEid = report.VictimEid is { } eid ? nodes.FindDie(eid)?.Node : null;
+        var byCna = report.VictimCna is { } cna ? nodes.FindNode(cna) : null;
         return (byEid ?? byCna)?.Id;
     }
 
-    private static string AddressOf(Words words) =>
-        words.VictimEid?.ToString() ?? words.VictimCna?.ToString() ?? "nobody";
+    private static string AddressOf(EventReport report) =>
+        report.VictimEid?.ToString() ?? report.VictimCna?.ToString() ?? "nobody";
 
-    private async Task PassOnAsync(Words words, Relay relay, Task<AlarmOutcome> asked, Func<ulong, ReleaseOutcome> ack)
+    private async Task PassOnAsync(
+        EventReport report,
+        Relay relay,
+        Task<AlarmOutcome> asked,
+        Func<ulong, ReleaseOutcome> ack
+    )
     {
         var answer = await asked.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
 
         // If the victim has joined meanwhile, its ack needs a commit.
         var isAcked =
             answer.Outcome == HandlerOutcome.Done
-            && VictimOf(words, nodes()) is null
+            && VictimOf(report, nodes()) is null
             && ack(answer.Result) == ReleaseOutcome.Acked;
         lock (gate)
         {
@@ -82,7 +90,7 @@ internal sealed class NeighbourRelay(Func<INodeDirectory> nodes, AlarmHub? hub, 
 
         if (isAcked)
         {
-            SentryLog.Relayed(log, words.Kind, AddressOf(words), answer.Message);
+            SentryLog.Relayed(log, report.Kind, AddressOf(report), answer.Message);
         }
     }
 

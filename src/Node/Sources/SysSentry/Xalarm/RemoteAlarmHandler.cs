@@ -15,7 +15,7 @@ namespace ClusterRas.Node.Sources;
 internal sealed class RemoteAlarmHandler(
     EventKind kind,
     Witness self,
-    CurrentMap map,
+    CurrentTopology currentTopology,
     AlarmHub hub,
     StatusFeed feed,
     Action<Input> post
@@ -39,17 +39,17 @@ internal sealed class RemoteAlarmHandler(
     private AlarmId Id => kind == EventKind.Panic ? AlarmId.Panic : AlarmId.KernelReboot;
 
     /// <summary>The record that a kernel's report was made of, as far as an alarm shows it.</summary>
-    public static DeviceRecord RecordOf(Words report) =>
+    public static DeviceRecord RecordOf(EventReport report) =>
         RecordOf(report.Kind, report.Id.High, report.VictimCna, report.VictimEid);
 
     /// <summary>Whether a registered subscriber on some node has had it declared.</summary>
     public async Task<bool> IsRequiredAsync(CancellationToken stop) =>
-        (await feed.ReadAsync().WaitAsync(stop)).Book.Handlers.GetValueOrDefault(Declaration.Name).Handler
+        (await feed.ReadAsync().WaitAsync(stop)).State.Handlers.GetValueOrDefault(Declaration.Name).Handler
             is { Required: true };
 
     public async Task<HandlerResult> RunAsync(HandlerCall call, CancellationToken stop)
     {
-        if (call.Words is { IsDrill: true } || call.Victim == self.Node)
+        if (call.Report is { IsDrill: true } || call.Victim == self.Node)
         {
             return new(
                 call.Handler,
@@ -85,28 +85,28 @@ internal sealed class RemoteAlarmHandler(
     /// <summary>Called with each copy of a report that this node has read, before any commit; never blocks.</summary>
     public void Hear(Report report)
     {
-        var words = report.Words;
-        var left = report.WindowEnds - MonotonicClock.Now ?? AlarmHandlers.WindowOf(words);
-        if (IsOwn(words.Id) && left > TimeSpan.Zero && FailureOf(words, report.RaisedAt) is { } failure)
+        var eventReport = report.Event;
+        var left = report.WindowEnds - MonotonicClock.Now ?? AlarmHandlers.WindowOf(eventReport);
+        if (IsOwn(eventReport.Id) && left > TimeSpan.Zero && FailureOf(eventReport, report.RaisedAt) is { } failure)
         {
             lock (gate)
             {
-                var alarm = alarms.FindLast(known => IsAbout(known, failure)) ?? Add(failure, RecordOf(words));
+                var alarm = alarms.FindLast(known => IsAbout(known, failure)) ?? Add(failure, RecordOf(eventReport));
                 _ = alarm.AskAsync(left, HasSubscriber);
             }
         }
     }
 
     /// <summary>Follows the committed log, on the core's thread.</summary>
-    public void Note(Fact fact)
+    public void Note(DiagnosticEvent diagnostic)
     {
-        switch ((fact as Fact.EntryCommitted)?.Entry)
+        switch ((diagnostic as DiagnosticEvent.EntryCommitted)?.Entry)
         {
-            case { Payload: EntryPayload.Opened { Words: { } report } } entry when IsOwn(report.Id):
+            case { Payload: EntryPayload.Opened { Report: { } report } } entry when IsOwn(report.Id):
                 OnCommitted(new IncidentId(entry.Index), report);
                 break;
-            case { Payload: EntryPayload.Reported reported } when IsOwn(reported.Words.Id):
-                OnCommitted(reported.Incident, reported.Words);
+            case { Payload: EntryPayload.Reported reported } when IsOwn(reported.Report.Id):
+                OnCommitted(reported.Incident, reported.Report);
                 break;
             case { Payload: EntryPayload.Answered answered }:
                 End(answered.Incident);
@@ -126,41 +126,44 @@ internal sealed class RemoteAlarmHandler(
             : new DeviceRecord.KernelReboot(msgid, 0, null, cna ?? new Cna(uint.MaxValue), eid ?? Eid.None);
 
     private bool IsOwn(ReportId id) =>
-        id.Kind == kind && id.Door == ReportDoor.Device && id.Witness == self.Node && id.Boot == self.Boot;
+        id.Kind == kind && id.Origin == ReportOrigin.Device && id.Witness == self.Node && id.Boot == self.Boot;
 
-    private MemberFailure? FailureOf(Words report, Instant at) =>
-        NeighbourRelay.VictimOf(report, map.Nodes) is { } victim ? new MemberFailure(victim, report.Tag, at) : null;
+    private MemberFailure? FailureOf(EventReport report, Instant at) =>
+        NeighbourRelay.VictimOf(report, currentTopology.Nodes) is { } victim
+            ? new MemberFailure(victim, report.BootCounter, at)
+            : null;
 
     // A guess, for want of an incident. If the master opens another one, the subscribers are asked again.
     private bool IsAbout(FailureAlarm alarm, MemberFailure failure)
     {
-        var isOpen = alarm.Incident is not { } id || map.Book.Incidents.GetValueOrDefault(id) is { IsOpen: true };
+        var isOpen =
+            alarm.Incident is not { } id || currentTopology.State.Incidents.GetValueOrDefault(id) is { IsOpen: true };
         return alarm.Failure.IsCloseTo(failure) || (isOpen && alarm.Failure.IsOfSameBoot(failure));
     }
 
     private Task<AlarmOutcome> AskAsync(HandlerCall call)
     {
-        var incident = map.Book.Incidents.GetValueOrDefault(call.Incident);
-        var victim = map.Topology.FindNode(call.Victim);
+        var incident = currentTopology.State.Incidents.GetValueOrDefault(call.Incident);
+        var victim = currentTopology.Topology.FindNode(call.Victim);
         var failure = new MemberFailure(
             call.Victim,
-            incident?.Life.Tag ?? call.Words?.Tag ?? 0,
-            incident?.ClaimedAt ?? MonotonicClock.Now
+            incident?.Boot.Counter ?? call.Report?.BootCounter ?? 0,
+            incident?.OccurredAt ?? MonotonicClock.Now
         );
         var record = RecordOf(
             kind,
             MsgidBase + (ulong)call.Incident.Index.Value,
-            call.Words?.VictimCna ?? victim?.Cna,
-            call.Words?.VictimEid ?? victim?.Dies[0].Eid
+            call.Report?.VictimCna ?? victim?.Cna,
+            call.Report?.VictimEid ?? victim?.Dies[0].Eid
         );
         lock (gate)
         {
             var alarm = Assign(call.Incident, failure) ?? Add(failure, record, call.Incident);
-            return alarm.AskAsync(AlarmHandlers.WindowOf(call.Words), HasSubscriber);
+            return alarm.AskAsync(AlarmHandlers.WindowOf(call.Report), HasSubscriber);
         }
     }
 
-    private void OnCommitted(IncidentId incident, Words report)
+    private void OnCommitted(IncidentId incident, EventReport report)
     {
         var raisedAt = report.Id.Low == 0 ? MonotonicClock.Now : new Instant((long)report.Id.Low);
         if (FailureOf(report, raisedAt) is not { } failure)

@@ -43,7 +43,8 @@ internal static class XalarmRegistration
             .AddWorker("xalarm handlers", (provider, stop) =>
             {
                 var hub = provider.GetRequiredService<AlarmHub>();
-                var node = provider.GetRequiredService<CurrentMap>().Topology.FindNode(options.Node.Id) ?? options.Node;
+                var node = provider.GetRequiredService<CurrentTopology>().Topology.FindNode(options.Node.Id)
+                    ?? options.Node;
                 return new AlarmHandlers(
                     hub,
                     provider.GetRequiredService<HandlerRoster>(),
@@ -61,7 +62,7 @@ internal static class XalarmRegistration
         new(
             kind,
             provider.GetRequiredService<Witness>(),
-            provider.GetRequiredService<CurrentMap>(),
+            provider.GetRequiredService<CurrentTopology>(),
             provider.GetRequiredService<AlarmHub>(),
             provider.GetRequiredService<StatusFeed>(),
             provider.GetRequiredService<CoreGateway>().Post

@@ -1,0 +1,138 @@
+using System.Globalization;
+using System.Text;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+using Grpc.Core;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Node.Services;
+
+/// <summary>Operators look at the cluster's map, and have another one applied.</summary>
+internal sealed class TopologyOperations(NodeOptions options, StatusFeed feed, ClusterClient cluster)
+{
+    /// <summary>A commit, with an election before it.</summary>
+    private static readonly TimeSpan Within = TimeSpan.FromSeconds(8);
+
+    /// <summary>More are not told at once: the operator's own tool tells all.</summary>
+    private const int ProblemsMax = 20;
+
+    /// <summary>The map that this node runs with.</summary>
+    public async Task<V1.GetTopologyReply> ReadAsync()
+    {
+        var (status, isCurrent) = await feed.TryReadCurrentAsync(cluster, CancellationToken.None);
+        var change = status.State.TopologyRecord.Change;
+        return new V1.GetTopologyReply
+        {
+            Text = TopologyFile.Write(status.TopologyStatus.Topology),
+            MapVersion = (ulong)status.TopologyStatus.Version,
+            Unconfirmed = !isCurrent,
+            EarlierDigests = { change?.Version == status.TopologyStatus.Version ? change.Ancestors : [] },
+            RemovedMembers =
+            {
+                status.TopologyStatus.Former.Select(one => new V1.FormerNode
+                {
+                    Node = (uint)one.Node.Value,
+                    Name = one.Name,
+                }),
+            },
+        };
+    }
+
+    /// <summary>Has the map applied, and waits until it is in force here. Refused by the rules, or by the master: nothing has changed.</summary>
+    public async Task<V1.ApplyTopologyReply> ApplyAsync(
+        V1.ApplyTopologyRequest request,
+        AuditDetails audit,
+        CancellationToken stop
+    )
+    {
+        var next = Read(request.Text);
+        var proposal = new EntryPayload.TopologyChanged(
+            0,
+            [ParentOf(request.ParentDigest)],
+            TopologyFile.Write(next),
+            [],
+            audit
+        );
+        var present = (await feed.ReadAsync()).TopologyStatus.Topology;
+        if (WhyNot(present, next, proposal.Text) is { } why)
+        {
+            throw Refused(why);
+        }
+
+        var result = await cluster.CommitAsync(proposal, CommitPolicy.Once.Within(Within), stop);
+        if (result.IsTimedOut)
+        {
+            var here = await feed.ReadAsync();
+            throw Refused(
+                here.Master is null
+                    ? "no master is known and this node has seen no change; check rasctl status and try again"
+                    : string.Create(
+                        CultureInfo.InvariantCulture,
+                        $"the master has not committed it within {Within.TotalSeconds} s; it may still be applied: check the topology version in rasctl status"
+                    )
+            );
+        }
+
+        if (!result.IsCommitted)
+        {
+            throw Refused(result.Reason);
+        }
+
+        var after = (await feed.ReadAsync()).TopologyStatus;
+        return new V1.ApplyTopologyReply { MapVersion = (ulong)after.Version, TopologyDigest = next.Digest.ToString() };
+    }
+
+    /// <summary>What no master would find, since it never gets the wish, or does not know how this node is started.</summary>
+    private string? WhyNot(Topology present, Topology next, string text)
+    {
+        if (text.Length > TopologyRecord.TextLengthMax)
+        {
+            return $"the topology has {text.Length} characters; the limit is {TopologyRecord.TextLengthMax}";
+        }
+
+        var added = string.Join("; ", ProblemsHere(next).Except(ProblemsHere(present)));
+        return added.Length > 0 ? $"rasd could not restart with this topology: {added}" : null;
+    }
+
+    private List<string> ProblemsHere(Topology topology)
+    {
+        var problems = new List<string>();
+        if (topology.FindNode(options.Node.Id) is { } self)
+        {
+            _ = options.Listening.For(self, problems);
+        }
+
+        return problems;
+    }
+
+    private static Topology Read(string text)
+    {
+        var limits = new TopologyReadOptions { NodeCountMax = Limits.NodeCountMax };
+        switch (TopologyFile.Read(Encoding.UTF8.GetBytes(text), "map", limits))
+        {
+            case TopologyReading.Accepted accepted:
+                return accepted.Topology;
+            case TopologyReading.Refused refused:
+                throw new RpcException(
+                    new Status(
+                        StatusCode.InvalidArgument,
+                        string.Join('\n', refused.Problems.Take(ProblemsMax).Select(problem => problem.ToString()))
+                    )
+                );
+            default:
+                throw new InvalidOperationException("a topology is accepted or refused");
+        }
+    }
+
+    private static string ParentOf(string digest) =>
+        digest.Length == 64 && digest.All(char.IsAsciiHexDigitLower)
+            ? digest
+            : throw new RpcException(
+                new Status(
+                    StatusCode.InvalidArgument,
+                    $"parent_digest has {digest.Length} characters; expected the 64 hex digits of the current topology's digest"
+                )
+            );
+
+    private static RpcException Refused(string why) => new(new Status(StatusCode.FailedPrecondition, why));
+}

@@ -1,0 +1,474 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>Starts handlers for committed incidents and gathers their answers (H1 to H5). Only the ready master uses it.</summary>
+internal sealed class HandlerDispatcher(
+    ProtocolOptions options,
+    StepContext step,
+    NodeId self,
+    HandlerPlaces places,
+    ILiveness liveness,
+    IHandlerContext context
+)
+{
+    private readonly SortedList<IncidentId, IncidentRuns> runs = [];
+    private readonly DeadlineHeap<IncidentRuns> deadlines = new(static work => work.DueAt);
+    private readonly IncidentTurns turns = new();
+
+    public HandlerSlots Slots { get; init; } =
+        new(static () => ClusterOption.HandlerCallsMax.Default, static () => false);
+
+    public Instant NextWake => deadlines.Earliest;
+
+    /// <summary>The log has it that a node is silent: what it had is to be found elsewhere, until it says anew that it is there.</summary>
+    public void OnSilent(NodeId node)
+    {
+        if (!places.Forget(node))
+        {
+            return;
+        }
+
+        foreach (var work in runs.Values)
+        {
+            foreach (var run in work.All)
+            {
+                // What may not run twice may be at work there yet, where nobody hears it.
+                if (run is { Result: null, Declaration.Idempotent: true } && run.StartedAt == node)
+                {
+                    StartedInVain(run);
+                    run.Due = step.Now;
+                    deadlines.Note(work);
+                }
+            }
+        }
+    }
+
+    /// <summary>A new master, or none any more: nothing of the old runs counts.</summary>
+    public void Clear()
+    {
+        runs.Clear();
+        Slots.Clear();
+        deadlines.Clear();
+    }
+
+    /// <summary>The incident is committed: begins what it needs. Called again, it does nothing.</summary>
+    /// <param name="firstOfTerm">What was called for by an earlier entry, another master may have started.</param>
+    public void Begin(Incident incident, Term term, LogIndex firstOfTerm)
+    {
+        if (incident.Handlers.Count == 0 || incident.IsOver || runs.ContainsKey(incident.Id))
+        {
+            return;
+        }
+
+        var list = new List<HandlerRun>();
+        runs[incident.Id] = new IncidentRuns(incident.Id, list);
+        foreach (var declaration in incident.Handlers)
+        {
+            var run = new HandlerRun(declaration);
+            if ((incident.IsAnswered || !declaration.Idempotent) && MayHaveBegun(incident, declaration, firstOfTerm))
+            {
+                // It may not be started twice (H3), nor is it where nobody waits for it.
+                run.Result = new HandlerResult(
+                    declaration.Name,
+                    HandlerOutcome.Unknown,
+                    0,
+                    "the master that started it is gone"
+                );
+            }
+
+            list.Add(run);
+        }
+
+        Advance(incident, term);
+    }
+
+    private bool MayHaveBegun(Incident incident, HandlerDeclaration handler, LogIndex firstOfTerm) =>
+        incident.CalledAt(handler) is { } calledAt
+        && calledAt.CompareTo(firstOfTerm) < 0
+        && (incident.FellSilent || !handler.NeedsSilence)
+        && !context.IsCutShort(incident, handler);
+
+    /// <summary>Every required handler that has not answered is queued too far back to start in time, so an ack gains nothing by waiting.</summary>
+    public bool IsOutOfReach(IncidentId incident, Instant by) =>
+        runs.GetValueOrDefault(incident)?.All.FindAll(static run => run is { Result: null, Declaration.Required: true })
+            is { Count: > 0 } awaited
+        && awaited.TrueForAll(run => Slots.IsOutOfReach(incident, run, by, step.Now));
+
+    /// <summary>A handler's answer.</summary>
+    /// <param name="from">Where it ran.</param>
+    public void OnAnswer(NodeId from, Message.HandlerAnswer answer, Term term)
+    {
+        if (runs.TryGetValue(answer.Incident, out var work) && context.FindCommitted(answer.Incident) is { } incident)
+        {
+            var run = work.All.Find(known => known.Declaration.Name == answer.Result.Handler);
+            if (run is { Result: null, StartedAt: not null } && Counts(run, from, answer, term))
+            {
+                if (answer.Result.Outcome != HandlerOutcome.Absent || !IsSoughtElsewhere(run, from))
+                {
+                    run.Result = answer.Result;
+                }
+
+                Advance(incident, term);
+                StartQueued(term);
+            }
+        }
+    }
+
+    /// <summary>Gives free slots to the calls that have waited longest.</summary>
+    private void StartQueued(Term term)
+    {
+        while (Slots.NextToStart() is { } incident)
+        {
+            Wake(incident, term);
+        }
+    }
+
+    /// <summary>It had left its node before its start, and another one has it: nothing was started, so it may run there whatever it is.</summary>
+    private bool IsSoughtElsewhere(HandlerRun run, NodeId left)
+    {
+        run.LeftFrom.Add(left);
+        if (places.Find(run.Declaration.Name, run.LeftFrom) is null)
+        {
+            return false;
+        }
+
+        (run.StartedAt, run.SoughtAt, run.SentStart, run.SayAt) = (null, null, null, Instant.Never);
+        return true;
+    }
+
+    /// <summary>An idempotent handler may still run for an earlier master, here or elsewhere (H3). What is done there is done, as both runs
+    /// have the incident for their key; what fails there ends that run alone, and ours may yet do it. Any other handler has one run.</summary>
+    private static bool Counts(HandlerRun run, NodeId from, Message.HandlerAnswer answer, Term term) =>
+        answer.Result.Outcome == HandlerOutcome.Done
+        || answer.Term == default // An xalarm client may answer on any node, which has no call.
+        || (answer.Term == term && from == run.StartedAt);
+
+    /// <summary>A start was given back as too old: it did not happen.</summary>
+    public void OnReturned(HandlerCall call, Term term)
+    {
+        if (call.Term == term && runs.TryGetValue(call.Incident, out var work))
+        {
+            var run = work.All.Find(known => known.Declaration.Name == call.Handler);
+            if (run is { Result: null })
+            {
+                (run.StartedAt, run.SoughtAt) = (null, null);
+                run.Due = step.Now;
+                deadlines.Note(work);
+            }
+        }
+    }
+
+    /// <summary>Only this incident has changed.</summary>
+    public void Wake(IncidentId id, Term term)
+    {
+        if (!runs.TryGetValue(id, out var work))
+        {
+            return;
+        }
+
+        if (context.FindCommitted(id) is { } incident && IsWorkedOn(incident))
+        {
+            Advance(incident, term);
+            return;
+        }
+
+        work.All.ForEach(run => Slots.Free(id, run));
+        work.IsRemoved = true;
+        runs.Remove(id);
+    }
+
+    /// <summary>Advances the runs that are due, and polls the others in turns: they depend on liveness, which sends no events.</summary>
+    public void Wake(Term term)
+    {
+        List<IncidentRuns> due = [];
+        while (deadlines.TakeDue(step.Now) is { } work)
+        {
+            due.Add(work);
+        }
+
+        foreach (var work in turns.Next(runs).Union(due))
+        {
+            Wake(work.Id, term);
+        }
+
+        StartQueued(term);
+    }
+
+    /// <summary>Who is not waited for has his work to do also when the others have had their verdict, as long as the incident is open.</summary>
+    private bool IsWorkedOn(Incident incident) =>
+        incident.IsOver
+            ? !incident.IsAnswered && incident.Called.Any()
+            : !incident.IsAnswered || runs[incident.Id].All.Exists(run => run.Result is null);
+
+    private void Advance(Incident incident, Term term)
+    {
+        var work = runs[incident.Id];
+        var list = work.All;
+        foreach (var run in list)
+        {
+            var queue = HandlerQueue.Of(incident, run.Declaration);
+            var canStart = run.Result is null && AdvanceToStart(incident, run);
+            if (canStart && !Slots.IsFree(queue))
+            {
+                Slots.Enqueue(incident.Id, run, queue, step.Now);
+                (run.SoughtAt, run.Due) = (null, Instant.Never);
+                continue;
+            }
+
+            Slots.Dequeue(incident.Id, run);
+            if (canStart)
+            {
+                SeekAndStart(incident, run, term);
+            }
+        }
+
+        deadlines.Note(work);
+        if (
+            !incident.IsAnswered
+            && !work.HasVerdict
+            && incident.Called.Any()
+            && list.TrueForAll(run => run.Result is not null || !IsWaitedFor(incident, run))
+        )
+        {
+            EquatableArray<HandlerResult> results = new([
+                .. list.Where(run => run.Result is not null).Select(run => run.Result!),
+            ]);
+            work.HasVerdict = context.OnHandlersCompleted(incident, results);
+        }
+    }
+
+    /// <summary>The verdict waits for those who are required; where nobody is, for all.</summary>
+    private static bool IsWaitedFor(Incident incident, HandlerRun run) =>
+        incident.CalledAt(run.Declaration) is not null && (run.Declaration.Required || !incident.RequiresHandlers);
+
+    /// <returns>True: it has not started, and needs only a slot and a node.</returns>
+    private bool AdvanceToStart(Incident incident, HandlerRun run)
+    {
+        var name = run.Declaration.Name;
+        if (IsItsProcessGone(run) || IsBetterElsewhere(run))
+        {
+            StartedInVain(run);
+        }
+
+        if (run.Result is not null)
+        {
+            return false;
+        }
+
+        if (run.StartedAt is not null)
+        {
+            AwaitAnswer(incident, run);
+            return false;
+        }
+
+        if (incident.CalledAt(run.Declaration) is null)
+        {
+            return false;
+        }
+
+        var calledAt = run.CalledAt ??= step.Now;
+        var isBack = context.IsBack(incident);
+        if (incident.IsOver || (!incident.IsOpen && isBack == true))
+        {
+            run.Result = new HandlerResult(name, HandlerOutcome.Absent, 0, "the incident was over before its start");
+            return false;
+        }
+
+        if (isBack != false)
+        {
+            // It may be gone again before the log says that it was here.
+            run.Due = step.Now + options.HeartbeatEvery;
+            return false;
+        }
+
+        if (run.Declaration.NeedsSilence && !context.IsSilent(incident))
+        {
+            // Also beyond AckBy: the witness is answered without it by then, and the dead machine is to be fenced all the same.
+            // And a quick one is not given up before the silence can be known.
+            run.SilenceKnownBy = Instant.Max(
+                run.SilenceKnownBy,
+                calledAt + (liveness.LongestSilence(incident.Victim) * 2)
+            );
+            run.Due = IsWaitedFor(incident, run)
+                ? Instant.Max(run.SilenceKnownBy, calledAt + run.Declaration.Deadline)
+                : Instant.Never;
+            if (step.Now >= run.Due)
+            {
+                run.Result = new HandlerResult(
+                    name,
+                    HandlerOutcome.TimedOut,
+                    0,
+                    "the victim did not fall silent in time"
+                );
+            }
+
+            return false;
+        }
+
+        return true;
+    }
+
+    private void SeekAndStart(Incident incident, HandlerRun run, Term term)
+    {
+        var name = run.Declaration.Name;
+        var soughtAt = run.SoughtAt ??= step.Now;
+        if (places.Find(name, run.LeftFrom) is not { } node)
+        {
+            run.Due = soughtAt + options.HandlerPresentWithin;
+            if (places.FindAway(name) is not null)
+            {
+                // Its second begins when the agent is back.
+                run.SoughtAt = null;
+                run.Due = step.Now + options.HandlerPresentWithin;
+            }
+            else if (step.Now >= run.Due)
+            {
+                run.Result = new HandlerResult(name, HandlerOutcome.Absent, 0, "not connected in time");
+            }
+
+            return;
+        }
+
+        if (
+            node != self
+            && (places.IsDying(node) || !liveness.IsLinked(node))
+            && step.Now < soughtAt + options.HandlerPresentWithin
+        )
+        {
+            // Elsewhere its program may be between two connections, and it can do more where the machine lives. One to which no link is up may
+            // have no power, or its agent may have ended: that is known by then, and what peers would carry there reaches nobody.
+            run.Due = soughtAt + options.HandlerPresentWithin;
+            return;
+        }
+
+        if (Start(incident, run, node, term))
+        {
+            return;
+        }
+
+        // Nothing was started, so it may run elsewhere whatever it is, if it connects there meanwhile.
+        run.Due = step.Now + options.BeatEvery;
+        if (step.Now >= soughtAt + run.Declaration.Deadline)
+        {
+            run.Result = new HandlerResult(name, HandlerOutcome.Absent, 0, "no road led to its node");
+        }
+    }
+
+    private void AwaitAnswer(Incident incident, HandlerRun run)
+    {
+        if (step.Now >= run.Due)
+        {
+            run.Result = new HandlerResult(
+                run.Declaration.Name,
+                HandlerOutcome.TimedOut,
+                0,
+                "no answer by its deadline"
+            );
+        }
+        else if (step.Now >= run.SayAt)
+        {
+            SayAgain(incident, run);
+        }
+    }
+
+    /// <summary>When the next answer that needs this handler must leave. Never: nobody waits for it, or not any more, and its work is still wanted.</summary>
+    private Instant AwaitedUntil(Incident incident, HandlerRun run) =>
+        run.Declaration.Required && !run.WasQueued && !incident.IsAnswered
+            ? context.AckByOf(incident, step.Now)
+            : Instant.Never;
+
+    /// <returns>False: no road leads to its node now.</returns>
+    private bool Start(Incident incident, HandlerRun run, NodeId node, Term term)
+    {
+        var ackBy = AwaitedUntil(incident, run);
+        var left = ackBy == Instant.Never ? run.Declaration.Deadline : ackBy - step.Now;
+        var deadline = left < run.Declaration.Deadline ? left : run.Declaration.Deadline;
+
+        var report = incident.Reports.Count > 0 ? incident.Reports[0].Report : null;
+        var diagnosis = Diagnosis.Of(incident);
+        var call = new HandlerCall(
+            incident.Id,
+            run.Declaration.Name,
+            incident.Victim,
+            incident.Kind,
+            report,
+            deadline,
+            term
+        )
+        {
+            Message = incident.Message,
+            Cause = diagnosis.Cause,
+            Signature = incident.Condition?.Condition.Signature ?? diagnosis.Signature,
+            Condition = incident.Condition?.Condition,
+            IsDumping = diagnosis.IsDumping,
+        };
+        if (node == self)
+        {
+            step.Emit(new Effect.StartHandler(call, new Decision(term, step.Now)));
+        }
+        else
+        {
+            var start = new Message.HandlerStart(call, places.ProcessWith(node, run.Declaration.Name)!.Value, step.Now);
+            if (!step.Send(node, start))
+            {
+                return false;
+            }
+
+            run.SentStart = start;
+            run.SayAt = step.Now + options.ResendEvery;
+        }
+
+        run.StartedAt = node;
+        Slots.Take(HandlerQueue.Of(incident, run.Declaration), run);
+        run.Due = step.Now + deadline;
+        return true;
+    }
+
+    /// <summary>The agent of its node was started anew and has the handler again: it knows of no start, and takes none that was meant for the one before.</summary>
+    private bool IsItsProcessGone(HandlerRun run) =>
+        run is { StartedAt: { } node, SentStart: { } start }
+        && places.ProcessWith(node, run.Declaration.Name) is { } process
+        && process != start.Process;
+
+    /// <summary>The agent of its node has ended, and another node has the handler, too. What may not run twice may have begun.</summary>
+    private bool IsBetterElsewhere(HandlerRun run) =>
+        run is { StartedAt: { } node, SentStart: { } start, Declaration: { Idempotent: true, Name: var name } }
+        && places.HasEnded(node, start.Process)
+        && places.Find(name) is { } other
+        && !places.IsDying(other);
+
+    private static void StartedInVain(HandlerRun run)
+    {
+        (run.StartedAt, run.SoughtAt, run.SentStart, run.SayAt) = (null, null, null, Instant.Never);
+        if (!run.Declaration.Idempotent)
+        {
+            run.Result = new HandlerResult(
+                run.Declaration.Name,
+                HandlerOutcome.Unknown,
+                0,
+                "the agent that was to start it has ended"
+            );
+        }
+    }
+
+    /// <summary>Where all roads are cut for a moment, the start or its answer is lost. A copy starts nothing, and has the answer said again.</summary>
+    private void SayAgain(Incident incident, HandlerRun run)
+    {
+        var isBack = incident.IsOver ? true : context.IsBack(incident);
+        run.SayAt = step.Now + (isBack is null ? options.HeartbeatEvery : options.ResendEvery);
+        if (
+            isBack is not null
+            && run is { StartedAt: { } node, SentStart: { } start }
+            && places.ProcessWith(node, run.Declaration.Name) is not null
+        )
+        {
+            // Without time it starts nothing against who is back, should the first one have been lost, and asks for the answer all the same.
+            var left =
+                isBack.Value || (run.Declaration.NeedsSilence && !context.IsSilent(incident))
+                    ? TimeSpan.Zero
+                    : Instant.Min(run.Due, AwaitedUntil(incident, run)) - step.Now;
+            step.Send(node, start with { Call = start.Call with { Deadline = left }, DecidedAt = step.Now });
+        }
+    }
+}

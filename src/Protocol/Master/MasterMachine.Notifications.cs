@@ -1,0 +1,69 @@
+namespace ClusterRas.Protocol;
+
+internal sealed partial class MasterMachine
+{
+    /// <summary>Call before opening an incident: a channel covers only incidents that follow its declaration in the log.</summary>
+    /// <remarks>A log that refuses the declaration also refuses the incident.</remarks>
+    private void DeclarePendingChannels()
+    {
+        foreach (var channel in host.PendingChannels().ToArray())
+        {
+            DeclareChannel(channel);
+        }
+    }
+
+    private void DeclareChannel(EntryPayload.ChannelDeclared channel)
+    {
+        if (!Appended.NotificationRules.Holds(channel))
+        {
+            raft.Propose(channel);
+        }
+    }
+
+    /// <summary>Records of notices, and what operators want no notices of. Whoever comes first in the log has a notice.</summary>
+    private MasterReply OnNotificationProposal(EntryPayload proposal)
+    {
+        switch (proposal)
+        {
+            case EntryPayload.Notified notified:
+                if (!Appended.Incidents.TryGetValue(notified.Incident, out var incident))
+                {
+                    return $"no incident {notified.Incident}";
+                }
+
+                if (incident.Notifications.Any(notification => notification.IsOf(notified)))
+                {
+                    return "";
+                }
+
+                if (incident.WhyNot(notified) is { Length: > 0 } why)
+                {
+                    return why;
+                }
+
+                if (raft.AwaitsSuccessor && incident.Kind.IsOnlyNoted())
+                {
+                    // Put off like the words that it tells of (ADR 48): its sender says it again.
+                    return "";
+                }
+
+                // What has been sent is to be known, whenever there is room for it: its sender says it again until it is committed.
+                var refusal = Take(notified);
+                return notified.Stage is NotificationStage.Sent or NotificationStage.Failed ? "" : refusal;
+            case EntryPayload.ChannelDeclared declared:
+                // Never refused: the request must stay pending on its node, which may open the next incident.
+                DeclareChannel(declared);
+                return "";
+            case EntryPayload.Muted muted:
+                return MuteRules.Decide(Appended, muted, Take);
+            case EntryPayload.Unmuted unmuted:
+                return unmuted.Mute.CompareTo(raft.LastIndex) > 0
+                    ? $"no mute {unmuted.Mute}"
+                    : MuteRules.Decide(Appended, unmuted, Take);
+            default:
+                throw new System.Diagnostics.UnreachableException(proposal.GetType().Name);
+        }
+    }
+
+    private MasterReply Take(EntryPayload proposal) => raft.Propose(proposal) ? "" : MasterReply.Busy;
+}
