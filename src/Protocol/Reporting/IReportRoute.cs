@@ -23,6 +23,6 @@ internal interface IReportRoute
     /// <summary>Sends the outcome of an ack to the known master.</summary>
     void TellReleasing(Message.Releasing releasing);
 
-    /// <summary>The committed log has this outcome.</summary>
+    /// <summary>Whether the committed log has this outcome.</summary>
     bool IsRecorded(Message.Releasing releasing);
 }

@@ -2,7 +2,10 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Which word each device gave last under each msgid: an ack for an older one would let that one's waiter go (D2).</summary>
+/// <summary>
+/// The last report that each device delivered with each msgid (<c>ReportId.High</c>). The driver matches acks by msgid alone, so an ack
+/// for an older report would release the waiter of the newer one (D2).
+/// </summary>
 internal sealed class LastRead
 {
     private readonly Dictionary<(int Source, ulong Msgid), ReportId> reports = [];
@@ -10,14 +13,16 @@ internal sealed class LastRead
 
     public void Note(DeviceRef device, ReportId reportId) => reports[(device.Source, reportId.High)] = reportId;
 
-    /// <summary>Another event has this word's msgid on its device now.</summary>
+    /// <summary>Whether the device has since delivered a different report with the same msgid.</summary>
     public bool HasAnotherThan(ReportCase known) =>
         known.Device is { } device
         && reports.TryGetValue((device.Source, known.Report.Id.High), out var last)
         && last != known.Report.Id;
 
-    /// <summary>The word is forgotten, and with the last one of its msgid what is known of that.</summary>
-    /// <remarks>While others are known, an ack for one that was overtaken would reach what has overtaken it.</remarks>
+    /// <summary>
+    /// Forgets a report. The entry for its msgid stays while any other report with that msgid is known, because an overtaken report
+    /// would otherwise look safe to ack again.
+    /// </summary>
     public void Forget(ReportCase known)
     {
         if (known.ReadFrom is { } source && Count(source, known, -1) == 0)
@@ -26,7 +31,7 @@ internal sealed class LastRead
         }
     }
 
-    /// <summary>Sets <see cref="ReportCase.ReadFrom"/>; null leaves it.</summary>
+    /// <summary>Sets <see cref="ReportCase.ReadFrom"/>, unless the source is null.</summary>
     public void NoteSource(ReportCase known, int? source)
     {
         if (source is { } now && known.ReadFrom != now)

@@ -1,6 +1,9 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>A task of this node waits for memory: the handlers here answer at once, the quorum is not asked (protocol.md 9).</summary>
+/// <summary>
+/// Answers a synchronous out-of-memory event, in which a task of this node waits for memory. The local handlers run at once and their
+/// freed pages go into the ack, without waiting for the master or a quorum (protocol.md 9).
+/// </summary>
 /// <param name="process">A number that no other process has.</param>
 internal sealed class LocalReclaim(StepContext step, Instant startedAt, ulong process)
 {
@@ -11,8 +14,8 @@ internal sealed class LocalReclaim(StepContext step, Instant startedAt, ulong pr
     private readonly Queue<ReportId> answeredOrder = new();
     private readonly OlderRecords older = new(startedAt);
 
-    // Negative: these calls have no incident yet, and must not be taken for one. Handlers know a repeated call by its number, so
-    // each process begins with one of its own.
+    // Numbers the handler calls. They have no incident, so the numbers are negative and cannot collide with an incident's. Handlers
+    // recognize a repeated call by its number, so each process starts from a different one.
     private long calls = -(long)(process >> 2);
 
     private sealed class Reclaim(long call, Report report, DeviceRef? device, HashSet<string> waiting, Instant answerBy)
@@ -23,7 +26,9 @@ internal sealed class LocalReclaim(StepContext step, Instant startedAt, ulong pr
 
         public DeviceRef? Device { get; private set; } = device;
 
-        /// <summary>It was read at an opening of the device that is over, and not again since: an ack would be for another event.</summary>
+        /// <summary>
+        /// The device was reopened and the record has not been read again since, so an ack could release another event (D1).
+        /// </summary>
         public bool LostDevice { get; private set; }
 
         public void ReadAgain(DeviceRef? at) => (Device, LostDevice) = (at, false);
@@ -48,7 +53,6 @@ internal sealed class LocalReclaim(StepContext step, Instant startedAt, ulong pr
         public ulong PagesFreed { get; set; }
     }
 
-    /// <summary>The declared handlers.</summary>
     public required Func<IEnumerable<HandlerDeclaration>> Handlers { get; init; }
 
     public Instant NextWake
@@ -70,8 +74,7 @@ internal sealed class LocalReclaim(StepContext step, Instant startedAt, ulong pr
         }
     }
 
-    /// <summary>Takes a synchronous out-of-memory word.</summary>
-    /// <returns>False: it is another word, for the cluster to answer.</returns>
+    /// <returns>False if the report is not a synchronous out-of-memory event with a waiter. The cluster answers those.</returns>
     public bool TryTake(Input.Raised raised, EquatableArray<string> present)
     {
         if (
@@ -104,7 +107,7 @@ internal sealed class LocalReclaim(StepContext step, Instant startedAt, ulong pr
         var answerBy = raised.Report.AckBy;
         var left = answerBy - step.Now;
 
-        // A record that is read too late leaves them no time, and its task waits no more.
+        // If the record was read after its ack was due, no handler starts, because none would have any time.
         var wanted = Handlers()
             .Where(handler => handler.Kinds.Contains(EventKind.OutOfMemory) && present.Contains(handler.Name))
             .Where(_ => left > TimeSpan.Zero)
@@ -133,8 +136,7 @@ internal sealed class LocalReclaim(StepContext step, Instant startedAt, ulong pr
         return true;
     }
 
-    /// <summary>A handler's answer.</summary>
-    /// <returns>False: it belongs to an incident of the cluster.</returns>
+    /// <returns>False if the handler's result belongs to an incident of the cluster.</returns>
     public bool OnAnswered(IncidentId call, HandlerResult result)
     {
         if (call.Index.Value >= 0)
@@ -157,7 +159,9 @@ internal sealed class LocalReclaim(StepContext step, Instant startedAt, ulong pr
         return true;
     }
 
-    /// <summary>A source is at another opening (D1), where the copy that an ack has left behind may be read yet (D3).</summary>
+    /// <summary>
+    /// Records from the device's earlier open file can no longer be acked (D1), and the time for ignoring copies restarts (D3).
+    /// </summary>
     public void OnDeviceReopened(DeviceRef device)
     {
         older.OnDeviceReopened(step.Now, device);
@@ -167,8 +171,7 @@ internal sealed class LocalReclaim(StepContext step, Instant startedAt, ulong pr
         }
     }
 
-    /// <summary>A release of ours has been carried out.</summary>
-    /// <returns>False: it is one of the reporter's.</returns>
+    /// <returns>False if the release belongs to <see cref="ReporterMachine"/>.</returns>
     public bool OnReleased(ReportId report, ReleaseOutcome outcome)
     {
         if (!answered.TryGetValue(report, out var reclaim))
@@ -185,8 +188,10 @@ internal sealed class LocalReclaim(StepContext step, Instant startedAt, ulong pr
         return true;
     }
 
-    /// <summary>A release came too late out of this process: decide anew, if there is still time.</summary>
-    /// <returns>False: it is one of the reporter's.</returns>
+    /// <summary>
+    /// The I/O layer handed back a release because the decision had become stale. Decide again, as the window may have ended.
+    /// </summary>
+    /// <returns>False if the release belongs to <see cref="ReporterMachine"/>.</returns>
     public bool OnReturned(ReportId report)
     {
         if (!answered.TryGetValue(report, out var reclaim))
@@ -200,8 +205,8 @@ internal sealed class LocalReclaim(StepContext step, Instant startedAt, ulong pr
         return true;
     }
 
-    /// <summary>A handler was not started, as this process stood still: it has what is left of the time.</summary>
-    /// <returns>False: it is one of the cluster's.</returns>
+    /// <summary>A handler was not started because this process was paused. Starts it with the time that is left.</summary>
+    /// <returns>False if the call belongs to an incident of the cluster.</returns>
     public bool OnReturned(Effect.StartHandler start)
     {
         if (start.Call.Incident.Index.Value >= 0)
@@ -209,7 +214,7 @@ internal sealed class LocalReclaim(StepContext step, Instant startedAt, ulong pr
             return false;
         }
 
-        // Who has no time left is let go by the clock.
+        // If no time is left, Wake releases the task without this handler.
         if (
             open.TryGetValue(start.Call.Incident.Index.Value, out var reclaim)
             && reclaim.AnswerBy - step.Now is var left
@@ -226,7 +231,7 @@ internal sealed class LocalReclaim(StepContext step, Instant startedAt, ulong pr
         return true;
     }
 
-    /// <summary>This process stood still: what it reads now, the kernel may have shown at any time since its last step (D3).</summary>
+    /// <summary>A pause of this process does not count towards the time for ignoring copies, which may still be unread (D3).</summary>
     public void OnPaused(TimeSpan sinceLastStep)
     {
         older.OnPaused(sinceLastStep);
@@ -271,7 +276,10 @@ internal sealed class LocalReclaim(StepContext step, Instant startedAt, ulong pr
         Release(reclaim);
     }
 
-    /// <summary>As for any other record: a copy right after an ack is the kernel's own (D3), any other is answered anew.</summary>
+    /// <summary>
+    /// A copy during or just after an ack is the one that the kernel leaves behind, and is ignored (D3). Any other copy means that the
+    /// task still waits, so it gets the stored answer again.
+    /// </summary>
     private void OnCopy(Reclaim reclaim, DeviceRef? device)
     {
         reclaim.ReadAgain(device);
@@ -294,14 +302,15 @@ internal sealed class LocalReclaim(StepContext step, Instant startedAt, ulong pr
     {
         if (reclaim.LostDevice)
         {
-            // Whoever still waits is read again at the new opening, and answered from memory then.
+            // If the task still waits, its record is read again from the reopened device, and OnCopy answers it then.
             step.Note(
                 new DiagnosticEvent.ReleaseDone(reclaim.Report.Id, Verdict.Handled, ReleaseOutcome.Overtaken, null)
             );
             return;
         }
 
-        // We were stopped for so long that its kernel has gone on: an ack now would be one for its next event.
+        // The window ended, for example while this process was paused. The kernel has moved on, and an ack could release its next
+        // event.
         if (step.Now >= reclaim.Report.WindowOverAt)
         {
             step.Note(new DiagnosticEvent.WindowEnded(reclaim.Report.Id));

@@ -1,12 +1,15 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>Records of a device that are older than this process. The one before may have acked them, and what its kernel had shown by then, or leaves behind, is read here.</summary>
-/// <remarks>To ack that would release a later event (D3). A kernel that waits yet shows another copy.</remarks>
+/// <summary>Withholds the ack from device records that were raised before this process started (D3).</summary>
+/// <remarks>
+/// The previous process may have acked such a record, in which case we are reading a leftover copy, and a second ack would release a
+/// later event. A kernel that still waits keeps repeating the record, so a copy that comes after the delay is safe to ack.
+/// </remarks>
 internal sealed class OlderRecords(Instant startedAt)
 {
     private readonly Dictionary<(int Source, ReportId Report), Instant> withheldUntil = [];
 
-    /// <summary>A copy is read; true: it is not to be acked.</summary>
+    /// <summary>Whether this copy must not be acked. The delay starts with the first copy that is read.</summary>
     public bool IsWithheld(Instant now, Report report, DeviceRef? device) =>
         device is { KeepsCopies: true, Source: var source }
         && report.RaisedAt < startedAt
@@ -15,7 +18,7 @@ internal sealed class OlderRecords(Instant startedAt)
             || now <= withheldUntil[(source, report.Id)]
         );
 
-    /// <summary>A device was closed, nobody knows for how long: what is read now may have been shown meanwhile.</summary>
+    /// <summary>Restarts the delay, because a leftover copy may have stayed unread for as long as the device was closed.</summary>
     public void OnDeviceReopened(Instant now, DeviceRef device)
     {
         foreach (var record in withheldUntil.Keys.Where(record => record.Source == device.Source).ToArray())
@@ -24,7 +27,7 @@ internal sealed class OlderRecords(Instant startedAt)
         }
     }
 
-    /// <summary>This process stood still: what it reads now may have been shown at any time since its last step.</summary>
+    /// <summary>Extends the delay by a pause of this process, during which a leftover copy may have stayed unread.</summary>
     public void OnPaused(TimeSpan sinceLastStep)
     {
         foreach (var (report, until) in withheldUntil.ToArray())

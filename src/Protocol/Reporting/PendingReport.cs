@@ -9,7 +9,7 @@ public readonly record struct PendingReport(NodeId? Victim, EventKind Kind, bool
     /// <summary>The most that a status lists.</summary>
     public const int ListedMax = 20;
 
-    /// <summary>The first of each node and kind.</summary>
+    /// <summary>Lists the first fatal report of each node and kind.</summary>
     internal static EquatableArray<PendingReport> Of(IEnumerable<Report> reports, INodeDirectory nodes, Instant now) =>
         [
             .. reports

@@ -1,33 +1,38 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>How many words of one witness are said again in a while, where it has many (S12).</summary>
+/// <summary>Limits how fast a witness resends a large backlog of reports (S12).</summary>
 /// <remarks>
-/// Full outboxes that are said again whole leave no time for votes and entries, so nobody answers them, and they stay full. Words are
-/// counted by their haste: a storm of memory faults takes no turn from a panic. What is said for the first time is not counted.
+/// If every witness resent a full outbox, the voters would have no time for votes and log entries, so nothing would be answered and the
+/// outboxes would stay full. Each priority has its own lane, so that a storm of memory errors cannot delay a panic. The first
+/// transmission of a report is never paced.
 /// </remarks>
-/// <param name="resendEvery">In this time no more than <see cref="ReportsMax"/> of a crowded lane are said, and one more for each answer.</param>
+/// <param name="resendEvery">In this time a crowded lane resends at most <see cref="ReportsMax"/> reports, plus one for each answer.</param>
 internal sealed class RepeatPace(TimeSpan resendEvery)
 {
-    /// <summary>So many of one haste are not held back: the deaths of all other nodes of the largest cluster, each told by URMA and by UVB.</summary>
+    /// <summary>
+    /// A lane with up to this many reports is not paced. That covers the failure of all other members of the largest cluster, each
+    /// reported over both URMA and UVB.
+    /// </summary>
     private const int ReportsMax = 64;
 
-    /// <summary>A turn's words come at once at every control node, and from every witness.</summary>
+    /// <summary>Splits the allowance into smaller bursts, because each voter receives the bursts of all witnesses.</summary>
     private const int TurnsPerResend = 4;
 
-    /// <summary>Answers come in bursts, and the outbox is looked through once for each.</summary>
+    /// <summary>Answers come in bursts. This delay lets one scan of the outbox serve a whole burst.</summary>
     private static readonly TimeSpan AnswersWithin = TimeSpan.FromMilliseconds(1);
 
+    // By falling priority: failures whose window is open; other failures, and other events whose window is open; everything else.
     private readonly Lane dying = new();
     private readonly Lane pressing = new();
     private readonly Lane rest = new();
 
-    /// <summary>When a word is due, and its lane has a turn.</summary>
+    /// <summary>When the report is due and its lane may send again.</summary>
     public Instant DueAt(Instant now, ReportCase known) => Instant.Max(known.SendAt, LaneOf(now, known).HeldUntil);
 
-    /// <summary>Some lane has used up its turn.</summary>
+    /// <summary>Whether some lane has used up the allowance of its current turn.</summary>
     public bool IsHolding(Instant now) => dying.HeldUntil > now || pressing.HeldUntil > now || rest.HeldUntil > now;
 
-    /// <summary>Takes stock of the outbox, for <see cref="IsCrowded"/>.</summary>
+    /// <summary>Counts the reports in each lane, for <see cref="IsCrowded"/>.</summary>
     public void Count(Instant now, ReportCase[] open)
     {
         dying.Count = pressing.Count = rest.Count = 0;
@@ -37,13 +42,13 @@ internal sealed class RepeatPace(TimeSpan resendEvery)
         }
     }
 
-    /// <summary>The word must wait for a turn.</summary>
+    /// <summary>Whether the report's lane is so full that it is paced.</summary>
     public bool IsCrowded(Instant now, ReportCase known) => LaneOf(now, known).Count > ReportsMax;
 
-    /// <summary>Nobody waits for it, and it tells of no death that may be unknown yet.</summary>
+    /// <summary>Whether the report has the lowest priority: it is answered, or it is no failure and has no open window.</summary>
     public bool CanWait(Instant now, ReportCase known) => LaneOf(now, known) == rest;
 
-    /// <summary>A word of a crowded lane is said again; not before it is due.</summary>
+    /// <summary>Counts a resend against the allowance of a crowded lane. Call it only once the report is due.</summary>
     public void NoteSent(Instant now, ReportCase known)
     {
         var lane = LaneOf(now, known);
@@ -58,7 +63,10 @@ internal sealed class RepeatPace(TimeSpan resendEvery)
         }
     }
 
-    /// <summary>An answer has come, and is not noted at the word yet. A master that keeps up has a backlog as fast as it takes it (L1).</summary>
+    /// <summary>
+    /// Each answer allows one more resend, so a master that keeps up gets the backlog as fast as it can take it (L1). Call this before
+    /// the answer is stored in the report, which changes its lane.
+    /// </summary>
     public void NoteAnswered(Instant now, ReportCase known)
     {
         var lane = LaneOf(now, known);
@@ -71,10 +79,17 @@ internal sealed class RepeatPace(TimeSpan resendEvery)
         var isWaitedFor = now <= known.Report.WindowEnds;
         var isFailureReport =
             known.Report.Event.Kind is EventKind.Panic or EventKind.KernelReboot or EventKind.PowerOff;
-        return known.Answer is not null ? rest
-            : isWaitedFor && isFailureReport ? dying
-            : isWaitedFor || isFailureReport ? pressing
-            : rest;
+        if (known.Answer is not null)
+        {
+            return rest;
+        }
+
+        if (isWaitedFor && isFailureReport)
+        {
+            return dying;
+        }
+
+        return isWaitedFor || isFailureReport ? pressing : rest;
     }
 
     private sealed class Lane
@@ -83,7 +98,7 @@ internal sealed class RepeatPace(TimeSpan resendEvery)
 
         public Instant TurnEnds { get; set; }
 
-        /// <summary>In this turn, less those that were answered in it.</summary>
+        /// <summary>The resends in this turn, minus the answers received in it.</summary>
         public int Sent { get; set; }
 
         public Instant HeldUntil { get; set; }

@@ -1,20 +1,20 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>One word of this node and how far it has come.</summary>
+/// <summary>A report that this node has witnessed, and the progress of its delivery and ack.</summary>
 internal sealed class ReportCase(long order, Report report, DeviceRef? device)
 {
-    /// <summary>Order in which words came in.</summary>
+    /// <summary>Its position in the order of arrival.</summary>
     public long Order => order;
 
     public Report Report => report;
 
-    /// <summary>The opening of the device that last gave this record; null: a caller, or lost.</summary>
+    /// <summary>The open device file that last delivered this record; null if it came from a caller, or that file is unknown.</summary>
     public DeviceRef? Device { get; set; } = device;
 
-    /// <summary>The device that gave it last, whichever opening; null: a caller.</summary>
+    /// <summary>The device that last delivered it, regardless of reopening; null if it came from a caller.</summary>
     public int? ReadFrom { get; set; }
 
-    /// <summary>The opening that gave it is gone: there is nothing to write an ack to (D1).</summary>
+    /// <summary>There is no open file to write an ack to, until a new copy of the record is read (D1).</summary>
     public bool LostDevice { get; set; }
 
     /// <summary>The master's answer; null: none yet.</summary>
@@ -28,15 +28,18 @@ internal sealed class ReportCase(long order, Report report, DeviceRef? device)
 
     public Instant? AckedAt { get; set; }
 
-    /// <summary>A release was asked for then, and nobody has told yet what became of it.</summary>
+    /// <summary>When a release was handed to the I/O layer; null if none is in progress.</summary>
     public Instant? ReleasingSince { get; set; }
 
     public bool WindowIsOver { get; set; }
 
-    /// <summary>How many of its ends are remembered: it may be let go anew for a copy, and is known until the last one is forgotten.</summary>
+    /// <summary>
+    /// How often it is in the queue of finished reports. A late copy can make it finish again, and it is forgotten only when its last
+    /// entry leaves that queue.
+    /// </summary>
     public int Ends { get; set; }
 
-    /// <summary>When to say it again.</summary>
+    /// <summary>When to resend the report or its outcome.</summary>
     public Instant SendAt { get; set; }
 
     /// <summary>When the other voters get their first copy; never: they have it, or the master has answered.</summary>

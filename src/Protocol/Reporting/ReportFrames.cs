@@ -3,19 +3,19 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>By which rails the frames of each word came to this node. Nothing is decided by it.</summary>
+/// <summary>Counts the frames of each report by the link that they arrived on. For display only.</summary>
 internal sealed class ReportFrames
 {
-    // As many words as somebody may still look at; the ledger keeps the words themselves.
+    // Only recent reports keep their counts. The reports themselves are in the ledger.
     private const int ReportsMax = 1024;
 
     private readonly Queue<ReportId> oldestFirst = new();
 
-    // Changed with each frame, and read far more seldom.
+    // A builder, because it changes with every frame and is rarely read.
     private readonly ImmutableDictionary<ReportId, ImmutableSortedDictionary<LinkId, int>>.Builder counts =
         ImmutableDictionary.CreateBuilder<ReportId, ImmutableSortedDictionary<LinkId, int>>();
 
-    /// <summary>Frames by word and link, copies and resends counted; a link to another node than the witness carried relayed ones.</summary>
+    /// <summary>Frame counts, including copies and resends. Frames on a link to a node other than the witness were relayed.</summary>
     public ImmutableDictionary<ReportId, ImmutableSortedDictionary<LinkId, int>> ByReport => counts.ToImmutable();
 
     public void Note(ReportId report, LinkId link)

@@ -33,7 +33,7 @@ internal sealed class ReportRoute(
         }
     }
 
-    // A committed incident that is no longer retained takes no more outcomes (S12).
+    // An incident that was committed but is no longer retained (S12) cannot take an outcome, so the witness must stop sending it.
     public bool IsRecorded(Message.Releasing releasing) =>
         states.Committed.Incidents.TryGetValue(releasing.Incident, out var incident)
             ? MasterMachine.IsRecorded(incident, releasing)

@@ -1,9 +1,9 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>What leaves the outbox, and how long it is known yet.</summary>
+/// <summary>Removes reports from the outbox, and remembers them for a while to recognize their copies.</summary>
 internal sealed partial class ReporterMachine
 {
-    /// <summary>How it ended is in the log, or nobody wants to know: only now may the disk forget it (L5).</summary>
+    /// <summary>Deletes a report from the disk. Its outcome must be in the log by now, or need no record (L5).</summary>
     private void Retire(ReportCase known)
     {
         if (open.Remove(known.Order))
@@ -13,7 +13,7 @@ internal sealed partial class ReporterMachine
         }
     }
 
-    /// <summary>What was let go is known for a while: the kernel may show a copy yet (D3).</summary>
+    /// <summary>Keeps a finished report in memory, so that a late copy from the kernel is not taken for a new event (D3).</summary>
     private void Remember(ReportCase known)
     {
         done.Enqueue(known);
@@ -34,11 +34,14 @@ internal sealed partial class ReporterMachine
         lastRead.Forget(known);
     }
 
-    /// <summary>The outbox has a limit: the oldest local event goes first, then what has ended and is to be told so, a word that waits last (S12).</summary>
-    /// <returns>False: the new report is a local event, and only failures that still wait could make room.</returns>
+    /// <summary>
+    /// Keeps the outbox bounded (S12). It drops the oldest non-fatal event first, then a report that only waits for its outcome to be
+    /// recorded, and only then the oldest pending failure.
+    /// </summary>
+    /// <returns>False if the new report is non-fatal and only a pending failure could make room for it.</returns>
     private bool TryMakeRoom(Report report)
     {
-        // More than one, where something was let go anew that was off the disk already.
+        // The outbox can be over its limit, because Finish puts a retired report back when a copy of it is released again.
         while (open.Count >= options.OutboxMax + Route.AgentCount)
         {
             var spare = open.Values.FirstOrDefault(known => known.Report.Event.Kind.IsOnlyNoted())

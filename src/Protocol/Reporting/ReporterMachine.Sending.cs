@@ -2,14 +2,16 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>To whom a word is said, and when next.</summary>
+/// <summary>Decides which nodes a report is sent to, and when it is resent.</summary>
 internal sealed partial class ReporterMachine
 {
     /// <summary>Longer than a commit usually takes, and shorter than any election.</summary>
     private static readonly TimeSpan VoterCopiesAfter = TimeSpan.FromMilliseconds(30);
 
     /// <summary>The other voters need a report only if the master fails, so they get it when the answer is late or the master is its victim.</summary>
-    /// <remarks>A node that reports its own failure without waiting may not live to send it again.</remarks>
+    /// <remarks>
+    /// A report that nobody waits for also goes to all at once, because its sender may be the failing node and not live to resend it.
+    /// </remarks>
     private void SendFirst(ReportCase raised)
     {
         var report = raised.Report.Event;
@@ -36,7 +38,10 @@ internal sealed partial class ReporterMachine
                 Report: { IsWaitedFor: true, Event: { VictimNode.IsAgent: true, Id.Origin: ReportOrigin.KernelModule } }
             };
 
-    /// <summary>Nothing gets lost between this node and its own master, so a storm that waits for handlers there is not repeated.</summary>
+    /// <summary>
+    /// When to resend a report. If this node is the master, an agent's report cannot get lost on the way, so it is not resent before
+    /// its ack is due. That saves work while many reports wait for handlers.
+    /// </summary>
     private Instant RepeatAt(ReportCase known)
     {
         var usual = step.Now + (known.WindowIsOver ? options.DeliverEvery : options.ResendEvery);
@@ -52,7 +57,7 @@ internal sealed partial class ReporterMachine
         }
     }
 
-    /// <summary>What has been due for longest goes first, so that each word has its turn.</summary>
+    /// <summary>Resends paced reports, the longest overdue first, so that none starves.</summary>
     private void SendInTurn(List<ReportCase> due)
     {
         foreach (var known in due.OrderBy(static known => known.SendAt))
@@ -61,20 +66,22 @@ internal sealed partial class ReporterMachine
             {
                 pace.NoteSent(step.Now, known);
 
-                // Copies save a word the time of an election. Those of a backlog that nobody waits for would keep the voters from it.
+                // If the voters have copies, a new master can act right after its election. But copies of a backlog that nobody waits
+                // for would only keep the voters too busy to hold that election.
                 Send(known, pace.CanWait(step.Now, known) ? Spread.One : Spread.All);
             }
         }
     }
 
-    /// <summary>A word is due now; one that waits for its turn keeps its place.</summary>
+    /// <summary>Makes a report due now. An overdue one keeps its earlier time, and so its place in <see cref="SendInTurn"/>.</summary>
     private void Hasten(ReportCase known)
     {
         known.SendAt = Instant.Min(known.SendAt, step.Now);
         deadlines.Note(known);
     }
 
-    /// <param name="spread">Of a word without an answer. All: to every control node by every road; one: to the master by the best.</param>
+    /// <summary>Sends the report, or its outcome if it has one.</summary>
+    /// <param name="spread">For an unanswered report. All: to every voter on every rail. One: to the master on the best rail.</param>
     private void Send(ReportCase known, Spread spread = Spread.All)
     {
         if (ReleasingOf(known) is { } releasing)
@@ -94,7 +101,7 @@ internal sealed partial class ReporterMachine
 
         if (known.Answer is not null)
         {
-            // The runner has the release; it will say what became of it.
+            // The I/O layer is carrying out the release. There is nothing to send until OnReleased brings the outcome.
             known.SendAt = Instant.Never;
             return;
         }

@@ -2,13 +2,22 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Words caught on this node, on their way out: release by the window, delivery until answered (protocol.md 3, 4).</summary>
+/// <summary>
+/// The witness's side of a report: keeps it in the outbox, resends it until the master answers, and then releases (acks) the waiting
+/// kernel or caller if the window is still open (protocol.md 3, 4).
+/// </summary>
+/// <remarks>
+/// sysSentry's driver matches an ack by msgid alone, so a stray ack can release a later event. Rules D1 to D3 prevent that.
+/// </remarks>
 internal sealed partial class ReporterMachine
 {
     private const int DoneMax = 1000;
     private const int StormFrom = 64;
 
-    /// <summary>A kernel shows a record each second, and where its wake-up is lost that is read by the next look, a quarter of a second later (D3).</summary>
+    /// <summary>
+    /// How long after an ack an identical record is ignored (D3). The kernel repeats a record every second and leaves one copy behind
+    /// after the ack. If the wake-up for that copy is lost, we read it at the next poll, 250 ms later.
+    /// </summary>
     public static readonly TimeSpan CopyWithin = TimeSpan.FromMilliseconds(1400);
     private static readonly TimeSpan StormScanEvery = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan ReleasingEvery = TimeSpan.FromSeconds(1);
@@ -43,8 +52,9 @@ internal sealed partial class ReporterMachine
         deadlines = new(DueAt);
         foreach (var kept in stored.Outbox)
         {
-            // The descriptor that it came from is gone with the old process, and with another boot so is the window (D1).
-            // Another boot's clock means nothing here, but that the word is older than this boot.
+            // The open file that the report came from was closed with the old process, so it cannot take an ack (D1). If the machine
+            // has rebooted, the stored times are from another boot's clock. We only know that the report predates this boot, and treat
+            // its window as over.
             var report =
                 kept.Report.Id.Boot == boot.Id
                     ? kept.Report
@@ -63,7 +73,7 @@ internal sealed partial class ReporterMachine
 
     public required IReportRoute Route { get; init; }
 
-    /// <summary>Words that no master has answered yet.</summary>
+    /// <summary>The number of reports that no master has answered yet.</summary>
     public int OutboxCount => open.Values.Count(known => known.Answer is null);
 
     /// <summary>The reports that <see cref="OutboxCount"/> counts, oldest first.</summary>
@@ -74,7 +84,7 @@ internal sealed partial class ReporterMachine
     {
         get
         {
-            // A site's storm has too many reports to look at them all in every step.
+            // When many agents fail at once, scanning the whole outbox in every step costs too much, so limit the rate of scans.
             if (open.Count > StormFrom && Route.AgentCount > 0)
             {
                 return Instant.Max(deadlines.Earliest, scannedAt + StormScanEvery);
@@ -85,7 +95,7 @@ internal sealed partial class ReporterMachine
                 return deadlines.Earliest;
             }
 
-            // Which reports the pace holds back changes with time, so the heap cannot tell.
+            // The heap does not know which reports RepeatPace holds back, because that changes with time. Scan them all.
             var wake = Instant.Never;
             for (var at = 0; at < open.Count; at++)
             {
@@ -101,8 +111,10 @@ internal sealed partial class ReporterMachine
         }
     }
 
-    /// <summary>This process stood still: what it reads now, the kernel may have shown at any time since its last step.</summary>
-    /// <remarks>So the copy that an ack leaves behind may be read that much later and still be that copy (D3).</remarks>
+    /// <summary>
+    /// Called after this process was paused. The pause does not count towards <see cref="CopyWithin"/>, because the copy that the
+    /// kernel leaves behind an ack may still be unread (D3).
+    /// </summary>
     public void OnPaused(TimeSpan sinceLastStep)
     {
         foreach (var known in cases.Values)
@@ -149,7 +161,10 @@ internal sealed partial class ReporterMachine
         SendFirst(raised);
     }
 
-    /// <summary>Nothing is written to the former opening (D1), and the copy that an ack has left behind may have waited for this one (D3).</summary>
+    /// <summary>
+    /// Reports from the device's earlier open file can no longer be acked (D1). The time for ignoring copies restarts, because the copy
+    /// that an ack left behind may have stayed unread while the device was closed (D3).
+    /// </summary>
     public void OnDeviceReopened(DeviceRef device)
     {
         older.OnDeviceReopened(step.Now, device);
@@ -163,7 +178,6 @@ internal sealed partial class ReporterMachine
         }
     }
 
-    /// <summary>The master has answered a word of this node.</summary>
     public void OnAnswer(Message.Answering answer)
     {
         if (!cases.TryGetValue(answer.Report, out var known) || known.Answer is not null)
@@ -173,7 +187,8 @@ internal sealed partial class ReporterMachine
 
         if (answer.Verdict == Verdict.UnknownVictim && Route.VictimOf(known.Report.Event) is not null)
         {
-            // Two maps: a master that was cut off may have an older one than we. The word is said again until both agree.
+            // We know the victim and the master does not, so the master's topology may be outdated, as after a partition. Ignore the
+            // answer and keep resending until both agree.
             return;
         }
 
@@ -191,7 +206,7 @@ internal sealed partial class ReporterMachine
         }
     }
 
-    /// <summary>The runner tells what became of a release.</summary>
+    /// <summary>Takes the outcome of an <see cref="Effect.Release"/> from the I/O layer.</summary>
     public void OnReleased(ReportId id, ReleaseOutcome outcome)
     {
         if (cases.TryGetValue(id, out var known) && known.Answer is not null)
@@ -206,7 +221,9 @@ internal sealed partial class ReporterMachine
         }
     }
 
-    /// <summary>A release came too late out of this process: decide anew, if there is still time.</summary>
+    /// <summary>
+    /// The I/O layer handed back a release because the decision had become stale. Decide again, as the window may have ended.
+    /// </summary>
     public void OnReturned(Effect.Release release)
     {
         if (cases.TryGetValue(release.Report, out var known) && known.ReleasingSince is not null)
@@ -217,7 +234,10 @@ internal sealed partial class ReporterMachine
         }
     }
 
-    /// <summary>The log says what became of a word: nobody needs to be told any more, unless its waiter was let go after that was told.</summary>
+    /// <summary>
+    /// Drops a report from the outbox once the log has its outcome. It stays if the log has an earlier outcome and we have acked since,
+    /// because the ack must be recorded too.
+    /// </summary>
     public void OnCommitted(EntryPayload.Released released)
     {
         if (
@@ -230,7 +250,7 @@ internal sealed partial class ReporterMachine
         }
     }
 
-    /// <summary>A new master: everything that waits goes to it at once.</summary>
+    /// <summary>Makes the whole outbox due, so that the new master gets it without waiting for the resend interval.</summary>
     public void OnMasterChanged()
     {
         foreach (var known in open.Values)
@@ -239,7 +259,7 @@ internal sealed partial class ReporterMachine
         }
     }
 
-    /// <summary>A road to the master carries again: words with a window that runs do not wait for their next turn.</summary>
+    /// <summary>The master is reachable again. Unanswered reports whose window is still open are resent at once.</summary>
     public void OnMasterReached()
     {
         foreach (var known in open.Values)
@@ -251,7 +271,6 @@ internal sealed partial class ReporterMachine
         }
     }
 
-    /// <summary>Windows that are over, and words that are to be said again.</summary>
     public void Wake()
     {
         if (step.Now < NextWake)
@@ -313,19 +332,19 @@ internal sealed partial class ReporterMachine
 
         if (!known.Report.IsWaitedFor)
         {
-            // Its sender says it again because the first answer was lost on the way.
+            // The sender repeats the report because it did not get the first answer.
             Deliver(known, isLate: false);
             return;
         }
 
-        // An ack is under way, or written and not yet told: this may be the very copy that the kernel leaves behind it.
+        // An ack is being written, or its outcome has not reached us yet. This may be the copy that the kernel leaves behind it.
         if (known.ReleasingSince is { } since && step.Now - since <= CopyWithin)
         {
             return;
         }
 
-        // The kernel leaves one equal copy behind an ack that it took, and one that it showed before may be read after it. To ack
-        // either would ack a later event; a kernel that waits yet shows another (D3).
+        // The kernel leaves one identical record behind an ack, and a record from before the ack may be read after it. Acking either
+        // would release a later event with the same msgid. Ignoring it is safe: a kernel that still waits sends another (D3).
         if (known.AckedAt is { } ackedAt && step.Now - ackedAt <= CopyWithin && device is not null)
         {
             step.Note(new DiagnosticEvent.CopySwallowed(known.Report.Id));
@@ -371,7 +390,10 @@ internal sealed partial class ReporterMachine
         }
     }
 
-    /// <summary>Its caller waits for the handlers of this node, and not for the cluster (protocol.md 9).</summary>
+    /// <summary>
+    /// Whether this is a local caller's synchronous OOM, which <see cref="LocalReclaim"/> answers instead of the master (protocol.md
+    /// 9).
+    /// </summary>
     private static bool IsAnsweredHere(EventReport report) =>
         report
             is {
@@ -380,7 +402,7 @@ internal sealed partial class ReporterMachine
                 Detail: EventDetail.OutOfMemory { Sync: true }
             };
 
-    /// <summary>What the log is to know of the end of a word; null: nothing, or not yet.</summary>
+    /// <summary>The outcome to record in the log; null if there is none yet, or the report has no incident.</summary>
     private static Message.Releasing? ReleasingOf(ReportCase known) =>
         known is { Outcome: { } outcome, Answer: { Incident: { } incident } answer }
             ? new Message.Releasing(incident, known.Report.Id, answer.Verdict, outcome, known.LeftAtReleaseMs)
@@ -390,7 +412,7 @@ internal sealed partial class ReporterMachine
     {
         if (known.Outcome == ReleaseOutcome.Acked && outcome != ReleaseOutcome.Acked)
         {
-            // Its waiter was let go. What became of the answer to a later copy of its word is nothing that anybody is to read.
+            // The waiter has already been acked. A failed attempt to ack a later copy of the report must not overwrite that outcome.
             return;
         }
 
