@@ -2,7 +2,10 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>One node's <see cref="LifeSigns"/>, taken between two instants of the reader's clock.</summary>
+/// <summary>
+/// The <see cref="LifeSigns"/> from one observer. Their ages were measured at some time between the query (<c>Earliest</c>) and the
+/// reply (<c>Latest</c>), so each age gives a range of instants on the receiver's clock.
+/// </summary>
 internal readonly record struct DatedSigns(LifeSigns Signs, Instant Earliest, Instant Latest)
 {
     public Instant? NotBefore(long? agoMs) => agoMs is { } ms ? Earliest - TimeSpan.FromMilliseconds(ms) : null;
@@ -10,13 +13,16 @@ internal readonly record struct DatedSigns(LifeSigns Signs, Instant Earliest, In
     public Instant? NotAfter(long? agoMs) => agoMs is { } ms ? Latest - TimeSpan.FromMilliseconds(ms) : null;
 }
 
-/// <summary>When an incident proves that a node's kernel is dead and no later one runs (docs/guides/fencing.md). Null means no objection.</summary>
+/// <summary>
+/// Decides whether an incident proves that a node's kernel is dead and that no later one runs (S14, docs/guides/fencing.md). Each check
+/// returns its objection as text, or null if it has none.
+/// </summary>
 internal static class DeathRule
 {
-    /// <summary>Names the attachment that says that some kernel has answered, which may be the crash kernel.</summary>
+    /// <summary>Names the attachment which records that some kernel, possibly the crash kernel, has answered at the node's address.</summary>
     public const string Answered = "answered";
 
-    /// <summary>Names the attachment that ends the proof for good.</summary>
+    /// <summary>Names the attachment that withdraws the proof permanently.</summary>
     public const string Withdrawn = "withdrawn";
 
     // A panic stops the other CPUs before it reports, so this only covers errors in dating frames.
@@ -55,26 +61,42 @@ internal static class DeathRule
                 ?? incident.Attachments.Select(static record => EndOf(record.Attachment)).FirstOrDefault(IsSet);
     }
 
-    /// <summary>What shows that the time of the crashed kernel and of its crash kernel is over.</summary>
+    /// <summary>
+    /// Finds a sign of life that neither the crashed kernel nor its crash kernel explains. The node may be running again, so any such
+    /// sign withdraws the proof permanently.
+    /// </summary>
     public static string? Withdrawal(NodeBoots boots, IReadOnlyList<DatedSigns> all)
     {
         var boot = boots.Current.Id;
         var own = all.Where(one => one.Signs.Boot == boot).ToList();
         var panic = own.Min(static one => one.NotAfter(one.Signs.PanicAgoMs));
         var crashKernel = own.Min(static one => one.NotAfter(one.Signs.CrashKernelAgoMs));
-        return all.Any(one => IsLater(one.Signs.Boot)) ? "another boot of it has been heard"
-            : own.Exists(one => one.NotBefore(one.Signs.HeardAgoMs) > panic + LastFrameWithin)
-                ? "it sent heartbeats after its panic report"
-            : all.Any(static one => one.Signs.HasMovedOn)
-                ? "a kernel that cannot be its current crash kernel has answered at its address or asked to join"
-            : own.Exists(one => one.NotBefore(one.Signs.AnswersForMs) > crashKernel + CrashKernelAnswersWithin)
-                ? "a kernel began to answer at its address long after its crash kernel reported"
+        if (all.Any(one => IsLater(one.Signs.Boot)))
+        {
+            return "another boot of it has been heard";
+        }
+
+        if (own.Exists(one => one.NotBefore(one.Signs.HeardAgoMs) > panic + LastFrameWithin))
+        {
+            return "it sent heartbeats after its panic report";
+        }
+
+        if (all.Any(static one => one.Signs.HasMovedOn))
+        {
+            return "a kernel that cannot be its current crash kernel has answered at its address or asked to join";
+        }
+
+        return own.Exists(one => one.NotBefore(one.Signs.AnswersForMs) > crashKernel + CrashKernelAnswersWithin)
+            ? "a kernel began to answer at its address long after its crash kernel reported"
             : null;
 
         bool IsLater(BootId other) => other != default && other != boot && other != boots.Previous?.Id;
     }
 
-    /// <summary>Why an agent's name or address no longer stands for the boot that has failed.</summary>
+    /// <summary>
+    /// Objects if another boot has asked for the agent's name, or another node has taken its address. The agent may then be running
+    /// again, and probes of its old address would not show that.
+    /// </summary>
     public static string? Contest(ClusterState state, NodeId node)
     {
         if (state.Agents.Active.GetValueOrDefault(node) is not { } agent)
@@ -93,8 +115,13 @@ internal static class DeathRule
             : "another node has taken its address";
     }
 
-    /// <summary>What is missing for a proof that nothing has withdrawn.</summary>
-    /// <param name="notBefore">After an earlier last heartbeat, the node may have rebooted where nobody can see it.</param>
+    /// <summary>
+    /// Finds what is still missing for a proof that has not been withdrawn. Unlike a withdrawal, a doubt can go away later.
+    /// </summary>
+    /// <param name="wasAnswered">Some kernel has answered at the node's address since its last heartbeat.</param>
+    /// <param name="notBefore">
+    /// If the last heartbeat is older than this, the node has had time to reboot where no observer can see it.
+    /// </param>
     public static string? Doubt(
         Incident incident,
         SilenceVerdict silence,
@@ -117,13 +144,19 @@ internal static class DeathRule
 
         if (wasAnswered)
         {
+            // Some kernel runs at that address. It is harmless only if it is the crash kernel, which must have reported and still
+            // answer.
             var hasCrashKernel =
                 incident.Reports.Exists(static report => report.Report.Id.Origin == ReportOrigin.CrashKernel)
                 && own.Exists(static one => one.Signs.CrashKernelAgoMs is not null);
-            return !hasCrashKernel ? "a kernel has answered at its address, and no crash kernel has reported"
-                : !own.Exists(static one => one.Signs.AnswersForMs is not null)
-                    ? "a kernel has answered at its address, and may not be its crash kernel"
-                : null;
+            if (!hasCrashKernel)
+            {
+                return "a kernel has answered at its address, and no crash kernel has reported";
+            }
+
+            return own.Exists(static one => one.Signs.AnswersForMs is not null)
+                ? null
+                : "a kernel has answered at its address, and may not be its crash kernel";
         }
 
         return silence == SilenceVerdict.Silent && incident.FellSilent

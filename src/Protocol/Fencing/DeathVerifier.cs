@@ -25,7 +25,7 @@ internal sealed class DeathVerifier(
     private readonly LifeSignWatch watch = new(liveness, step);
     private readonly List<Question> questions = [];
 
-    // The watch keeps a sign until its turn, and a question does not wait for that.
+    // Failed agents are published in turns. That is safe, because the watch keeps each sign, and a question reads the watch directly.
     private readonly AgentTurns publishTurns = new();
     private ulong number = process;
     private bool hasNewObservation;
@@ -42,7 +42,7 @@ internal sealed class DeathVerifier(
         hasNewObservation = true;
         var state = states.Committed;
 
-        // Only an answer, or the end of one, is a sign. The many nodes that are simply down cost nothing.
+        // Only an answer to a probe, or the end of such answers, is a sign of life. Skipping the rest keeps a large outage cheap.
         var answering = seen
             .Contacts.Where(static contact => contact.State is AgentState.Refused or AgentState.Accepted)
             .Select(static contact => contact.Node);
@@ -55,7 +55,7 @@ internal sealed class DeathVerifier(
         }
     }
 
-    /// <summary>Entries or a snapshot have changed the committed book.</summary>
+    /// <summary>Call this after entries or a snapshot have changed the committed state. It passes new boots of agents to the watch.</summary>
     public void NoteBoots(ClusterState before)
     {
         var state = states.Committed;
@@ -102,7 +102,8 @@ internal sealed class DeathVerifier(
             case Message.DeathReply reply:
                 step.Emit(new Effect.Granted(reply.Nonce, reply.Objection));
                 break;
-            // Signs of an agent's earlier boot would withdraw the proof for good. Without an answer it is only put off.
+            // Reply only if our log has the agent's current boot. Otherwise we would send signs of an earlier boot, which withdraw the
+            // proof permanently, whereas a missing reply only delays it.
             case Message.SignsQuery query when query.JoinedAt.Value <= log.CommitIndex.Value:
                 step.Send(from, new Message.SignsReply(query.Number, query.Incident, watch.Of(query.Node)));
                 break;
@@ -119,7 +120,7 @@ internal sealed class DeathVerifier(
         }
     }
 
-    /// <summary>With each heartbeat: brings this node's signs of life to the log.</summary>
+    /// <summary>Called with each heartbeat. Gets the signs of life that this node has seen into the log, through the master.</summary>
     public void Publish(NodeId? leader)
     {
         var state = states.Committed;
@@ -185,7 +186,7 @@ internal sealed class DeathVerifier(
         }
     }
 
-    /// <summary>A proof must be committed, but an objection need not be.</summary>
+    /// <summary>An uncommitted entry is enough to object, but a proof must rest on committed ones, so both states are checked.</summary>
     private string? Objection(Message.DeathQuery query)
     {
         if (!log.IsReady)
@@ -200,7 +201,7 @@ internal sealed class DeathVerifier(
             );
     }
 
-    /// <returns>Null: not yet. Empty: the node is proven dead.</returns>
+    /// <returns>The objection; empty if the node is proven dead; null if the question cannot be decided yet.</returns>
     private string? Decide(Question question)
     {
         var (id, victim) = (question.Query.Incident, question.Victim);
@@ -209,6 +210,7 @@ internal sealed class DeathVerifier(
             return objection;
         }
 
+        // Any running node may be the only one that saw a sign of life, so wait for all that anybody hears.
         var missing = Observers(victim)
             .Where(peer =>
                 !question.Signs.ContainsKey(peer)
@@ -222,6 +224,7 @@ internal sealed class DeathVerifier(
                 : "the master cannot confirm its quorum";
         }
 
+        // A deposed master could miss a newer boot, so a quorum must have confirmed our leadership since the question was asked.
         if (!log.HasLedAt(question.AskedAt) || missing.Count > 0)
         {
             return null;
@@ -241,7 +244,8 @@ internal sealed class DeathVerifier(
             ?? "";
     }
 
-    /// <summary>As master, appends what the signs show. Returns why they withdraw the proof.</summary>
+    /// <summary>As master, appends an attachment if the signs withdraw the proof or show that a kernel answers.</summary>
+    /// <returns>Why the proof is withdrawn; null if these signs do not withdraw it.</returns>
     private string? Record(IncidentId id, DatedSigns[] all)
     {
         var state = states.Appended;
@@ -264,7 +268,7 @@ internal sealed class DeathVerifier(
 
         return withdrawal;
 
-        // Past the limit on attachments, which must not keep a withdrawal out. If the log refuses, the next heartbeat repeats it.
+        // This bypasses the limit on attachments, which must not keep a withdrawal out. If the log refuses, the next heartbeat retries.
         void Append(string name, string summary) =>
             log.Propose(
                 new EntryPayload.Attached(
@@ -284,7 +288,7 @@ internal sealed class DeathVerifier(
             );
     }
 
-    // Nodes of older releases tell of refusals only in their heartbeats.
+    // Nodes of older releases report refused connections only in their heartbeats, so the liveness verdict counts too.
     private bool Answers(NodeId victim, DatedSigns[] all) =>
         Array.Exists(all, static one => one.Signs.AnswersForMs is not null)
         || liveness.Silence(victim) == SilenceVerdict.AgentDown;

@@ -2,11 +2,15 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Remembers signs of life that link health forgets. A sign counts until the node is heard after it.</summary>
+/// <summary>
+/// Remembers signs of life for <see cref="DeathRule"/>, such as a connection that was refused for a while. Link health keeps only the
+/// current state. A later heartbeat from the node cancels a sign, because it shows that the sign preceded the crash.
+/// </summary>
 /// <remarks>It does not depend on the log: a node can crash and reboot before its incident is committed here.</remarks>
 internal sealed class LifeSignWatch(ILiveness liveness, StepContext step)
 {
-    // A write to the store is seen later than a heartbeat that left with it.
+    // A write to etcd is seen later than a heartbeat sent at the same time. Backdate it, or it would look like life after that
+    // heartbeat.
     private static readonly TimeSpan StoreDelay = TimeSpan.FromSeconds(2);
 
     private readonly Dictionary<LinkId, Instant> refusedSince = [];
@@ -43,7 +47,7 @@ internal sealed class LifeSignWatch(ILiveness liveness, StepContext step)
         }
     }
 
-    /// <summary>Dates a signed panic. The log cannot, because a node may read it late.</summary>
+    /// <summary>Notes when a signed panic was raised. The time of its log entry would not do, because a node may read the log late.</summary>
     public void Note(Report report)
     {
         if (
@@ -57,7 +61,7 @@ internal sealed class LifeSignWatch(ILiveness liveness, StepContext step)
         }
     }
 
-    /// <summary>Takes the result of probing an agent as it takes that of dialling a peer.</summary>
+    /// <summary>Treats the result of probing an agent like the result of dialling a peer.</summary>
     public void Note(NodeId agent, AgentState? state) =>
         OnClosed(
             ProbeOf(agent),
@@ -69,8 +73,10 @@ internal sealed class LifeSignWatch(ILiveness liveness, StepContext step)
             }
         );
 
-    /// <summary>The log has a later boot of an agent. That explains its join and what has answered at its address so far.</summary>
-    /// <remarks>A server that catches up may never hear that boot, so no heartbeat would end these signs.</remarks>
+    /// <summary>
+    /// The log has a new boot of an agent. That boot explains the join request and the answers at its address, so drop them.
+    /// </summary>
+    /// <remarks>Heartbeats normally cancel such signs, but a server that is catching up on the log may never hear that boot.</remarks>
     public void NoteBoot(NodeId agent, NodeBoots? before, NodeBoots after)
     {
         refusedSince.Remove(ProbeOf(agent));
@@ -101,7 +107,8 @@ internal sealed class LifeSignWatch(ILiveness liveness, StepContext step)
             }
         }
 
-        // A boot can panic so soon after its own join that no heartbeat is known in between.
+        // A join request is a sign of life unless a heartbeat or the same boot's panic came after it. The second case matters when a
+        // boot panics so soon after joining that no heartbeat arrived in between.
         var panic = Earlier(PanicAt(node, boot, ReportOrigin.KernelModule), crashKernel);
         var isClaimed =
             claims.TryGetValue(node, out var claim) && !(heard > claim.At) && !(claim.Boot == boot && panic > claim.At);

@@ -4,9 +4,12 @@ namespace ClusterRas.Protocol;
 /// <param name="Boot">The boot that it heard last, or that has asked to join since; zero: none.</param>
 /// <param name="HeardAgoMs">When that boot sent its last frame.</param>
 /// <param name="PanicAgoMs">When that boot signed its first panic report.</param>
-/// <param name="CrashKernelAgoMs">When its crash kernel did.</param>
+/// <param name="CrashKernelAgoMs">When the crash kernel of that boot signed its first report.</param>
 /// <param name="AnswersForMs">Since when some kernel has refused connections at the node's address, after that last frame.</param>
-/// <param name="HasMovedOn">After that last frame such refusals began and ended, or a <c>rasd</c> answered or asked to join.</param>
+/// <param name="HasMovedOn">
+/// Since that last frame, such refusals have begun and ended again, or a <c>rasd</c> has answered or asked to join. Either means that
+/// the node may have rebooted.
+/// </param>
 public sealed record LifeSigns(
     BootId Boot,
     long? HeardAgoMs,
