@@ -7,7 +7,7 @@ public static class AddressConflicts
 {
     /// <summary>The first conflict, with both names; null: there is none.</summary>
     /// <param name="known">The agents so far. A listed node replaces the one of its name.</param>
-    /// <param name="listed">Those with a server's name are skipped.</param>
+    /// <param name="listed">The nodes being declared. Those with a server's name are skipped.</param>
     public static string? Find(Topology servers, IEnumerable<DeclaredNode> known, IEnumerable<DeclaredNode> listed)
     {
         var agents = listed.Where(IsAgent).ToList();

@@ -19,7 +19,7 @@ internal sealed class AgentAdmission(
     private const int UncommittedMax = 128;
     private const int CallersMax = 2 * Limits.AgentCountMax;
 
-    /// <summary>A refused agent asks again within a minute.</summary>
+    /// <summary>How long an attempt to join is remembered. A refused agent retries within a minute, so this spans several retries.</summary>
     private static readonly TimeSpan AttemptLasts = TimeSpan.FromMinutes(3);
 
     private static readonly TimeSpan SweepEvery = TimeSpan.FromSeconds(10);
@@ -56,7 +56,7 @@ internal sealed class AgentAdmission(
         return refusal.Reason;
     }
 
-    /// <summary>For an admitted join: removes the name that the machine had, which would otherwise be called unresponsive.</summary>
+    /// <summary>If an admitted machine was renamed, removes its old name, which would otherwise be declared unresponsive.</summary>
     /// <returns>Why the join must wait; null: it need not.</returns>
     public MasterReply? RemoveFormerName(EntryPayload.AgentJoinRequested request)
     {
@@ -71,8 +71,8 @@ internal sealed class AgentAdmission(
             : MasterReply.Outdated;
     }
 
-    /// <summary>Takes a refusal that a server has decided by itself.</summary>
-    /// <returns>Why it is not recorded; empty: it is.</returns>
+    /// <summary>Records a join that a server has refused without asking the master.</summary>
+    /// <returns>Why it is not recorded; empty if it is.</returns>
     public MasterReply OnRefused(EntryPayload.JoinRefused refused)
     {
         if (refused.Refusal.Cause != JoinRefusalCause.Token)
@@ -118,6 +118,7 @@ internal sealed class AgentAdmission(
             _ => AgentPresence.Gone,
         };
 
+        // If another machine has taken the address or called from it since the agent last ran, that machine is what answers there.
         bool HasLostAddress(AgentRecord agent)
         {
             var livedAt = liveness.LivedAt(node, boots.Current) ?? boots.JoinedAt;
@@ -128,7 +129,7 @@ internal sealed class AgentAdmission(
         }
     }
 
-    /// <summary>As master, about once a second: ends the records of machines that no longer ask.</summary>
+    /// <summary>Called on the master about once a second. Ends the records of refused machines that have stopped asking.</summary>
     public void Review()
     {
         var now = step.Now;
@@ -142,6 +143,7 @@ internal sealed class AgentAdmission(
         sweepAt = now + SweepEvery;
         Prune(attempts, static at => at);
         Prune(callers, static caller => caller.At);
+        // Attempts are kept only in memory, so a new master must listen for AttemptLasts before it concludes that they have stopped.
         foreach (var refused in now - leading.At > AttemptLasts ? states.Appended.RefusedJoins.All : [])
         {
             if (!attempts.ContainsKey(KeyOf(refused)) && !TryAppend(refused with { IsOver = true }))
@@ -155,7 +157,10 @@ internal sealed class AgentAdmission(
     private static (string, string) KeyOf(EntryPayload.JoinRefused refused) =>
         (refused.Request.Name, refused.Request.Source);
 
-    /// <summary>A call from an address shows that no other name has it now, which lets machines swap addresses.</summary>
+    /// <summary>
+    /// Remembers which name last called from an address. That shows that the address's registered owner has left it, which lets two
+    /// machines swap addresses.
+    /// </summary>
     private void NoteCaller(EntryPayload.AgentJoinRequested request)
     {
         if (callers.Count < CallersMax || callers.ContainsKey(request.Source))

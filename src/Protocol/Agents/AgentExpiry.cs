@@ -18,7 +18,10 @@ internal sealed class AgentExpiry(
 
     private Instant reviewAt;
 
-    /// <summary>An operator's order outlasts the expiry, and a machine that asks to join is not absent.</summary>
+    /// <summary>
+    /// An agent does not expire while it is quarantined or in maintenance, because removal would undo an operator's order (S17). Nor
+    /// does it while its joins are being refused, because the machine is evidently present.
+    /// </summary>
     /// <param name="nowUnixMs">Null: unknown, so no maintenance is known to be over.</param>
     public static bool IsDue(ClusterState state, AgentRecord agent, TimeSpan absentFor, long? nowUnixMs) =>
         agent.Terms.ExpiresAfterMs > 0

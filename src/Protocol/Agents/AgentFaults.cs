@@ -1,10 +1,10 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>What an agent's heartbeats say is wrong with it. For display; the core neither sets nor reads it.</summary>
+/// <summary>The problems that an agent reports in its heartbeats. For display; the core neither sets nor reads them.</summary>
 [Flags]
 public enum AgentFaults
 {
-    /// <summary>Nothing, or the agent's release does not say.</summary>
+    /// <summary>No problem, or the agent's release does not report any.</summary>
     None = 0,
 
     /// <summary>Its calls to the servers fail, so its reports and conditions do not arrive.</summary>

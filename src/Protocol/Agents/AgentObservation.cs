@@ -11,7 +11,7 @@ public static class AgentTiming
     /// <summary>An observation lists the agents that were not heard for this long.</summary>
     public static readonly TimeSpan LateAfter = TimeSpan.FromSeconds(2);
 
-    /// <summary>A server misses an agent that it has listened for in vain for this long.</summary>
+    /// <summary>A server counts an agent as missed after listening this long without a heartbeat.</summary>
     public static readonly TimeSpan SilentAfter = TimeSpan.FromSeconds(5);
 
     /// <summary>A server makes an observation at least this often.</summary>
@@ -49,7 +49,7 @@ public readonly record struct AgentContact(NodeId Node, AgentState State, long? 
 /// <param name="Contacts">By ascending node. Every other agent was heard within <see cref="AgentTiming.LateAfter"/>.</param>
 public sealed record AgentObservation(LogIndex Covers, EquatableArray<AgentContact> Contacts)
 {
-    /// <summary>The agent's sight; null: it is not listed.</summary>
+    /// <summary>The agent's entry; null if it is not listed.</summary>
     public AgentContact? Find(NodeId node)
     {
         for (var (low, high) = (0, Contacts.Count - 1); low <= high; )
@@ -68,24 +68,42 @@ public sealed record AgentObservation(LogIndex Covers, EquatableArray<AgentConta
 
     /// <summary>How an agent looks from the observing server.</summary>
     /// <param name="boots">The agent's boots; null: it has none.</param>
-    public NodeHealth HealthOf(NodeId node, NodeBoots? boots) =>
-        !Knows(boots) ? NodeHealth.Unknown
-        : Find(node) is not { } contact ? NodeHealth.Up
-        : contact.State switch
+    public NodeHealth HealthOf(NodeId node, NodeBoots? boots)
+    {
+        if (!Knows(boots))
         {
-            AgentState.Degraded => NodeHealth.Degraded,
-            AgentState.Late when contact.HeardAgoMs <= AgentTiming.SilentAfter.TotalMilliseconds => NodeHealth.Up,
-            AgentState.Late => NodeHealth.Unknown,
-            AgentState.Refused or AgentState.Accepted => NodeHealth.AgentDown,
+            return NodeHealth.Unknown;
+        }
+
+        return Find(node) switch
+        {
+            null => NodeHealth.Up,
+            { State: AgentState.Degraded } => NodeHealth.Degraded,
+            { State: AgentState.Late } late when late.HeardAgoMs <= AgentTiming.SilentAfter.TotalMilliseconds => NodeHealth.Up,
+            { State: AgentState.Late } => NodeHealth.Unknown,
+            { State: AgentState.Refused or AgentState.Accepted } => NodeHealth.AgentDown,
             _ => NodeHealth.Unheard,
         };
+    }
 
     /// <summary>The agent's last heartbeat came at most this long before the observation; null: none is known.</summary>
-    public TimeSpan? HeardAgo(NodeId node, NodeBoots? boots) =>
-        !Knows(boots) ? null
-        : Find(node) is not { } contact ? AgentTiming.LateAfter
-        : contact.HeardAgoMs is { } ms ? TimeSpan.FromMilliseconds(ms)
-        : null;
+    public TimeSpan? HeardAgo(NodeId node, NodeBoots? boots)
+    {
+        if (!Knows(boots))
+        {
+            return null;
+        }
 
+        if (Find(node) is not { } contact)
+        {
+            return AgentTiming.LateAfter;
+        }
+
+        return contact.HeardAgoMs is { } ms ? TimeSpan.FromMilliseconds(ms) : null;
+    }
+
+    /// <summary>
+    /// Whether the observation covers the agent's current boot. If not, being unlisted does not mean that the agent was heard.
+    /// </summary>
     internal bool Knows(NodeBoots? boots) => boots?.CurrentIndex.Value <= Covers.Value;
 }

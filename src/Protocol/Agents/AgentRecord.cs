@@ -2,9 +2,9 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>An agent as the log has it.</summary>
+/// <summary>An agent's registration in the log.</summary>
 /// <param name="Token">The serial of the join token that it last joined with.</param>
-/// <param name="Index">Its newest registration.</param>
+/// <param name="Index">The log entry of its newest registration.</param>
 public sealed record AgentRecord(
     NodeId Node,
     string Name,

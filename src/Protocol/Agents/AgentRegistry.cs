@@ -6,10 +6,9 @@ namespace ClusterRas.Protocol;
 /// <summary>The agents and the node labels in the log. Immutable.</summary>
 public sealed record AgentRegistry
 {
-    /// <summary>Removed agents whose names are kept for their incidents.</summary>
+    /// <summary>How many removed agents are remembered, so that their incidents can still show a name.</summary>
     public const int FormerMax = 10_000;
 
-    /// <summary>Of a log without agents.</summary>
     public static readonly AgentRegistry Empty = new();
 
     /// <summary>The monitored agents.</summary>
@@ -20,10 +19,8 @@ public sealed record AgentRegistry
     public ImmutableSortedDictionary<NodeId, AgentRecord> Expected { get; private init; } =
         ImmutableSortedDictionary<NodeId, AgentRecord>.Empty;
 
-    /// <summary>The number of monitored and expected agents.</summary>
     public int Count => Active.Count + Expected.Count;
 
-    /// <summary>The removed agents.</summary>
     public ImmutableSortedDictionary<NodeId, AgentRecord> Former { get; private init; } =
         ImmutableSortedDictionary<NodeId, AgentRecord>.Empty;
 
@@ -53,13 +50,13 @@ public sealed record AgentRegistry
     /// <summary>A monitored or expected agent; null: it is neither.</summary>
     public AgentRecord? Listed(NodeId node) => Active.GetValueOrDefault(node) ?? Expected.GetValueOrDefault(node);
 
-    /// <summary>Its labels have been set, even if all were removed again.</summary>
+    /// <summary>Whether the node's labels have ever been set, even if all were removed again.</summary>
     public bool WasLabelled(NodeId node) => Labels.ContainsKey(node);
 
     /// <summary>The monitored agents that are registered with this IP address. If there are several, the last has taken it from the others.</summary>
     public ImmutableArray<NodeId> At(string host) => ByHost.GetValueOrDefault(host, []);
 
-    /// <summary>The agent is registered with this IP address, and no other has taken it since.</summary>
+    /// <summary>Whether the agent is registered with this IP address, and no other has taken it since.</summary>
     public bool Has(NodeId node, string host) => At(host) is [.., var last] && last == node;
 
     /// <summary>The labels of a member or an agent, sorted by key.</summary>
@@ -82,7 +79,10 @@ public sealed record AgentRegistry
             _ => this,
         };
 
-    /// <summary>Without the agents that were removed longest ago. The newest id stays, so that a replay finds <see cref="NextId"/>.</summary>
+    /// <summary>
+    /// Forgets the removed agents beyond <see cref="FormerMax"/>, oldest first. The agent with the highest id always stays, so that
+    /// replaying the snapshot restores <see cref="NextId"/> and no id is reused.
+    /// </summary>
     /// <param name="retained">The entries that the snapshot keeps for the audit.</param>
     /// <param name="victims">The nodes whose names retained incidents need.</param>
     internal AgentRegistry Trimmed(IEnumerable<LogIndex> retained, IEnumerable<NodeId> victims)
@@ -94,7 +94,8 @@ public sealed record AgentRegistry
             .ExceptBy(Former.Count > FormerMax ? victims : [], static agent => agent.Node)
             .ToList();
 
-        // A declaration that is kept for other nodes would bring back one whose removal is dropped.
+        // One entry can declare many nodes. If the snapshot keeps it for another node, this node's removal must stay too, or a replay
+        // would bring the node back.
         var rest = this with { Former = Former.RemoveRange(oldest.Select(static agent => agent.Node)) };
         var kept = oldest.Count == 0 ? [] : rest.Retained.Concat(retained).ToHashSet();
         var dropped = oldest

@@ -9,7 +9,10 @@ public static class AgentRules
     public static string? WhyNot(ClusterState state, Topology members, EntryPayload.AgentJoinRequested request) =>
         Refusal(state, members, request)?.Reason;
 
-    /// <summary>The same with its cause. Only the master knows whether other nodes are down, so this assumes that they are.</summary>
+    /// <summary>
+    /// Like <see cref="WhyNot"/>, with the cause. Only the master knows whether the previous holder of a name or address is down, so
+    /// this assumes that it is.
+    /// </summary>
     public static JoinRefusal? Refusal(ClusterState state, Topology members, EntryPayload.AgentJoinRequested request) =>
         Refusal(state, members, request, static _ => AgentPresence.Gone);
 
@@ -23,7 +26,7 @@ public static class AgentRules
             ? new(JoinRefusalCause.Configuration, reason)
             : IdentityRules.Refusal(state, request, presenceOf);
 
-    /// <summary>The state shows what was requested.</summary>
+    /// <summary>Whether this boot has already joined with this name and these addresses, so that the request needs no entry.</summary>
     public static bool Holds(ClusterState state, EntryPayload.AgentJoinRequested join) =>
         state.Agents.Find(join.Name) is { } agent
         && agent.Node == (join.Holder ?? agent.Node)
@@ -110,7 +113,7 @@ public static class AgentRules
             return MasterReply.Outdated;
         }
 
-        // The master counts the boots, so an agent's "disk" never changes.
+        // The master keeps an agent's boot counter, so the counter never restarts. The disk id is therefore a constant, the node's id.
         var boot = new BootIdentity(request.Boot, ((boots?.Current.Counter ?? 0) % BootIdentity.CounterMax) + 1);
         return !isNewBoot || log.Propose(new EntryPayload.Joined(node, boot, new DiskId((UInt128)node.Value)))
             ? ""

@@ -5,7 +5,7 @@ namespace ClusterRas.Protocol;
 /// <summary>Spreads periodic work on failed agents over several rounds, so that no step takes long when a whole site is down.</summary>
 internal sealed class AgentTurns
 {
-    /// <summary>Up to this many agents are all in every round.</summary>
+    /// <summary>The most agents in one round. If there are no more than this, every round has all of them.</summary>
     public const int PerRound = 1000;
 
     private int last;

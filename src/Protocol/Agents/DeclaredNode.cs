@@ -7,7 +7,7 @@ namespace ClusterRas.Protocol;
 /// <param name="Labels">Sorted by key.</param>
 public sealed record DeclaredNode(string Name, EquatableArray<HostPort> Addresses, EquatableArray<NodeLabel> Labels)
 {
-    /// <summary>Its encoding has no more bytes.</summary>
+    /// <summary>An upper bound on its encoded size.</summary>
     public int BytesAtMost =>
         16
         + Name.Length

@@ -18,10 +18,16 @@ internal enum AgentPresence
     Gone,
 }
 
-/// <summary>Which machine may have a name and an address (docs/guides/agents.md). Pure.</summary>
+/// <summary>Decides whether a joining machine may have the name and addresses that it asks for (docs/guides/agents.md).</summary>
+/// <remarks>
+/// Two running machines must never share a name, or the heartbeats of one would hide the failure of the other. A request with a
+/// <c>Holder</c> was authenticated by that node's own credential, and any other by a join token.
+/// </remarks>
 internal static class IdentityRules
 {
-    /// <summary>Not a refusal of the machine, which should ask again soon.</summary>
+    /// <summary>
+    /// The servers cannot tell yet whether the previous holder is down. This is not recorded, and the machine should retry soon.
+    /// </summary>
     public static readonly JoinRefusal Undecided = new(JoinRefusalCause.NameInUse, MasterReply.Undecided.Refusal);
 
     /// <returns>Null: the machine may have the name and the addresses.</returns>
@@ -63,6 +69,8 @@ internal static class IdentityRules
         var isCurrentBoot = boots?.Current.Id == request.Boot;
         if (request.IsApproved)
         {
+            // An operator's approval overrides the checks below, but cannot take the name from a machine that may still send
+            // heartbeats.
             return presenceOf(known.Node) switch
             {
                 AgentPresence.Heard => new(JoinRefusalCause.NameInUse, $"{name} still sends heartbeats: stop it first"),
@@ -84,6 +92,8 @@ internal static class IdentityRules
             return JoinRefusal.OfDuplicate(name);
         }
 
+        // The name's own address is always accepted. So is a new address, if the boot that has joined proves itself with its
+        // credential.
         var isAtHome = known.Addresses.Any(address => address.Host == request.Source);
         if (isAtHome || (isCurrentBoot && request.Holder is not null))
         {
@@ -105,7 +115,8 @@ internal static class IdentityRules
             );
         }
 
-        // At a third address it may be either machine. This cause is not Duplicate, so it ends with that record.
+        // The name has a known duplicate, and a request from a third address could be from either machine. The cause is NameInUse and
+        // not Duplicate, so that this refusal stops once the duplicate's record has ended.
         if (duplicates.Count > 0)
         {
             return new(
@@ -114,7 +125,7 @@ internal static class IdentityRules
             );
         }
 
-        // A cloned disk has the credential too, so it proves no more than the token does.
+        // The name moves only once its previous holder is gone. A credential is no exception, because a cloned disk has it too.
         return presenceOf(known.Node) switch
         {
             AgentPresence.Gone => null,
@@ -136,7 +147,7 @@ internal static class IdentityRules
     {
         var owners = state.Agents.At(host);
 
-        // A node with a credential may move to an address that another has left, since its call comes from there.
+        // A node with a credential may take the address that it calls from, since the call shows that the previous owner has left it.
         var isProven = request.Holder is not null && host == request.Source;
         if (owners.IsEmpty || isProven || (known is not null && owners.Contains(known.Node)))
         {

@@ -12,11 +12,9 @@ public static class InventoryFile
     private const string LabelsKey = "labels=";
     private const string Heading = "# The site's nodes. Servers declare those that the cluster has never had.";
 
-    /// <summary>The file's text.</summary>
     public static string Write(IEnumerable<DeclaredNode> nodes) =>
         string.Concat(nodes.Select(LineOf).Prepend(Heading).Select(static line => line + "\n"));
 
-    /// <summary>The nodes of a file.</summary>
     /// <exception cref="FormatException">A line is invalid; the message begins with its number.</exception>
     public static List<DeclaredNode> Read(string text)
     {

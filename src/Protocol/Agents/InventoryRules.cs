@@ -81,6 +81,7 @@ public static class InventoryRules
         return log.Propose(request with { First = state.Agents.NextId, Nodes = added }) ? "" : MasterReply.Outdated;
     }
 
+    /// <summary>A request that already has agent ids corrects the addresses of declared nodes, and adds none.</summary>
     private static bool IsCorrection(EntryPayload.NodesDeclared request) => request.First.IsAgent;
 
     private static bool AreExpected(ClusterState state, EntryPayload.NodesDeclared request) =>

@@ -25,7 +25,7 @@ public enum JoinRefusalCause
 /// <summary>A cause, and the text for the operator.</summary>
 public sealed record JoinRefusal(JoinRefusalCause Cause, string Reason)
 {
-    /// <summary>An operator can let the machine in; the other causes must be repaired.</summary>
+    /// <summary>Whether <c>rasctl nodes approve</c> can override it. A bad token or configuration must be fixed instead.</summary>
     public bool IsApprovable => Cause >= JoinRefusalCause.Moved;
 
     /// <summary>For a second machine that runs with a node's name.</summary>

@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>The directory that follows the topology in force and the committed agents.</summary>
+/// <summary>A directory that always reflects the active topology and the committed agents.</summary>
 internal sealed class LiveDirectory(ActiveTopology activeTopology, StateVersions states) : INodeDirectory
 {
     /// <summary>The same instance until a node changes.</summary>

@@ -7,13 +7,12 @@ namespace ClusterRas.Protocol;
 /// <param name="Value">A <see cref="SiteLabel"/>.</param>
 public readonly record struct NodeLabel(string Key, string Value)
 {
-    /// <summary>Most labels of one node.</summary>
+    /// <summary>The most labels that one node can have.</summary>
     public const int CountMax = 16;
 
     /// <summary>The key that gives an agent its <see cref="TopologyNode.Rack"/>.</summary>
     public const string Rack = "rack";
 
-    /// <summary>Key and value have their forms.</summary>
     public bool IsValid => DnsLabel.IsValid(Key) && SiteLabel.IsValid(Value);
 
     /// <inheritdoc />

@@ -7,16 +7,14 @@ namespace ClusterRas.Protocol;
 /// <remarks>A record ends when the name joins, or when the master has seen no attempt for a few minutes.</remarks>
 public sealed record RefusedJoins
 {
-    /// <summary>The master records no more than this, and no more than <see cref="PerNameMax"/> for one name.</summary>
+    /// <summary>The most records that the master keeps in all.</summary>
     public const int CountMax = Limits.AgentCountMax;
 
-    /// <summary>See <see cref="CountMax"/>.</summary>
+    /// <summary>The most records that the master keeps for one name.</summary>
     public const int PerNameMax = 4;
 
-    /// <summary>Of a log without refusals.</summary>
     public static readonly RefusedJoins Empty = new();
 
-    /// <summary>The number of records.</summary>
     public int Count { get; private init; }
 
     /// <summary>The names that have a record, in ordinal order. Some may be those of running nodes.</summary>
@@ -40,23 +38,26 @@ public sealed record RefusedJoins
     public EntryPayload.JoinRefused? Find(EntryPayload.AgentJoinRequested request) =>
         Of(request.Name).FirstOrDefault(known => known.Request.Source == request.Source);
 
-    /// <summary>This boot is known to be a second machine with its name.</summary>
+    /// <summary>Whether this boot is known to be a second machine that uses the name.</summary>
     public bool IsDuplicate(EntryPayload.AgentJoinRequested request) =>
         DuplicatesOf(request.Name).Any(known => known.Boot == request.Boot);
 
-    /// <summary>The requests of the machines that have run beside the one with this name.</summary>
+    /// <summary>The requests of machines that were found running at the same time as the holder of this name.</summary>
     internal IEnumerable<EntryPayload.AgentJoinRequested> DuplicatesOf(string name) =>
         Of(name)
             .Where(static known => known.Refusal.Cause == JoinRefusalCause.Duplicate)
             .Select(static known => known.Request);
 
-    /// <summary>An operator has approved this boot at these addresses.</summary>
+    /// <summary>Whether an operator has approved this boot at these addresses.</summary>
     public bool IsApproved(EntryPayload.AgentJoinRequested request) =>
         Find(request)?.Request is { IsApproved: true } known
         && known.Boot == request.Boot
         && known.Addresses == request.Addresses;
 
-    /// <summary>Recording this would change nothing. A duplicate stays one for the rest of its boot.</summary>
+    /// <summary>
+    /// Whether recording this refusal would change nothing. A duplicate's record is kept for the rest of its boot, even if the machine
+    /// is later refused for another cause.
+    /// </summary>
     internal bool Holds(EntryPayload.JoinRefused refused) =>
         Find(refused.Request) is { Request.IsApproved: false } known
         && known.Request.Boot == refused.Request.Boot
@@ -65,12 +66,13 @@ public sealed record RefusedJoins
             || (known.Refusal == refused.Refusal && known.Request.Addresses == refused.Request.Addresses)
         );
 
-    /// <param name="agents">As they are before the entry.</param>
+    /// <param name="agents">The registry as it was before the entry.</param>
     internal RefusedJoins Apply(Entry entry, AgentRegistry agents) =>
         entry.Payload switch
         {
             EntryPayload.JoinRefused refused => Record(refused, entry.Index),
             _ when Count == 0 => this,
+            // A join ends the refusals of that name, except those of other machines that are duplicates and must stay out.
             EntryPayload.Joined joined when agents.Active.TryGetValue(joined.Node, out var agent) => Without(
                 agent.Name,
                 known => known.Refusal.Cause != JoinRefusalCause.Duplicate || known.Request.Boot == joined.Boot.Id

@@ -1,9 +1,12 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>A running machine that asks to join under another name (docs/guides/agents.md). Pure.</summary>
+/// <summary>Handles a machine that has joined and, in the same boot, asks to join under another name (docs/guides/agents.md).</summary>
+/// <remarks>A rename removes the old node with its labels and maintenance, so it needs approval. It must not lift a quarantine.</remarks>
 internal static class RenameRules
 {
-    /// <summary>The node that has this join's boot and one of its addresses; null: none.</summary>
+    /// <summary>
+    /// The node under whose name this machine joined before: it has the same boot id and one of the addresses. Null if none does.
+    /// </summary>
     /// <remarks>The boot id alone is not enough, because all copies of a virtual machine's memory share it.</remarks>
     public static AgentRecord? FormerSelf(ClusterState state, EntryPayload.AgentJoinRequested request)
     {

@@ -31,15 +31,20 @@ public sealed class SiteDirectory(Topology members, EquatableArray<FormerNode> f
     public (TopologyNode Node, TopologyDie Die)? FindDie(Eid eid) => members.FindDie(eid);
 
     /// <inheritdoc />
-    public TopologyNode? FindHost(string hostName) =>
-        members.FindHost(hostName)
-        ?? (
-            HostPort.TryParse(hostName, TopologyDie.GrpcPortDefault, out var address) && !address.IsName
-                ? agents.At(address.Host) is [.., var latest]
-                    ? FindNode(latest)
-                    : null
-                : Describe(agents.Find(HostName.FirstLabel(hostName)))
-        );
+    public TopologyNode? FindHost(string hostName)
+    {
+        if (members.FindHost(hostName) is { } member)
+        {
+            return member;
+        }
+
+        if (HostPort.TryParse(hostName, TopologyDie.GrpcPortDefault, out var address) && !address.IsName)
+        {
+            return agents.At(address.Host) is [.., var latest] ? FindNode(latest) : null;
+        }
+
+        return Describe(agents.Find(HostName.FirstLabel(hostName)));
+    }
 
     /// <summary>The server or agent of this name, also if it is only declared; null: none.</summary>
     public NodeId? IdOf(string name) => members.FindNode(name)?.Id ?? agents.IdOf(name);
