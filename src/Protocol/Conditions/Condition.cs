@@ -3,7 +3,6 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>How bad a condition is.</summary>
 public enum ConditionSeverity
 {
     /// <summary>Not set; refused.</summary>
@@ -53,10 +52,12 @@ public sealed record Condition(
     /// <summary>The type that keeps a node out of service. A node cannot set it on itself.</summary>
     public const string Quarantine = "quarantine";
 
-    /// <summary>Active conditions of one node. Beyond it, only one that is worse than all the others is taken.</summary>
+    /// <summary>
+    /// The most active conditions of one node. Beyond it, a new one is accepted only if it is more severe than all that the node has.
+    /// </summary>
     public const int PerNodeMax = 32;
 
-    /// <summary>The same limit for the whole cluster.</summary>
+    /// <summary>The most active conditions in the cluster, with the same exception as <see cref="PerNodeMax"/>.</summary>
     public const int PerClusterMax = 10_000;
 
     /// <summary>Longest subject or signature, in UTF-8 bytes.</summary>
@@ -86,7 +87,7 @@ public sealed record Condition(
     /// <summary>Such as "critical filesystem (sda1): Remounting filesystem read-only".</summary>
     public string Summary => $"{SeverityName} {Type}{(Subject.Length > 0 ? $" ({Subject})" : "")}: {Reason}";
 
-    /// <summary>It is within the limits of the log.</summary>
+    /// <summary>Whether its fields are within the limits of a log entry.</summary>
     public bool IsValid =>
         DnsLabel.IsValid(Type)
         && Severity is >= ConditionSeverity.Info and <= ConditionSeverity.Critical
@@ -114,13 +115,14 @@ public sealed record ConditionRecord(
     long? SinceUnixMs
 )
 {
-    /// <summary>The entry of the operator's order that set it; zero: none did, or an earlier release.</summary>
+    /// <summary>
+    /// The entry of the operator's order that set it; zero if no operator did, or an earlier release did not record the entry.
+    /// </summary>
     public LogIndex Order { get; init; }
 
-    /// <summary>An operator set it, with any release.</summary>
+    /// <summary>Whether an operator set it. Unlike <see cref="Order"/>, this is also known for entries of earlier releases.</summary>
     public bool IsOrdered { get; init; }
 
-    /// <summary>It has not been cleared.</summary>
     public bool IsActive { get; init; } = true;
 
     /// <summary>Null: it is active, or the time was not recorded.</summary>
@@ -129,7 +131,7 @@ public sealed record ConditionRecord(
     /// <summary>The operator who cleared it; empty: none did.</summary>
     public string ClearedBy { get; init; } = "";
 
-    /// <summary>It was set earlier in the boot that failed, or was still active when it did.</summary>
+    /// <summary>Whether it may explain a failure: it was set earlier in the boot that failed, or was still active at the failure.</summary>
     public bool Precedes(Incident failure) =>
         !failure.Kind.IsOnlyNoted()
         && Incident.Index.Value < failure.Id.Index.Value

@@ -17,17 +17,17 @@ internal sealed class ConditionController(
 
     private readonly SortedSet<NodeId> toReview = [];
 
-    // Due for quarantine, but above the cap.
+    // Nodes that are due for quarantine but exceed QuarantineCap. They are reviewed again when there is room.
     private readonly SortedSet<NodeId> spared = [];
     private (ConditionIndex? Of, int Count) quarantined;
     private long lastUnixMs;
 
     private ConditionIndex Conditions => states.Appended.Conditions;
 
-    /// <summary>Entries that can wait should.</summary>
+    /// <summary>Whether entries that are not urgent should wait, because the master is handing over or the log has a backlog.</summary>
     public bool IsBusy => log.AwaitsSuccessor || log.UncommittedCount >= UncommittedMax;
 
-    /// <summary>The state shows what was requested.</summary>
+    /// <summary>Whether the state already has the requested change.</summary>
     public static bool Holds(ClusterState state, EntryPayload.ConditionRequested request) =>
         state.Conditions.Find(request.Node, request.Condition.Key)?.Condition
         == (request.IsCleared ? null : request.Condition);
@@ -54,12 +54,25 @@ internal sealed class ConditionController(
             return refusal;
         }
 
-        // An alert is identified by its severity, so another severity is another incident.
-        var isAppended =
-            current is null ? Set(node, wanted)
-            : request.IsCleared ? Clear(current, "")
-            : current.Condition.Severity != wanted.Severity ? Clear(current, "") && Set(node, wanted)
-            : log.Propose(new EntryPayload.ConditionChanged(current.Incident, wanted, false, ""));
+        bool isAppended;
+        if (current is null)
+        {
+            isAppended = Set(node, wanted);
+        }
+        else if (request.IsCleared)
+        {
+            isAppended = Clear(current, "");
+        }
+        else if (current.Condition.Severity != wanted.Severity)
+        {
+            // The severity is part of an alert's identity, so a new severity needs a new incident.
+            isAppended = Clear(current, "") && Set(node, wanted);
+        }
+        else
+        {
+            isAppended = log.Propose(new EntryPayload.ConditionChanged(current.Incident, wanted, false, ""));
+        }
+
         return isAppended ? "" : MasterReply.Outdated;
     }
 
@@ -80,6 +93,7 @@ internal sealed class ConditionController(
 
         switch (entry.Payload)
         {
+            // After an election (NoOp) or a change of nodes or options, any node may be due.
             case EntryPayload.NoOp or EntryPayload.TopologyChanged or EntryPayload.AgentsRemoved:
                 toReview.UnionWith(state.Conditions.Active.Select(static record => record.Node));
                 toReview.UnionWith(
@@ -105,7 +119,7 @@ internal sealed class ConditionController(
         }
     }
 
-    /// <summary>Appends what is due, as far as the log has room.</summary>
+    /// <summary>Quarantines the noted nodes that are due, and clears the conditions of removed ones, as far as the log has room.</summary>
     public void Review()
     {
         while (toReview.Count > 0 && !IsBusy && toReview.Min is var node && TrySettle(node))
@@ -117,6 +131,7 @@ internal sealed class ConditionController(
     private bool IsRemoved(NodeId node) =>
         nodes.FindNode(node) is null && !states.Committed.Agents.Expected.ContainsKey(node);
 
+    /// <returns>False if the log refused an entry, so that the node must be reviewed again.</returns>
     private bool TrySettle(NodeId node)
     {
         spared.Remove(node);
@@ -149,14 +164,31 @@ internal sealed class ConditionController(
         var isWeakened =
             current?.Condition is { Clearing: ConditionClearing.Operator } held
             && (request.IsCleared || wanted.Clearing != held.Clearing || wanted.Severity < held.Severity);
+
+        // A condition that is worse than all of the node's others is exempt from the limits, so minor faults cannot hide it.
         var isLimited = current is null && wanted.Severity <= Conditions.SeverityOf(node);
-        return IsRemoved(node) ? "the node has been removed"
-            : wanted.Type == Condition.Quarantine ? "a node cannot change its own quarantine"
-            : isWeakened ? "only an operator can clear it: rasctl nodes clear"
-            : isLimited && Conditions.ActiveOf(node).Count() >= Condition.PerNodeMax
-                ? $"a node has at most {Condition.PerNodeMax} conditions"
-            : isLimited && Conditions.ActiveCount >= Condition.PerClusterMax
-                ? $"a cluster has at most {Condition.PerClusterMax} conditions"
+        if (IsRemoved(node))
+        {
+            return "the node has been removed";
+        }
+
+        if (wanted.Type == Condition.Quarantine)
+        {
+            return "a node cannot change its own quarantine";
+        }
+
+        if (isWeakened)
+        {
+            return "only an operator can clear it: rasctl nodes clear";
+        }
+
+        if (isLimited && Conditions.ActiveOf(node).Count() >= Condition.PerNodeMax)
+        {
+            return $"a node has at most {Condition.PerNodeMax} conditions";
+        }
+
+        return isLimited && Conditions.ActiveCount >= Condition.PerClusterMax
+            ? $"a cluster has at most {Condition.PerClusterMax} conditions"
             : null;
     }
 

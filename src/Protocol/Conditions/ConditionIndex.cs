@@ -11,16 +11,13 @@ public sealed class ConditionIndex
 
     private ConditionIndex(ByNode all, ByNode active) => (this.all, this.active) = (all, active);
 
-    /// <summary>No node has had a condition.</summary>
     public static ConditionIndex Empty { get; } = new(ByNode.Empty, ByNode.Empty);
 
     /// <summary>The active conditions, node by node.</summary>
     public IEnumerable<ConditionRecord> Active => active.Records;
 
-    /// <summary>The number of <see cref="Active"/> ones.</summary>
     public int ActiveCount => active.Count;
 
-    /// <summary>A node's active conditions.</summary>
     public IEnumerable<ConditionRecord> ActiveOf(NodeId node) => active.Of(node);
 
     /// <summary>A node's active and cleared conditions.</summary>
@@ -34,7 +31,7 @@ public sealed class ConditionIndex
     public ConditionSeverity? SeverityOf(NodeId node) =>
         ActiveOf(node).Max(static record => (ConditionSeverity?)record.Condition.Severity);
 
-    /// <summary>The node stays out of service until an operator releases it.</summary>
+    /// <summary>Whether the node is kept out of service until an operator releases it.</summary>
     public bool IsQuarantined(NodeId node) => Find(node, (Condition.Quarantine, "")) is not null;
 
     /// <summary>See <see cref="ConditionRecord.Precedes"/>.</summary>

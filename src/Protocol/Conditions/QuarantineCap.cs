@@ -24,7 +24,9 @@ public static class QuarantineCap
                     .Where(node => QuarantineRule.Reason(state, topology.Tuning, node, nowUnixMs) is not null),
             ];
 
-    /// <summary>An operator's quarantine neither counts nor is limited.</summary>
+    /// <summary>
+    /// Counts the automatic quarantines. Those that an operator ordered neither count towards the cap nor are limited by it.
+    /// </summary>
     internal static int Used(ConditionIndex conditions) =>
         conditions.Active.Count(static record => record is { Condition.Type: Condition.Quarantine, IsOrdered: false });
 }

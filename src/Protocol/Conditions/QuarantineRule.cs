@@ -39,7 +39,7 @@ internal static class QuarantineRule
             ? $"{latest.Condition!.Condition.Type} in {boots} successive boot{(boots == 1 ? "" : "s")}, the latest in incident {latest.Id}"
             : null;
 
-        // A release starts the count again.
+        // Only incidents since the last release from quarantine count, or the same failures would quarantine the node again at once.
         bool IsRecent(Incident incident) =>
             incident.Id.Index.Value > (last?.Index.Value ?? 0) && incident.OpenedUnixMs > nowUnixMs - (hours * HourMs);
     }
@@ -48,7 +48,10 @@ internal static class QuarantineRule
     private static bool IsStrike(ClusterState state, Incident incident) =>
         incident.IsFailure(inMaintenance: false) && IsConfirmed(incident) && !WasInMaintenance(state, incident);
 
-    /// <summary>A panic counts once the node has stopped, and a silence once it has ended in a reboot.</summary>
+    /// <summary>
+    /// A panic counts once the node has rebooted or stopped responding. An unresponsive node may only be partitioned, so it counts only
+    /// once it has rebooted, and not while its incident is held for an operator.
+    /// </summary>
     private static bool IsConfirmed(Incident incident) =>
         incident.Kind switch
         {
@@ -57,7 +60,10 @@ internal static class QuarantineRule
             _ => false,
         };
 
-    /// <summary>A maintenance that was ended early remains only in the audit log.</summary>
+    /// <summary>
+    /// Whether the incident opened during maintenance. A maintenance that was ended early is no longer among the notification rules, so
+    /// the audit log is searched too.
+    /// </summary>
     private static bool WasInMaintenance(ClusterState state, Incident incident)
     {
         var earlier = state.Audit.Entries.Where(entry => entry.Index.Value < incident.Id.Index.Value).ToList();

@@ -3,7 +3,7 @@ namespace ClusterRas.Protocol;
 /// <summary>Finds a critical fault that reboots do not cure.</summary>
 internal static class RepeatedFaults
 {
-    // A failing check keeps its node out by itself, and many fail briefly in every boot.
+    // Checks do not count: a failing check already keeps its node out of service, and many checks fail briefly in every boot.
     public static bool Counts(Condition condition) =>
         condition is { Severity: ConditionSeverity.Critical, Clearing: not ConditionClearing.Check }
         && condition.Type != Condition.Quarantine;
@@ -35,7 +35,8 @@ internal static class RepeatedFaults
         return null;
     }
 
-    // The boot counter starts again at 1 on a new disk, and then says nothing about the boots before.
+    // A gap in the boot counter means that a boot without the fault came between. A new disk restarts the counter at 1, so a counter
+    // that went down shows no gap, and the run continues.
     private static bool HasBootBetween(BootIdentity earlier, BootIdentity later) =>
         earlier.Counter > 0 && later.Counter > earlier.Counter + 1;
 }
