@@ -79,7 +79,8 @@ public sealed record AgentObservation(LogIndex Covers, EquatableArray<AgentConta
         {
             null => NodeHealth.Up,
             { State: AgentState.Degraded } => NodeHealth.Degraded,
-            { State: AgentState.Late } late when late.HeardAgoMs <= AgentTiming.SilentAfter.TotalMilliseconds => NodeHealth.Up,
+            { State: AgentState.Late } late when late.HeardAgoMs <= AgentTiming.SilentAfter.TotalMilliseconds =>
+                NodeHealth.Up,
             { State: AgentState.Late } => NodeHealth.Unknown,
             { State: AgentState.Refused or AgentState.Accepted } => NodeHealth.AgentDown,
             _ => NodeHealth.Unheard,

@@ -45,7 +45,9 @@ public sealed record Attachment(string Type, string Source, long UnixMs, string 
     /// <summary>The node that collected it.</summary>
     public NodeId Collector { get; init; }
 
-    /// <summary>Not zero: a random number, and the attachment is refused if its key is taken.</summary>
+    /// <summary>
+    /// If not zero, a random number with which a collector reserves the key: the attachment is refused if the key is already taken.
+    /// </summary>
     public ulong Claim { get; init; }
 
     /// <summary>The process that was on the crashing CPU.</summary>

@@ -67,7 +67,7 @@ public static class ActionNames
     /// <summary>Committed before a node is power cycled.</summary>
     public const string PowerCycle = "power-cycle";
 
-    /// <summary>The scheduler has been told of the failure. It carries the <see cref="Casualties"/>.</summary>
+    /// <summary>The node has been marked as failed in the scheduler. The attachment carries the <see cref="Casualties"/>.</summary>
     public const string SchedulerMark = "scheduler-mark";
 }
 

@@ -13,14 +13,17 @@ public static class AttachmentRules
     public static AttachmentRecord? Current(Incident incident, Attachment next) =>
         incident.Attachments.FirstOrDefault(record => record.Attachment.Key == next.Key);
 
-    /// <summary>False for a repetition, and for progress that a collector reports after another has seen the end.</summary>
+    /// <summary>
+    /// Whether the next version should replace the current one. It should not if it differs only in time and collector, or if it
+    /// reports progress after another collector has seen the end.
+    /// </summary>
     public static bool IsNews(Attachment current, Attachment next) =>
         current != next with { UnixMs = current.UnixMs, Collector = current.Collector }
         && !(
             current.State is AttachmentStates.Complete or AttachmentStates.Deleted
             && next.State is AttachmentStates.Incomplete or AttachmentStates.Stalled
         )
-        // Each witness may have lost other pieces of a kernel's log.
+        // Each witness may have lost different packets of the kernel's log. An incomplete copy replaces only a shorter incomplete one.
         && !(
             next is { Source: AttachmentSources.KernelModule, State: AttachmentStates.Incomplete }
             && (current.State.Length == 0 || current.Size >= next.Size)
@@ -33,13 +36,25 @@ public static class AttachmentRules
             : state.Audit.Find(request) is not null;
 
     /// <returns>Why the request is refused; empty: it is in the log.</returns>
-    internal static MasterReply Decide(ClusterState appended, EntryPayload request, Func<EntryPayload, bool> propose) =>
-        Holds(appended, request) ? ""
-        : request is EntryPayload.Attached attached && Refusal(appended, attached) is { } refusal ? refusal
-        : propose(request) ? ""
-        : MasterReply.Outdated;
+    internal static MasterReply Decide(ClusterState appended, EntryPayload request, Func<EntryPayload, bool> propose)
+    {
+        if (Holds(appended, request))
+        {
+            return "";
+        }
 
-    /// <summary>Unconditional, because a snapshot keeps only the newest version of each attachment.</summary>
+        if (request is EntryPayload.Attached attached && Refusal(appended, attached) is { } refusal)
+        {
+            return refusal;
+        }
+
+        return propose(request) ? "" : MasterReply.Outdated;
+    }
+
+    /// <summary>
+    /// Adds or replaces an attachment. It does not check which version is replaced, because a snapshot keeps only the newest one, and
+    /// that entry must apply without its predecessors.
+    /// </summary>
     internal static Incident Apply(Incident incident, LogIndex index, Attachment next) =>
         incident with
         {
@@ -58,17 +73,28 @@ public static class AttachmentRules
         }
 
         var (current, type) = (Current(incident, request.Attachment), request.Attachment.Type);
+        // Compare and swap: the collector must have seen the version that it replaces.
         if ((current?.Index ?? default) != request.Replaces)
         {
             return MasterReply.Outdated;
         }
 
-        var full =
-            current is not null ? null
-            : incident.Attachments.Count >= MaxPerIncident ? $"an incident holds at most {MaxPerIncident} attachments"
-            : incident.Attachments.Count(record => record.Attachment.Type == type) >= MaxPerType
-                ? $"an incident holds at most {MaxPerType} attachments of type {type}"
-            : null;
-        return full is null ? (MasterReply?)null : new MasterReply(full);
+        // A replacement takes no further room.
+        if (current is not null)
+        {
+            return null;
+        }
+
+        if (incident.Attachments.Count >= MaxPerIncident)
+        {
+            return new MasterReply($"an incident holds at most {MaxPerIncident} attachments");
+        }
+
+        if (incident.Attachments.Count(record => record.Attachment.Type == type) >= MaxPerType)
+        {
+            return new MasterReply($"an incident holds at most {MaxPerType} attachments of type {type}");
+        }
+
+        return null;
     }
 }

@@ -3,9 +3,11 @@ using System.Text;
 namespace ClusterRas.Protocol;
 
 /// <summary>The jobs or pods that a scheduler had on a node when it failed.</summary>
-/// <param name="Count">All of them.</param>
-/// <param name="NewCount">Without jobs that were lost with another node, and without pods that belong to the node itself.</param>
-/// <param name="Listed">The first ones.</param>
+/// <param name="Count">How many there were in all.</param>
+/// <param name="NewCount">
+/// The count without jobs that were already lost with another node, and without pods that belong to the node itself.
+/// </param>
+/// <param name="Listed">The first of them, within <see cref="ListedMax"/> and <see cref="TextBytesMax"/>.</param>
 public sealed record Casualties(int Count, int NewCount, EquatableArray<Workload> Listed)
 {
     /// <summary>Most workloads that are listed.</summary>
@@ -36,7 +38,7 @@ public sealed record Casualties(int Count, int NewCount, EquatableArray<Workload
             .Attachments.Select(static record => record.Attachment.Casualties)
             .LastOrDefault(static one => one is not null);
 
-    /// <summary>The node's only lost job, if squeue gave no SLUID for it.</summary>
+    /// <summary>The node's only lost job, if squeue gave no SLUID (Slurm's unique job id, which can name the job's cgroup) for it.</summary>
     public Workload? OnlyJobWithoutSluid() =>
         this is { Count: 1, Listed: [{ Kind: Workload.Job, CgroupId: "" } only] } ? only : null;
 

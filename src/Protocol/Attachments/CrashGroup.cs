@@ -14,7 +14,9 @@ public sealed record CrashGroup(int Count, EquatableArray<NodeId> Nodes, Equatab
     /// <summary>The machine model of all these crashes; empty: they are on one node, they differ, or one is not recorded.</summary>
     public string Model { get; init; } = "";
 
-    /// <summary>The group of an incident, itself or its crash included; null: it has no signature.</summary>
+    /// <summary>
+    /// The crashes that share this incident's signature, including its own; null for a drill or an incident without a signature.
+    /// </summary>
     public static CrashGroup? Of(ClusterState state, Incident incident)
     {
         if (incident.IsDrill || Diagnosis.Of(incident).Signature is not { Length: > 0 } signature)
@@ -43,8 +45,11 @@ public sealed record CrashGroup(int Count, EquatableArray<NodeId> Nodes, Equatab
         }
     }
 
-    /// <summary>An oops or hang that set a condition and then ended its boot is one crash, which the later incident stands for.</summary>
-    /// <param name="incidents">They have one signature.</param>
+    /// <summary>
+    /// Counts each crash once. An oops or hang that first set a condition and then ended the boot has two incidents, so the condition's
+    /// incident is dropped.
+    /// </summary>
+    /// <param name="incidents">Incidents that all have the same signature.</param>
     public static List<Incident> OnePerCrash(IEnumerable<Incident> incidents)
     {
         var same = incidents.ToList();

@@ -16,7 +16,9 @@ public sealed record Diagnosis(
     /// <summary>Ends the cause of a hang that SysRq turned into a crash.</summary>
     public const string ForcedDump = "; dump forced by SysRq";
 
-    /// <summary>Starts the cause of a panic that a BMC has logged. Any kernel log says more.</summary>
+    /// <summary>
+    /// The start of the cause of a panic that a BMC has logged. Such a cause ranks below any kernel log, which has more detail.
+    /// </summary>
     public const string BmcPanic = "Kernel panic";
 
     private const int ReportRank = 3;
@@ -29,12 +31,14 @@ public sealed record Diagnosis(
         var message = incident.Message;
         if (best is not null && Rank(best) > ReportRank && incident.Kind == EventKind.Panic && message.Length > 0)
         {
-            // "Fatal exception" only says that an oops came first, which a console's stack trace names.
+            // The panic report's own message beats less reliable evidence. The exception is "Fatal exception", which only says that an
+            // oops came first: a stack trace from the console names that oops.
             var followsOops = message.Contains("Fatal exception", StringComparison.Ordinal);
             best = followsOops && best.Type == AttachmentTypes.StackTrace ? best : null;
         }
 
-        // SysRq's task list can push a hang out of the kernel's buffer, so that only a console has both it and the crash.
+        // If SysRq crashed a hung node, the real cause is the hang. SysRq's task list can push the hang out of the kernel's buffer, so
+        // the dump may lack it. Prefer evidence that has both the hang and the crash, such as a console log.
         if (
             (best?.Cause ?? message).Contains("sysrq triggered crash", StringComparison.Ordinal)
             && ranked.Find(static attachment => attachment.Cause.EndsWith(ForcedDump, StringComparison.Ordinal))
@@ -60,7 +64,10 @@ public sealed record Diagnosis(
             : attachments.Exists(static attachment => attachment.Type == AttachmentTypes.CrashKernel)
                 || incident.Reports.Exists(static report => report.Report.Id.Origin == ReportOrigin.CrashKernel);
 
-    /// <summary>Kernel text and hardware errors say why; a hypervisor, watchdog or power state only says that the node was down.</summary>
+    /// <summary>
+    /// Orders evidence by reliability, lowest number first. Kernel logs and hardware errors say why the node failed, whereas a
+    /// hypervisor, watchdog or power state only says that it was down.
+    /// </summary>
     private static int Rank(Attachment attachment) =>
         attachment.Source switch
         {

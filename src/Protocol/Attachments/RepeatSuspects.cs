@@ -19,14 +19,18 @@ public sealed record RepeatSuspect(
         + $" (incidents {(Incidents.Count > IncidentsShown ? "..., " : "")}{string.Join(", ", Incidents.TakeLast(IncidentsShown).Select(static one => one.Id))})";
 }
 
-/// <summary>Finds repeat suspects. Having been on the failed nodes never makes one: a large job is on most.</summary>
-/// <remarks>It reads the book once, and only when asked about an incident that has a suspect. Thread-safe.</remarks>
+/// <summary>
+/// Finds workloads that were on the crashing CPU in the same crash on several nodes. Merely running on the failed nodes is not enough,
+/// because a large job runs on most nodes.
+/// </summary>
+/// <remarks>It scans the incidents once, when first asked about one that has a workload and a signature. Thread-safe.</remarks>
 public sealed class RepeatSuspects(ClusterState state)
 {
-    // Job numbers are used again, and a service is replaced under the same name.
+    // Crashes further apart than this are separate series, because job numbers and service names are reused.
     private const long GapMsMax = 7 * TimeSpan.MillisecondsPerDay;
 
-    // Slurm resets SubmitTime when the job's epilogs have ended, and by its own clock.
+    // How far a requeued job's SubmitTime may be from when its node was marked as failed. Slurm resets that time only after the job's
+    // epilogs have ended, and by its own clock.
     private const long RequeueMsMax = 15 * TimeSpan.MillisecondsPerMinute;
 
     private readonly Lazy<Dictionary<IncidentId, RepeatSuspect>> byIncident = new(() => Index(state));
@@ -72,7 +76,7 @@ public sealed class RepeatSuspects(ClusterState state)
         return all;
     }
 
-    // Slurm uses a number again after it has wrapped around or lost its state.
+    // Slurm reuses a job number after it wraps around or loses its state. Compare Slurm's data on the two jobs, or else their users.
     private static bool MayContinue(List<Incident> series, Incident next)
     {
         if (ListedJob(next) is { } job && series.FindLast(static one => ListedJob(one) is not null) is { } listed)
@@ -94,7 +98,7 @@ public sealed class RepeatSuspects(ClusterState state)
 
         foreach (var earlier in series.SkipLast(1).Reverse().Where(static one => ListedJob(one) is not null))
         {
-            // It existed at the earlier crash, or that crash has requeued it.
+            // It is the same job only if it was already submitted at the earlier crash, or that crash requeued it.
             var submitted = ListedJob(later)!.SubmittedUnixMs;
             var markedAt = earlier
                 .Attachments.Last(static one => one.Attachment.Casualties is not null)

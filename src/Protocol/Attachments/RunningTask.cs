@@ -29,8 +29,10 @@ public sealed partial record RunningTask(uint Pid, uint Uid, string Command, str
             .LastOrDefault(static one => one is not null);
     }
 
-    /// <summary>Takes off the line that the kernel module adds to its log (native/kmod/task.c).</summary>
-    /// <remarks>Only the last line counts: a process can get text of its own into the others.</remarks>
+    /// <summary>
+    /// Separates the kernel log from the line about the running task, which the kernel module appends (native/kmod/task.c).
+    /// </summary>
+    /// <remarks>Only the last line is trusted, because a process can forge such a line elsewhere in the kernel log.</remarks>
     public static (string Log, RunningTask? Task) Split(string log)
     {
         var start = log.AsSpan().TrimEnd('\n').LastIndexOf('\n') + 1;
@@ -39,7 +41,9 @@ public sealed partial record RunningTask(uint Pid, uint Uid, string Command, str
         return (isOurs ? log[..start] : log, task);
     }
 
-    /// <summary>The owner of its cgroup, with the name and user that the scheduler gave for it; null: there is none.</summary>
+    /// <summary>
+    /// The workload that owns the task's cgroup, with the scheduler's name and user for it if known; null if there is none.
+    /// </summary>
     public Workload? WorkloadIn(Casualties? casualties) =>
         Workload.OfCgroup(Cgroup) is { } found
             ? casualties?.Running ?? FindIn(casualties?.Listed ?? []) ?? found
@@ -54,12 +58,13 @@ public sealed partial record RunningTask(uint Pid, uint Uid, string Command, str
             return null;
         }
 
-        // An squeue that is older than the node's slurmd prints no SLUID, but a node's only job can be no other.
+        // An squeue that is older than the node's slurmd prints no SLUID to match the cgroup with. If the node had only one job, the
+        // task must belong to it.
         var isSluid = Workload.OfCgroup(Cgroup) is { Kind: Workload.Job, Id: ['s', ..] };
         return isSluid && unlisted.Count == 0 ? lost.OnlyJobWithoutSluid() : FindIn(unlisted);
     }
 
-    /// <summary>The one of these that owns its cgroup; null: none does.</summary>
+    /// <summary>The workload among these that owns the task's cgroup; null if none does.</summary>
     public Workload? FindIn(IEnumerable<Workload> workloads) =>
         Workload.OfCgroup(Cgroup) is { } found
             ? workloads
@@ -72,9 +77,12 @@ public sealed partial record RunningTask(uint Pid, uint Uid, string Command, str
     {
         var user = Uid == UnknownUid ? "" : FormattableString.Invariant($", uid {Uid}");
         var process = FormattableString.Invariant($"{Command} (pid {Pid}{user})");
-        return WorkloadIn(casualties) is { } workload ? $"{workload.Text}: {process}"
-            : Cgroup is "" or "/" ? process
-            : $"{process} in cgroup {Cgroup}";
+        if (WorkloadIn(casualties) is { } workload)
+        {
+            return $"{workload.Text}: {process}";
+        }
+
+        return Cgroup is "" or "/" ? process : $"{process} in cgroup {Cgroup}";
     }
 
     private static RunningTask? Parse(Match match, Func<string, string> decode) =>

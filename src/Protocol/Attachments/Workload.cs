@@ -44,7 +44,10 @@ public sealed partial record Workload(string Kind, string Id)
         + (Title.Length > 0 ? $" \"{Title}\"" : "")
         + (Owner.Length > 0 ? $" of {Owner}" : "");
 
-    /// <summary>What its runs on other nodes have in common: a job's array or heterogeneous job, or a pod's controller. Null: nothing, as for a login session.</summary>
+    /// <summary>
+    /// What identifies related runs on other nodes: a job's array or heterogeneous job, a pod's controller, or a system service. Null
+    /// if there is no such thing, as for a login session.
+    /// </summary>
     public Workload? Family() =>
         Kind switch
         {
@@ -55,7 +58,7 @@ public sealed partial record Workload(string Kind, string Id)
                 : null,
         };
 
-    /// <summary>Whether Slurm's data fit a later run or another part of an earlier job, and not a new job with the same number.</summary>
+    /// <summary>Whether this is a later run or another part of the earlier job, and not a new job that reuses its number.</summary>
     public bool Continues(Workload earlier)
     {
         var isSibling = Id != earlier.Id;
@@ -68,7 +71,7 @@ public sealed partial record Workload(string Kind, string Id)
         return Owner == earlier.Owner && (mayDiffer || Title == earlier.Title) && (existedThen || wasRequeued);
     }
 
-    /// <summary>With texts that fit into the log, and read back from it unchanged.</summary>
+    /// <summary>A copy whose texts fit into a log entry and read back from it unchanged.</summary>
     public Workload Clipped() =>
         this with
         {
@@ -96,21 +99,26 @@ public sealed partial record Workload(string Kind, string Id)
         return SystemdUnit().Match(path) is { Success: true } unit ? new(Unit, unit.Groups[1].Value) : null;
     }
 
-    /// <summary>Whether a user could mean it by this: a job, its array or heterogeneous job, a pod with or without its namespace, a UID or a unit.</summary>
+    /// <summary>
+    /// Whether a user could mean this workload by the text: a job, its array or heterogeneous job, a pod with or without its namespace,
+    /// a UID or a unit.
+    /// </summary>
     public bool IsCalled(string text) => Aliases().Contains(text);
 
     /// <summary>Every text for which <see cref="IsCalled"/> is true.</summary>
     public IEnumerable<string> Aliases()
     {
-        var shortName =
-            Kind == Job ? Name.Split('_', '+')[0]
-            : Kind == Pod ? Name.Split('/')[^1]
-            : "";
+        var shortName = Kind switch
+        {
+            Job => Name.Split('_', '+')[0],
+            Pod => Name.Split('/')[^1],
+            _ => "",
+        };
         string[] all = [Id, Name, CgroupId, shortName];
         return all.Where(static text => text.Length > 0);
     }
 
-    // The cut may split a character.
+    // The cut may split a surrogate pair. The round trip through UTF-8 replaces the leftover half, as writing it to the log would.
     private static string Cut(string text, int lengthMax = FreeText.LengthMax) =>
         Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text.Length <= lengthMax ? text : text[..lengthMax]));
 
