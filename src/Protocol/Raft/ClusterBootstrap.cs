@@ -19,7 +19,7 @@ internal sealed class ClusterBootstrap(BackendContext context, RaftMachine raft,
 
     public void Wake()
     {
-        TryFound();
+        TryBootstrap();
         guard.NoteWait(raft.Cluster.IsNone && !peers.KnowsCluster ? WhyNotBootstrapped(EmptyDisks()) : null);
     }
 
@@ -36,14 +36,14 @@ internal sealed class ClusterBootstrap(BackendContext context, RaftMachine raft,
             raft.AnnounceBootstrap(hello.Node);
         }
 
-        TryFound();
+        TryBootstrap();
     }
 
-    /// <summary>B3: all seeded control nodes and more than half of the map are present and empty, on one digest; the lowest makes the first
-    /// entry.</summary>
-    /// <remarks>The control group of a map that shrank may be a single node. If that node has lost its disk, it alone cannot tell a first
-    /// start from its own loss.</remarks>
-    private void TryFound()
+    /// <summary>Bootstraps automatically if this is the first control node, and all control nodes and more than half of all nodes are
+    /// reachable, empty and on the same topology (B3).</summary>
+    /// <remarks>The control nodes are not enough, because a topology that shrank may have only one. That node alone could not distinguish a
+    /// first start from the loss of its own disk.</remarks>
+    private void TryBootstrap()
     {
         if (!raft.Cluster.IsNone || activeTopology.Topology.ControlGroup[0] != self || peers.KnowsCluster)
         {
@@ -57,9 +57,9 @@ internal sealed class ClusterBootstrap(BackendContext context, RaftMachine raft,
         }
     }
 
-    /// <summary>An operator knows that the missing ones have no cluster's log, which nothing here can tell.</summary>
-    /// <remarks>They keep their seats in the first entry. So whoever founds, and be it twice at once, needs a majority of the same nodes, and each disk belongs
-    /// to one cluster only: no two clusters come of it that can both commit.</remarks>
+    /// <summary>Bootstraps without some control nodes. Only an operator can know that they do not hold a cluster's log.</summary>
+    /// <remarks>The missing nodes still count as voters in the first entry. Two competing bootstraps therefore need a majority of the same
+    /// nodes, and since a disk joins only one cluster, at most one of them can commit.</remarks>
     public void OnOrdered(Input.BootstrapOrdered ordered)
     {
         var empty = EmptyDisks();
@@ -96,7 +96,7 @@ internal sealed class ClusterBootstrap(BackendContext context, RaftMachine raft,
         }
     }
 
-    /// <summary>Nodes of the map that are here, where nobody knows a cluster.</summary>
+    /// <summary>The disks of this node and its reachable peers. They are all empty, provided that no peer knows a cluster.</summary>
     private Dictionary<NodeId, DiskId> EmptyDisks()
     {
         var empty = new Dictionary<NodeId, DiskId> { [self] = context.Disk };
@@ -130,14 +130,23 @@ internal sealed class ClusterBootstrap(BackendContext context, RaftMachine raft,
         var missing = Missing(empty);
         var here = group.Except(missing).ToArray();
         var without = order.Without;
-        return !order.StartsEmpty && without.Except(missing).ToArray() is { Length: > 0 } heard
-                ? $"these nodes are reachable or are not control nodes: {guard.Names(heard)}"
-            : missing.Except(without).ToArray() is { Length: > 0 } unnamed
-                ? $"more control nodes are unreachable: {guard.Names(unnamed)}; start them, or list them too"
-            : here.Length * 2 <= group.Length
-                ? $"only {here.Length} of {group.Length} control nodes are reachable, and more than half are needed: change the control list in the topology file on every node"
-            : here[0] != self
-                ? $"only {activeTopology.Name(here[0])} can bootstrap the cluster: send the request to that node"
+        if (!order.StartsEmpty && without.Except(missing).ToArray() is { Length: > 0 } heard)
+        {
+            return $"these nodes are reachable or are not control nodes: {guard.Names(heard)}";
+        }
+
+        if (missing.Except(without).ToArray() is { Length: > 0 } unnamed)
+        {
+            return $"more control nodes are unreachable: {guard.Names(unnamed)}; start them, or list them too";
+        }
+
+        if (here.Length * 2 <= group.Length)
+        {
+            return $"only {here.Length} of {group.Length} control nodes are reachable, and more than half are needed: change the control list in the topology file on every node";
+        }
+
+        return here[0] != self
+            ? $"only {activeTopology.Name(here[0])} can bootstrap the cluster: send the request to that node"
             : WhyTooFew(empty);
     }
 

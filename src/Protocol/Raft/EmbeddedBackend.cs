@@ -174,7 +174,7 @@ internal sealed class EmbeddedBackend : Backend, IRaftHost
         raft.Wake(isHeartbeat);
     }
 
-    // Even an empty disk may have been declared lost: it was a voter from the first entry on, and may never have read that.
+    // Even an empty disk may have been declared lost: the first entry can name it as a voter without ever having reached it.
     public override string? RefusalOf(Message.Hello hello) =>
         raft.WhyRetired ?? raft.WhyApart(hello.Recoveries, new Voter(hello.Node, hello.Disk));
 

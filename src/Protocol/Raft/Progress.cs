@@ -3,7 +3,8 @@ namespace ClusterRas.Protocol;
 /// <summary>What the leader knows of one other node's log.</summary>
 internal sealed class Progress
 {
-    // One that is pushed out before its answer comes is no sign of life: enough for 1,700 a second over a round trip of 300 ms.
+    // A probe is a numbered AppendEntries or InstallSnapshot request. If it is evicted before its reply comes, the reply does not show that
+    // the peer is live. This limit allows 1,700 requests a second at a round trip of 300 ms.
     private const int ProbesMax = 512;
     private const int ResendsInFlightMax = 8;
     private static readonly TimeSpan SnapshotWithin = TimeSpan.FromSeconds(1);
@@ -11,65 +12,70 @@ internal sealed class Progress
     private readonly List<SentProbe> probes = [];
     private int snapshotsSent;
 
-    // The last entry that had left when a refusal set it back.
+    // The last entry that had been sent when a rejection moved Next back.
     private LogIndex resendsUpTo;
 
-    /// <summary>The disk that the counts below are about; another disk starts from nothing.</summary>
+    /// <summary>The peer's disk that this progress describes.</summary>
     public DiskId Disk { get; set; }
 
-    /// <summary>The last request that had left when that disk was seen to have replaced another: the former one may have answered it. Null: it has not.</summary>
+    /// <summary>The last request sent before the peer's disk was seen to change; null: it has not changed.</summary>
+    /// <remarks>Replies up to this number may come from the former disk.</remarks>
     public ulong? LastProbeOfFormerDisk { get; private set; }
 
-    /// <summary>Fsynced there and equal to ours up to here.</summary>
+    /// <summary>The peer has fsynced the log up to here, and it matches the leader's.</summary>
     public LogIndex Match { get; set; }
 
     /// <summary>What to send next; runs ahead of <see cref="Match"/> while replies are on their way.</summary>
     public LogIndex Next { get; set; }
 
-    /// <summary>Last answer to a beat of this term; null: none yet.</summary>
+    /// <summary>When the peer last replied in this term. It starts at the time that the leader began to track the peer.</summary>
     public Instant? RepliedAt { get; set; }
 
-    /// <summary>The last beat or entries went out then.</summary>
+    /// <summary>When the last beat or entries were sent.</summary>
     public Instant SentAt { get; set; }
 
-    /// <summary>A snapshot is on its way and not given up before then.</summary>
+    /// <summary>Until then, a snapshot is assumed to be in transit, and no other one is sent.</summary>
     public Instant SnapshotUntil { get; private set; }
 
-    /// <summary>Where the last request that it refused began, if it took nothing since; null: it takes what it is sent.</summary>
+    /// <summary>Where <see cref="Next"/> was set by the last rejection; null: the peer has accepted a request since.</summary>
     public LogIndex? Refused { get; private set; }
 
-    /// <summary>The first request since <see cref="Next"/> was set back. What left before it is being sent again, however often it is refused.</summary>
+    /// <summary>The first request since <see cref="Next"/> was moved back. Rejections of earlier requests are ignored, because their
+    /// entries are already being resent.</summary>
     public ulong FirstProbeAgain { get; private set; }
 
-    /// <summary>More entries may leave before the next beat. While it is sent again what it has refused, few requests are on their way: the next
-    /// refusal would have all of them sent once more (S12).</summary>
+    /// <summary>More entries may be sent before the next beat.</summary>
+    /// <remarks>While rejected entries are being resent, few requests may be in flight, because another rejection would repeat them all
+    /// (S12).</remarks>
     public bool HasRoom => !IsStuck && (probes.Count < ResendsInFlightMax || Match.CompareTo(resendsUpTo) >= 0);
 
-    /// <summary>It refuses the same place again and again: it is tried with the beats, and not at once (S12).</summary>
+    /// <summary>The peer has rejected the same index twice in a row, so it is retried only with each beat (S12).</summary>
     private bool IsStuck { get; set; }
 
-    /// <summary>Highest commit index that was told.</summary>
+    /// <summary>The highest commit index that was sent to the peer.</summary>
     public LogIndex SentCommit { get; set; }
 
-    /// <summary>True while it answers; one that does not gets beats only.</summary>
+    /// <summary>A peer that does not answer gets only empty beats.</summary>
     public bool IsAnswering(Instant now, TimeSpan within) => RepliedAt is { } at && now - at <= within;
 
-    /// <summary>The newest beat that its present process has answered in this term went out then; null: none.</summary>
+    /// <summary>The send time of the newest request that the peer's current process has answered in this term; null: none.</summary>
     public Instant? AnsweredBeatOf { get; set; }
 
-    /// <summary>It reported less on its disk than it had acknowledged (B5): its copies do not count.</summary>
+    /// <summary>The peer's disk was rolled back: it reported less than it had acknowledged. It no longer counts for a majority
+    /// (B5).</summary>
     public bool WentBack { get; set; }
 
-    /// <summary>A snapshot up to here was sent: until it is on the disk there, less may be reported than before.</summary>
+    /// <summary>The last index of the last snapshot sent. Until the peer has fsynced it, the peer may validly report less than
+    /// before.</summary>
     private LogIndex Refilling { get; set; }
 
-    /// <summary>No snapshot is on its way that is not on its disk.</summary>
+    /// <summary>The peer has fsynced the last snapshot that it was sent, if any.</summary>
     public bool IsFilled => Match.CompareTo(Refilling) >= 0;
 
-    /// <summary>Its copies count for this seat.</summary>
+    /// <summary>The peer counts as this voter: it runs with the voter's disk, and that disk was not rolled back.</summary>
     public bool Holds(Voter voter) => Disk == voter.Disk && !WentBack;
 
-    /// <summary>Another disk has acknowledged nothing, whatever the old one had.</summary>
+    /// <summary>Resets the progress for a new disk, which has none of the entries that the old disk acknowledged.</summary>
     public void TakeDisk(DiskId disk, ulong lastProbe)
     {
         if (Disk != default)
@@ -86,7 +92,7 @@ internal sealed class Progress
         (SnapshotUntil, snapshotsSent, Refilling) = (default, 0, default);
     }
 
-    /// <summary>It has refused a request: what follows the entry that it names is sent again.</summary>
+    /// <summary>Handles a rejection: resends the entries after the index that the peer named.</summary>
     /// <param name="nextProbe">The number of the next request.</param>
     public void SetBack(LogIndex named, ulong nextProbe)
     {
@@ -97,17 +103,19 @@ internal sealed class Progress
         Refused = Next;
     }
 
-    /// <summary>It has taken what it was sent.</summary>
+    /// <summary>Handles an accepted request.</summary>
     public void NoteTaken(Instant now)
     {
         (Refused, IsStuck) = (null, false);
 
-        // Who has a snapshot and not yet on its disk takes what follows it, says that it has little, and needs no other one.
+        // A peer that is still writing a snapshot accepts the entries after it, but reports a low index. It needs no second snapshot, so
+        // extend the timeout.
         (SnapshotUntil, snapshotsSent) = IsFilled ? (default, 0) : (now + SnapshotWithin, snapshotsSent);
     }
 
-    /// <summary>A snapshot leaves. The more is in it, and the more have left for nothing, the longer it may take: up to 16 ms an entry, as on
-    /// a rail of 20 kB/s. One with little in it was lost, and a majority may be waiting for who needs it.</summary>
+    /// <summary>Records a sent snapshot and sets the timeout for resending it.</summary>
+    /// <remarks>The timeout grows with the size and doubles with each failed attempt, up to 16 ms an entry, which suits a rail of 20 kB/s.
+    /// A small snapshot is resent soon, because it was probably lost and a majority may depend on this peer.</remarks>
     public void NoteSnapshot(ulong number, Instant now, Snapshot snapshot)
     {
         SnapshotUntil = now + SnapshotWithin + TimeSpan.FromMilliseconds((long)snapshot.Entries.Count << snapshotsSent);
@@ -115,11 +123,12 @@ internal sealed class Progress
         Refilling = snapshot.LastIndex;
         probes.Clear();
 
-        // Its answer is a sign of life like any other, and may be the only kind while the log is compacted faster than it is sent.
+        // The reply to a snapshot also shows that the peer is live. It may be the only kind of reply if the log is compacted faster than it
+        // is sent.
         probes.Add(new SentProbe(number, now, Previous: default, Known: default));
     }
 
-    /// <summary>A snapshot that is on its way may be lost: it gets no more time than the smallest.</summary>
+    /// <summary>Cuts the snapshot timeout to the minimum, because the snapshot in transit may have been lost.</summary>
     public void DoubtSnapshot(Instant now) => SnapshotUntil = Instant.Min(SnapshotUntil, now + SnapshotWithin);
 
     public void NoteProbe(ulong number, Instant now, LogIndex previous)
@@ -132,7 +141,7 @@ internal sealed class Progress
         probes.Add(new SentProbe(number, now, previous, IsFilled ? Match : default));
     }
 
-    /// <summary>The request that a reply answers, if it is the first answer to it or any later one; null: it is not.</summary>
+    /// <summary>Removes and returns the request that a reply answers, and forgets all older ones. Null: it is no longer tracked.</summary>
     public SentProbe? TakeProbe(ulong number)
     {
         SentProbe? taken = null;
@@ -152,6 +161,7 @@ internal sealed class Progress
 }
 
 /// <summary>A request on its way to another node's log.</summary>
-/// <param name="Previous">The entry that it builds on.</param>
-/// <param name="Known">What was known to be fsynced there when it left: no honest answer to it reports less.</param>
+/// <param name="Previous">The index that precedes its entries.</param>
+/// <param name="Known">What the peer was known to have fsynced when the request was sent. A reply with less reveals a rolled-back
+/// disk.</param>
 internal readonly record struct SentProbe(ulong Number, Instant SentAt, LogIndex Previous, LogIndex Known);

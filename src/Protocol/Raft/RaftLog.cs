@@ -23,7 +23,7 @@ internal sealed class RaftLog
         }
     }
 
-    /// <summary>What stands for the entries that are gone; null: none are gone.</summary>
+    /// <summary>Null: the log has not been compacted.</summary>
     public Snapshot? Snapshot { get; private set; }
 
     public LogIndex SnapshotIndex => Snapshot?.LastIndex ?? default;
@@ -37,19 +37,19 @@ internal sealed class RaftLog
 
     public bool IsEmpty => LastIndex.Value == 0;
 
-    /// <summary>The voters as of the newest entry, by seat; empty: no cluster yet.</summary>
+    /// <summary>The voters as of the newest entry, committed or not; empty: no cluster yet.</summary>
     public EquatableArray<Voter> Voters => groups.Count > 0 ? groups[^1].Voters : [];
 
-    /// <summary>The entry that the present group stands in; 0: no cluster yet.</summary>
+    /// <summary>The index of the entry that set <see cref="Voters"/>; 0: no cluster yet.</summary>
     public LogIndex GroupFrom => groups.Count > 0 ? groups[^1].From : default;
 
-    /// <summary>The groups that were appended, oldest first, as far as the log still tells.</summary>
+    /// <summary>The voter sets that the log and the snapshot still contain, oldest first.</summary>
     public IReadOnlyList<(LogIndex From, EquatableArray<Voter> Voters)> Groups => groups;
 
     /// <summary>The recoveries that were appended, oldest first.</summary>
     public EquatableArray<RecoveryMark> Recoveries { get; private set; }
 
-    /// <summary>Of the newest recovery; 0: there was none.</summary>
+    /// <summary>The number of the newest recovery; 0: there was none.</summary>
     public long Epoch => Recoveries.Count > 0 ? Recoveries[^1].Epoch : 0;
 
     /// <summary>The entry after the snapshot that has this index; null: there is none.</summary>
@@ -91,7 +91,7 @@ internal sealed class RaftLog
 
         if (entry.Payload is EntryPayload.GroupChanged change && !change.IsOneStepFrom(Voters))
         {
-            // Two at once can give two groups whose majorities do not meet (G1).
+            // If two voters change at once, a majority of the old group and one of the new group need not overlap (G1).
             throw new InvalidOperationException($"entry {entry.Index} changes more than one seat");
         }
 
@@ -150,7 +150,7 @@ internal sealed class RaftLog
     /// <summary>Everything known up to an index: what the snapshot holds and a copy of the entries after it.</summary>
     public IEnumerable<Entry> UpTo(LogIndex last) => (Snapshot?.Entries ?? []).Concat(entries[..CountUpTo(last)]);
 
-    /// <summary>Replaces all up to the snapshot's last index; entries after it stay if they fit on it.</summary>
+    /// <summary>Replaces the log up to the snapshot's last index. Later entries are kept only if the log has the same term there.</summary>
     public void Install(Snapshot snapshot)
     {
         var fits = TermAt(snapshot.LastIndex) == snapshot.LastTerm;

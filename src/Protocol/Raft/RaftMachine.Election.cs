@@ -6,61 +6,67 @@ internal sealed partial class RaftMachine
 {
     private const int DoublingsMax = 3;
 
-    /// <summary>By then a try by a word is longer than any election timeout that a map may have, and that takes over (ADR 66).</summary>
-    private const int TryDoublingsMax = 17;
+    /// <summary>After this many doublings, a fast failover attempt is longer than any allowed election timeout, so that timeout
+    /// applies.</summary>
+    private const int AttemptDoublingsMax = 17;
 
     private readonly HashSet<Voter> granted = [];
     private Instant electionDeadline;
     private Instant failureReportsDeadline = Instant.Never;
     private Instant leaderHeardAt;
 
-    /// <summary>The same, without the time that this process did not run.</summary>
+    /// <summary>Like <see cref="leaderHeardAt"/>, but moved forward by the time that this process was paused.</summary>
     private Instant lastLeaderBeat;
     private int failedCandidacies;
     private int triesByReport;
     private Report? because;
     private (NodeId From, Term Term) lastPreVote;
 
-    /// <summary>Another one asks for votes, and this node lets it go first until then; null: it does not.</summary>
+    /// <summary>This node has granted a pre-vote, and does not campaign until then; null: it is not yielding.</summary>
     private Instant? yieldsUntil;
 
-    /// <summary>Its first try because of a word has met a refusal, and it asks anew then, if it is still at that try.</summary>
+    /// <summary>When to repeat the first fast failover attempt, which a voter has refused.</summary>
     private Instant asksAgainAt = Instant.Never;
     private bool hasAskedAgain;
 
-    /// <summary>What it has asked as a candidate because of a word, and when it says that again; null: it stood for another reason.</summary>
+    /// <summary>The vote request of a fast failover, and when to resend it; null: this is an ordinary election.</summary>
     private (Message.RequestVote Request, Instant At)? repeats;
 
-    /// <summary>Whom it has voted for in this term, and when; null once somebody leads, or it asks itself.</summary>
-    /// <remarks>Null too where slow disks might never elect (ADR 65): a word that it had before may be false, and would break off each election;
-    /// and who has stood in vain has seen that elections take long.</remarks>
+    /// <summary>The candidate that this node voted for, and when. A failure report on it starts a fast failover, like one on a leader. It
+    /// is cleared when the leader changes or this node campaigns.</summary>
+    /// <remarks>It is not set where that could keep a cluster with slow disks from ever electing. A report known before the vote may be
+    /// false and would abort every election. And if this node's own candidacy has failed, elections evidently take long.</remarks>
     private (NodeId Node, Instant At)? elect;
 
-    /// <summary>Whose beats it waits for, and since when.</summary>
+    /// <summary>The leader or candidate whose beats this node expects, and since when.</summary>
     private (NodeId Node, Instant At)? Followed => Leader is { } leader ? (leader, lastLeaderBeat) : elect;
 
     private TimeSpan MissedBeats => options.BeatEvery * 1.5;
 
-    /// <summary>Enough of those who have said yes have a seat.</summary>
-    /// <remarks>By the group as it is now: who asks takes the entries of held beats meanwhile, and they may take any seat, its own too.</remarks>
+    /// <remarks>Votes are counted against the current group. A pre-candidate still accepts the entries of late beats, and those may remove
+    /// any voter, including this node.</remarks>
     private bool HasEnoughVotes => Voters.Count(granted.Contains) >= VotesWanted;
 
-    /// <summary>Another term would wait for the same disk, which may be full for days (S12).</summary>
+    /// <summary>This candidate needs only its own vote, which is not on disk yet. A new term would only queue another write for a disk that
+    /// may be full for days (S12).</summary>
     private bool WaitsForOwnVoteAlone =>
         Role == RaftRole.Candidate && VotesWanted == 1 && termTicket.CompareTo(step.Persisted) > 0;
 
-    /// <summary>A word on the leader has come, or may have: see whether to stand because of it.</summary>
+    /// <summary>Schedules a fast failover if the leader is reported to be going down (protocol.md 5). Call it whenever a report may have
+    /// arrived.</summary>
+    /// <remarks>A fast failover does not wait for the election timeout. Reports can be false, so it also requires 1.5 missed beats. Voters
+    /// start one after another, by rank, so that they do not split the vote.</remarks>
     public void ConsiderFailureReports()
     {
         if (Leader is null && because is not null)
         {
-            // It stood because of a word and was not elected: it tries again until somebody is.
+            // A fast failover is under way. Keep its deadline, so that it is retried until there is a leader.
             return;
         }
 
         if (Followed is not var (leader, heardAt) || leader == self || host.ReportOn(leader) is null)
         {
-            // A word for which it stood may be void by now, and is no reason either where this leader is followed by another.
+            // Forget the report behind an earlier attempt. It may no longer apply, and must not justify a campaign against a later leader.
             (failureReportsDeadline, because) = (Instant.Never, null);
             return;
         }
@@ -90,24 +96,24 @@ internal sealed partial class RaftMachine
 
     private int VoterPosition => Math.Max(0, VoterOf(new Voter(self, disk)));
 
-    // Having stood in vain: by seat, whoever is heard. Two that do not hear each other have one rank among the live, and would split the
-    // votes again and again. Who is told to die itself comes after all others here too.
+    // Retries are ranked by position in the group, regardless of which voters are heard. Two voters that cannot hear each other may have
+    // the same RankAmongLive, and would split the vote every time. A node that is itself reported to be going down comes last.
     private int RankAmongAll => Voters.Count + VoterPosition + (host.ReportOn(self) is null ? 0 : Voters.Count);
 
-    // Longer each time: where two fsyncs take longer than the first wait, every vote would come after the next try.
-    private TimeSpan TryTakes =>
-        options.SeatDelay * RankAmongAll * (1 << Math.Clamp(triesByReport - 1, 0, TryDoublingsMax));
+    // The length of a fast failover attempt. It doubles each time: if two fsyncs take longer than an attempt, every vote arrives too late.
+    private TimeSpan AttemptTimeout =>
+        options.SeatDelay * RankAmongAll * (1 << Math.Clamp(triesByReport - 1, 0, AttemptDoublingsMax));
 
-    // By rank, or all who wait would go at once.
-    private TimeSpan TurnTakes => options.BeatEvery + (options.SeatDelay * RankAmongLive());
+    // How long to let another candidate go first. It depends on the rank, or all waiting voters would start at once.
+    private TimeSpan YieldTimeout => options.BeatEvery + (options.SeatDelay * RankAmongLive());
 
     private Instant DueByReport =>
         Role == RaftRole.Follower ? failureReportsDeadline : Instant.Min(failureReportsDeadline, asksAgainAt);
 
     private Instant RepeatsAt => Role == RaftRole.Candidate && repeats is var (_, at) ? at : Instant.Never;
 
-    // How many stand before it: by seat, and who is told to die itself after those who are not, as they leave it out. It waits for no
-    // more than there are: such words may be false, and on all of them (ADR 53).
+    // How many live voters campaign before this one. Healthy voters go first, in group order. Voters that are reported to be going down
+    // follow, except the leader being replaced. They still get a turn, because the reports may be false, even on every voter.
     private int RankAmongLive()
     {
         var (rank, isEarlier, isReported) = (0, true, host.ReportOn(self) is not null);
@@ -118,7 +124,7 @@ internal sealed partial class RaftMachine
             {
                 var goesFirst = host.ReportOn(voter.Node) is null
                     ? isEarlier || isReported
-                    : isEarlier && isReported && !IsToBeFollowed(voter.Node);
+                    : isEarlier && isReported && !IsBeingReplaced(voter.Node);
                 rank += goesFirst ? 1 : 0;
             }
         }
@@ -126,7 +132,7 @@ internal sealed partial class RaftMachine
         return rank;
     }
 
-    private bool IsToBeFollowed(NodeId node) =>
+    private bool IsBeingReplaced(NodeId node) =>
         node == Followed?.Node || (because is { } report && host.IsAbout(report, node));
 
     private void WakeFollower()
@@ -145,7 +151,7 @@ internal sealed partial class RaftMachine
         yieldsUntil = null;
         if (hasYielded && Role == RaftRole.PreCandidate && HasEnoughVotes)
         {
-            // Nothing has come of the other one.
+            // The candidate that this node yielded to has not won. Go on with the pre-votes already collected.
             StartElection(false);
             return;
         }
@@ -153,19 +159,17 @@ internal sealed partial class RaftMachine
         if (step.Now >= DueByReport)
         {
             asksAgainAt = Instant.Never;
-            var reason = Leader is { } leader
-                ? host.ReportOn(leader)
-                : because ?? (elect is var (node, _) ? host.ReportOn(node) : null);
+            var reason = ReasonToFailOver();
             if (reason is not null && step.Now - lastLeaderBeat >= MissedBeats)
             {
                 hasAskedAgain = step.Now < failureReportsDeadline;
                 triesByReport += hasAskedAgain ? 0 : 1;
-                failureReportsDeadline = step.Now + TryTakes;
+                failureReportsDeadline = step.Now + AttemptTimeout;
                 StartPreVote(reason);
                 return;
             }
 
-            // A beat came in between: look again when the next one is missed.
+            // Either the report no longer applies, or a beat has arrived since. In that case, check again when the next beat is overdue.
             failureReportsDeadline = reason is null
                 ? Instant.Never
                 : Instant.Max(
@@ -185,12 +189,23 @@ internal sealed partial class RaftMachine
         }
     }
 
+    /// <summary>The failure report that justifies a fast failover; null: there is none.</summary>
+    private Report? ReasonToFailOver()
+    {
+        if (Leader is { } leader)
+        {
+            return host.ReportOn(leader);
+        }
+
+        return because ?? (elect is var (node, _) ? host.ReportOn(node) : null);
+    }
+
     private void StartPreVote(Report? reason)
     {
         (because, asksAgainAt, elect) = (reason, Instant.Never, null);
         if (reason is null)
         {
-            // Nobody leads as far as this node knows, and nobody must read that somebody does.
+            // The election timeout has passed, so stop reporting the old leader as master.
             SetLeader(null);
         }
 
@@ -210,20 +225,22 @@ internal sealed partial class RaftMachine
         {
             if (voter.Node != self)
             {
-                Say(voter.Node, ask, reason is null || IsToBeFollowed(voter.Node) ? Spread.All : Spread.Flood);
+                // A fast failover has no time to detect cut links, so it also sends the request through every peer, except to the failing
+                // node.
+                Say(voter.Node, ask, reason is null || IsBeingReplaced(voter.Node) ? Spread.All : Spread.Flood);
             }
         }
     }
 
     private void StartElection(bool transfer)
     {
-        // The time of a try is for the votes, however long the asking took.
-        failureReportsDeadline = because is null ? failureReportsDeadline : step.Now + TryTakes;
+        // Restart the attempt's timer, so that the votes get the full time however long the pre-vote took.
+        failureReportsDeadline = because is null ? failureReportsDeadline : step.Now + AttemptTimeout;
         asksAgainAt = Instant.Never;
         Role = RaftRole.Candidate;
         term = new Term(term.Value + 1);
         vote = new Voter(self, disk);
-        // What the last term's leader had is not what the next one has.
+        // The log was verified against the old leader's, which the next leader's may contradict.
         (verifiedIndex, lastProbeSeen) = (default, 0);
         SetLeader(null);
         WriteHardState();
@@ -231,18 +248,19 @@ internal sealed partial class RaftMachine
         ResetElectionDeadline(step.Now);
         step.Note(new DiagnosticEvent.RoleChanged(Role, term));
 
-        var stoodIn = term;
+        var campaignTerm = term;
         AskForVotes(new Message.RequestVote(term, disk, log.LastIndex, log.LastTerm, because, transfer));
         step.AfterWrites(termTicket, () =>
         {
-            if (Role == RaftRole.Candidate && term == stoodIn)
+            if (Role == RaftRole.Candidate && term == campaignTerm)
             {
                 Count(new Voter(self, disk));
             }
         });
     }
 
-    /// <remarks>Who has had a later beat of the dying leader lets the request pass without an answer, and would vote a beat later (ADR 63).</remarks>
+    /// <remarks>A fast failover repeats its request with each beat interval. A voter that got a later beat from the failing leader ignores
+    /// the first request, but grants its vote one interval later.</remarks>
     private void AskForVotes(Message.RequestVote ask)
     {
         repeats = ask.Because is null ? null : (ask, step.Now + options.BeatEvery);
@@ -264,9 +282,11 @@ internal sealed partial class RaftMachine
         }
     }
 
-    /// <summary>The leader is dying by somebody's word, and we too miss its beats.</summary>
-    /// <param name="lastTerm">Of the asker's log. A later one than ours has had a leader of whom we never heard, and the word is on that one (ADR 63).</param>
-    private bool IsExcused(Report? reason, Term lastTerm) =>
+    /// <summary>A candidate may replace the leader before the election timeout, because the leader is reported to be going down and this
+    /// node has missed its beats too.</summary>
+    /// <param name="lastTerm">The last term in the candidate's log. If it is above our term, the report is about a leader that we never
+    /// heard of.</param>
+    private bool AllowsFastFailover(Report? reason, Term lastTerm) =>
         reason is not null
         && Leader is { } leader
         && leader != self
@@ -282,29 +302,30 @@ internal sealed partial class RaftMachine
         var grant =
             asked.Term.CompareTo(term) > 0
             && IsUpToDate(asked.LastIndex, asked.LastTerm)
-            && (!HearsLeader || IsExcused(asked.Because, asked.LastTerm));
+            && (!HearsLeader || AllowsFastFailover(asked.Because, asked.LastTerm));
         Say(from, new Message.PreVoteReply(grant ? asked.Term : term, disk, grant), Spread.All);
         if (grant && IsVoter && (Role != RaftRole.PreCandidate || GoesBefore(from, asked)))
         {
-            // Two that stand at once split the votes, which costs up to two election timeouts (ADR 51).
-            // Never made longer: the other one may be deaf, and ask for ever.
-            yieldsUntil ??= step.Now + TurnTakes;
+            // Let the other node go first, because a split vote costs up to two election timeouts. Never extend the wait: a node that can
+            // send but not receive would ask for ever.
+            yieldsUntil ??= step.Now + YieldTimeout;
         }
 
         if (grant && asksAgainAt != Instant.Never)
         {
-            // Its second question would come too late for the other one to yield, and in time to split the votes (ADR 63).
-            asksAgainAt = step.Now + TurnTakes;
+            // Postpone our own retry. It would come too late for the other node to yield, but early enough to split the vote.
+            asksAgainAt = step.Now + YieldTimeout;
         }
 
         if (!HearsLeader && !IsUpToDate(asked.LastIndex, asked.LastTerm))
         {
-            // Somebody misses a leader too, and only we can be one: however often we stood alone before.
+            // The other node has no leader either, and our log is newer. Drop the back-off from our earlier failed candidacies.
             CampaignSoon();
         }
     }
 
-    /// <summary>Of two that ask at once, one goes on: who has the newer log, or else the earlier seat.</summary>
+    /// <summary>Breaks the tie between two pre-candidates: the newer log goes first, or else the earlier voter.</summary>
+    /// <remarks>The caller has checked that the other log is not older, so a log that differs is newer.</remarks>
     private bool GoesBefore(NodeId other, Message.PreVote asked) =>
         (asked.LastIndex, asked.LastTerm) != (log.LastIndex, log.LastTerm)
         || VoterOf(new Voter(other, asked.Disk)) < VoterPosition;
@@ -313,7 +334,7 @@ internal sealed partial class RaftMachine
     {
         if (!reply.Granted && reply.Term.CompareTo(term) > 0)
         {
-            // It was refused for its old term, not for its log: with the new one it may well be elected.
+            // Our term was too old, which says nothing against our log. Retry soon with the new term.
             BecomeFollower(reply.Term, null);
             CampaignSoon();
         }
@@ -331,14 +352,15 @@ internal sealed partial class RaftMachine
         }
     }
 
-    /// <summary>The other one has had a later beat, or has voted for a rival. A beat on, it misses the master too, or the rival has been heard to
-    /// lead; a whole try on, L4's half second is over (ADR 52).</summary>
-    /// <remarks>Once: slow disks need the time of a whole try.</remarks>
+    /// <summary>Schedules an early retry after a voter has refused the first fast failover attempt.</summary>
+    /// <remarks>That voter has had a later beat, or has voted for a rival. One beat later it misses the leader too, or the rival has won.
+    /// Waiting for the whole attempt would exceed the 0.5 s of L4. There is only one early retry, because slow disks need the full
+    /// time.</remarks>
     private void AskAgainSoon()
     {
         if (because is not null && triesByReport == 1 && !hasAskedAgain)
         {
-            asksAgainAt = Instant.Min(asksAgainAt, step.Now + TurnTakes);
+            asksAgainAt = Instant.Min(asksAgainAt, step.Now + YieldTimeout);
         }
     }
 
@@ -346,7 +368,7 @@ internal sealed partial class RaftMachine
     {
         if (asked.Term.CompareTo(term) > 0)
         {
-            if (HearsLeader && !asked.Transfer && !IsExcused(asked.Because, asked.LastTerm))
+            if (HearsLeader && !asked.Transfer && !AllowsFastFailover(asked.Because, asked.LastTerm))
             {
                 return;
             }
@@ -355,7 +377,8 @@ internal sealed partial class RaftMachine
             BecomeFollower(asked.Term, null);
         }
 
-        // An empty disk belongs to no cluster, and votes for nobody before it does (B2).
+        // An empty disk does not vote until it has joined a cluster (B2). A lost disk may have forgotten an earlier vote (S1). A log that
+        // lacks a known recovery still has the voters from before it.
         var candidate = new Voter(from, asked.Disk);
         var grant =
             asked.Term == term
@@ -377,21 +400,25 @@ internal sealed partial class RaftMachine
         Say(from, new Message.RequestVoteReply(term, disk, grant), Spread.All);
     }
 
-    /// <summary>With the term goes the leader on whom there is a word. Who refuses the candidate for its log may be the only one that can win.</summary>
+    /// <summary>Keeps the failure report on the leader, whom the new term is about to clear, if our log is newer than the
+    /// candidate's.</summary>
+    /// <remarks>This node will refuse the candidate and may be the only one that can win, so it must continue the fast failover
+    /// itself.</remarks>
     private void KeepReasonIfAhead(Message.RequestVote asked)
     {
-        // Not in a handover: its leader has just been heard.
+        // A handover is no failover: the leader has just been heard.
         if (!asked.Transfer && Leader is { } leader && !IsUpToDate(asked.LastIndex, asked.LastTerm))
         {
-            // No timer need have run since its log brought the word, and a reason without a turn is never acted on.
+            // The report may have come in the log since the last timer step. Set the deadline too, or the report would never be acted on.
             ConsiderFailureReports();
             because ??= host.ReportOn(leader);
         }
     }
 
-    /// <summary>The other one of two needs no vote of a lost disk (<see cref="VotesWanted"/>), and asks for no pre-vote then. One that does ask has
-    /// not learned that the loss is committed, and only a master could tell it.</summary>
-    /// <remarks>With the same log it has the same group, in which nobody else can lead: the vote gives it nothing that is not its due.</remarks>
+    /// <summary>Lets a lost disk vote in one case, to avoid a deadlock in a group of two (B5).</summary>
+    /// <remarks>The other voter needs no vote or pre-vote once it knows that the loss is committed (<see cref="VotesWanted"/>). If it asks
+    /// for a pre-vote, it does not know that, and could learn it only from a leader. The vote is safe because the logs are equal: both have
+    /// the same group, in which no other node can lead.</remarks>
     private bool IsKeptFromLeading(Voter candidate, Message.RequestVote asked) =>
         lastPreVote == (candidate.Node, asked.Term)
         && OtherOfTwo == candidate

@@ -2,8 +2,8 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>What consensus itself must keep when the control group changes (protocol.md 5, 6, 7). Whether it is to change
-/// is the group keeper's business.</summary>
+/// <summary>The safety rules for changing the voters (protocol.md 5, 6, 7). <see cref="MembershipController"/> decides which changes to
+/// make.</summary>
 internal sealed partial class RaftMachine
 {
     private Instant? changeLeftAt;
@@ -15,13 +15,15 @@ internal sealed partial class RaftMachine
     public EntryPayload.GroupChanged? OpenChange =>
         log.GroupFrom.CompareTo(CommitIndex) > 0 ? log.Find(log.GroupFrom)!.Payload as EntryPayload.GroupChanged : null;
 
-    /// <summary>The own disk does not lag: what must be fsynced before it is sent would hold up all that comes after it.</summary>
+    /// <summary>This node's disk is keeping up. A voter change is fsynced before it is sent, so on a slow disk it would delay all later
+    /// entries.</summary>
     public bool IsDiskPrompt =>
         !host.IsDiskStalled && (stuckSince is not { } since || step.Now - since < options.BeatEvery);
 
-    /// <summary>The open change has had its time since it could leave, and is to be undone (G2).</summary>
-    /// <remarks>Before it is on the own disk nobody has been told of it, and an undo would not be sent either. And for an even group there
-    /// is none: any majority of it has a majority of the group with one seat more or less, so whoever could commit the undo could commit the change.</remarks>
+    /// <summary>The open change has not committed within an election timeout of its fsync here, and should be undone (G2).</summary>
+    /// <remarks>Before the fsync, the change has not been sent, and an undo could not be sent either. A change from an even group is never
+    /// undone. Any three of four voters, for example, are still a majority if a voter is added or removed, so nodes that could commit the
+    /// undo could also commit the change.</remarks>
     public bool IsChangeOverdue =>
         OpenChange is { Cause: not GroupCause.Undone }
         && CommittedVoters.Count % 2 == 1
@@ -40,12 +42,12 @@ internal sealed partial class RaftMachine
 
         changeLeftAt = null;
 
-        // An undo may give a seat back to somebody who is followed no more since it was taken.
+        // An undo may restore a voter that the leader has stopped tracking since its removal.
         FollowAll();
         return true;
     }
 
-    /// <summary>Who is to have the log from now on, beside the voters: every node that there is a link to.</summary>
+    /// <summary>Sets the nodes that get the log in addition to the voters: every node that this one has a link to.</summary>
     public void Follow(EquatableArray<NodeId> others)
     {
         nodes = others;
@@ -63,7 +65,7 @@ internal sealed partial class RaftMachine
         }
     }
 
-    // Voters have it in any case: the log says who they are, and it may be ahead of the map or behind.
+    // Voters always get the log, even if they are not in the topology, because the two change at different times.
     private void FollowAll()
     {
         foreach (var node in nodes.Concat(Voters.Select(voter => voter.Node)))
@@ -75,7 +77,7 @@ internal sealed partial class RaftMachine
         }
     }
 
-    /// <summary>With this very disk it has answered a beat that went out within the last three.</summary>
+    /// <summary>The voter has answered, with the disk that it votes under, a beat sent within the last three beat intervals.</summary>
     public bool IsLive(Voter voter) =>
         voter.Node == self
             ? voter.Disk == disk
@@ -84,8 +86,8 @@ internal sealed partial class RaftMachine
                 && peer.AnsweredBeatOf is { } at
                 && step.Now - at <= options.BeatEvery * 3;
 
-    /// <summary>A majority has answered a beat of this term that left after then: nobody led a later term then, so what this log lacks
-    /// was not committed then.</summary>
+    /// <summary>A majority has answered a beat that was sent after that instant, as in Raft's ReadIndex. So no later term had a leader
+    /// then, and this log has every entry that was committed by then.</summary>
     public bool HasLedAt(Instant then)
     {
         var answered = 0;
@@ -104,20 +106,29 @@ internal sealed partial class RaftMachine
         return IsReady && answered >= Majority;
     }
 
-    /// <summary>This process stood still for so long that others may have a master, and have acted, while it still takes itself for theirs.</summary>
+    /// <summary>This process was paused for long enough that another leader may have been elected, and no majority has confirmed it
+    /// since.</summary>
     public bool MayBeReplaced => pausedUntil is { } at && !HasLedAt(at);
 
     /// <summary>The disk with which a node answers in this term; null: it does not answer.</summary>
-    /// <remarks>Without a seat a node may be beaten only once in the least election timeout, so three beats would be too short here.</remarks>
-    public DiskId? AnsweringDisk(NodeId node) =>
-        node == self ? disk
-        : progress.TryGetValue(node, out var peer)
-        && peer.AnsweredBeatOf is { } at
-        && step.Now - at <= options.ElectionTimeoutMin + options.BeatEvery
-            ? peer.Disk
-        : null;
+    /// <remarks>A non-voter may get only one beat per minimum election timeout, so the three beats of <see cref="IsLive"/> would be too
+    /// short.</remarks>
+    public DiskId? AnsweringDisk(NodeId node)
+    {
+        if (node == self)
+        {
+            return disk;
+        }
 
-    /// <summary>A node says with which disk it runs: what another one has acknowledged before is nothing to go by any more.</summary>
+        return
+            progress.TryGetValue(node, out var peer)
+            && peer.AnsweredBeatOf is { } at
+            && step.Now - at <= options.ElectionTimeoutMin + options.BeatEvery
+            ? peer.Disk
+            : null;
+    }
+
+    /// <summary>Resets a node's progress if it announces another disk, since the old disk's acknowledgements no longer count.</summary>
     public void NoteDisk(NodeId node, DiskId now)
     {
         if (progress.TryGetValue(node, out var peer) && peer.Disk != default && peer.Disk != now)
@@ -126,8 +137,8 @@ internal sealed partial class RaftMachine
         }
     }
 
-    /// <summary>Another process runs there. What its disk has is known when it has answered a beat itself: it may have died with its
-    /// machine, and not all that was written be there.</summary>
+    /// <summary>Stops counting a restarted node as live until its new process answers. Its machine may have crashed and lost
+    /// writes.</summary>
     public void NoteRestarted(NodeId node)
     {
         if (progress.TryGetValue(node, out var peer))
@@ -137,27 +148,33 @@ internal sealed partial class RaftMachine
         }
     }
 
-    /// <summary>Its disk went back in this term (B5).</summary>
+    /// <summary>The node's disk was found to be rolled back in this term (B5).</summary>
     public bool HasGoneBack(NodeId node) => progress.TryGetValue(node, out var peer) && peer.WentBack;
 
     /// <summary>A node has fsynced the log up to here (G4).</summary>
-    /// <remarks>Who refuses what follows may have less by now than it had: it is asked for just that next.</remarks>
+    /// <remarks>A node that rejects entries does not count. It may have lost what it acknowledged, which the next request will
+    /// show.</remarks>
     public bool HasFsynced(NodeId node, LogIndex upTo) =>
         progress.TryGetValue(node, out var peer) && peer.Refused is null && peer.Match.CompareTo(upTo) >= 0;
 
-    /// <summary>In a group of two nothing can be committed before the other is heard or removed; only a leader can do that.</summary>
+    /// <summary>The leader of two voters ignores check-quorum while the other is reported to be going down or has lost its disk.</summary>
+    /// <remarks>Nothing can commit until that voter returns or is removed. Only a leader can remove it, and none could be elected
+    /// again.</remarks>
     private bool StaysAloneOfTwo =>
         OtherOfTwo is { } other && (host.ReportOn(other.Node) is not null || IsLostToBoth(other));
 
-    /// <summary>Votes that make a leader. One of two whose other disk is lost needs its own alone: nobody else can ever lead, and take that seat.</summary>
+    /// <summary>The votes needed to win. In a group of two, one is enough if the other's disk is lost: that voter can never lead, and only
+    /// a leader can remove it.</summary>
     private int VotesWanted => OtherOfTwo is { } other && IsLostToBoth(other) ? 1 : Majority;
 
-    /// <summary>The other one may lead by its own vote at any time, and no third seat may make a majority without it.</summary>
+    /// <summary>This node is one of two voters, and its disk is lost. The other may elect itself at any time, so adding a third voter could
+    /// give one term two leaders.</summary>
     public bool IsLostOfTwo => Voters.Count == 2 && IsOut;
 
     private Voter? OtherOfTwo => Voters.Count == 2 ? Voters[Voters[0].Node == self ? 1 : 0] : null;
 
-    /// <summary>It knows that itself, and votes for nobody: what two have committed, both have.</summary>
+    /// <summary>The loss of the other voter's disk is committed. In a group of two, both have every committed entry, so the other voter has
+    /// that one too and does not vote.</summary>
     private bool IsLostToBoth(Voter other) => OpenChange is null && host.IsLost(other);
 
     private void NoteDurableChange(LogIndex before)
@@ -169,14 +186,14 @@ internal sealed partial class RaftMachine
     }
 
     /// <summary>How many entries from an index on may be sent to a node now.</summary>
-    /// <remarks>A change is on the own disk before it leaves. And a removal is not sent to whom it removes before it is
-    /// committed: he would hold the longest log and not stand, and the others would need his vote (G1). A removal after which
-    /// he has a seat again, since it was undone, is sent to him together with what gives it back.</remarks>
+    /// <remarks>A voter change is fsynced here before it is sent. A removed node does not get its removal before the commit (G1). If the
+    /// leader died then, that node would have the longest log but could not campaign, and would refuse the vote that the others need. A
+    /// removal that was undone is sent in one batch with the entry that restores the voter.</remarks>
     private int BatchFor(NodeId to, LogIndex from)
     {
         var groups = log.Groups;
         var first = groups.Count;
-        while (first > 1 && groups[first - 1].From.CompareTo(LeastSure) > 0)
+        while (first > 1 && groups[first - 1].From.CompareTo(DurableCommitIndex) > 0)
         {
             first--;
         }
@@ -188,7 +205,8 @@ internal sealed partial class RaftMachine
             var isRemoval = IsInGroup(groups[at - 1].Voters, to) && !IsInGroup(groups[at].Voters, to);
             if (isRemoval && groups[at].From.CompareTo(from) >= 0 && groups[at].From.CompareTo(CommitIndex) > 0)
             {
-                // Where both do not fit behind what comes before, the next batch begins with the removal (S12).
+                // If the removal and its undo do not both fit, end this batch before the removal, so that the next one starts with it
+                // (S12).
                 var isWhole =
                     PromotedAgainAt(to, at, last) is { } again && (again.Value <= end || groups[at].From == from);
                 end = isWhole ? Math.Max(end, PromotedAgainAt(to, at, last)!.Value.Value) : groups[at].From.Value - 1;
@@ -198,7 +216,7 @@ internal sealed partial class RaftMachine
         return log.CountBetween(from.Previous, new(end));
     }
 
-    /// <summary>Up to here one message takes entries, by their count and their size; one at least, where there is one.</summary>
+    /// <summary>The last index that fits into one message, by count and by size. The first entry always fits.</summary>
     private long EndOfBatch(LogIndex from, LogIndex last)
     {
         var (count, bytes) = (0, 0);
@@ -216,7 +234,7 @@ internal sealed partial class RaftMachine
         return last.Value;
     }
 
-    /// <summary>Up to here the log may be sent: before the first change that is not on the own disk.</summary>
+    /// <summary>The last index that may be sent. It precedes the first voter change that is not fsynced here yet (G1).</summary>
     private LogIndex LastToLeave
     {
         get
@@ -246,7 +264,7 @@ internal sealed partial class RaftMachine
     }
 
     /// <summary>Up to here the log is both committed and on the own disk.</summary>
-    private LogIndex LeastSure => LogIndex.Min(CommitIndex, durableIndex);
+    private LogIndex DurableCommitIndex => LogIndex.Min(CommitIndex, durableIndex);
 
     private static bool IsInGroup(EquatableArray<Voter> voters, NodeId node)
     {
@@ -261,14 +279,14 @@ internal sealed partial class RaftMachine
         return false;
     }
 
-    /// <summary>B5: less on its disk than was known when the request left. No order of arrival explains that.</summary>
-    /// <remarks>A request builds on no less than what is known, so whoever takes it has that much on disk; and whoever refuses
-    /// one that builds on just that has lost it.</remarks>
+    /// <summary>Detects a rolled-back disk: the peer reports less than it had fsynced when the request was sent (B5).</summary>
+    /// <remarks>Comparing with the send time rules out reordered replies. A request never starts below that known index, so a peer that
+    /// accepts it must report at least as much. A rejection is proof only if the request started exactly there.</remarks>
     private void NoteIfWentBack(NodeId from, Progress peer, Message.AppendEntriesReply reply)
     {
         if (
             peer.TakeProbe(reply.Probe) is { } asked
-            // It may go back again; but not by an answer to what it was asked before that was noticed.
+            // A disk can roll back twice, but replies to requests from before the first detection must not count as a second time.
             && (!peer.WentBack || peer.Match.CompareTo(asked.Known) >= 0)
             && reply.Matched.CompareTo(asked.Known) < 0
             && (reply.Accepted || asked.Previous == asked.Known)

@@ -2,15 +2,18 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>What consensus keeps around a recovery (protocol.md 14): who goes on, who follows, and who takes part no more.</summary>
+/// <summary>Raft's part of a quorum recovery (protocol.md 14): one survivor continues, the others follow it, and lost disks are
+/// retired.</summary>
 internal sealed partial class RaftMachine
 {
-    /// <summary>The lost ones may have had masters of whom no survivor has heard, and a term has one master only (S1), also for those
-    /// outside who are fenced by it. More elections than this take days.</summary>
+    /// <summary>How far a recovery advances the term.</summary>
+    /// <remarks>The lost nodes may have had terms that no survivor saw. Reusing one would give it two masters (S1), also for external
+    /// systems that use the term as a fencing token. This many elections would take days.</remarks>
     internal const long TermsApart = 1_000_000;
 
-    /// <summary>The recoveries of this cluster: those on the own disk, or what a peer told before the log has it. Never fewer.</summary>
-    /// <remarks>One that is not on the own disk yet is told to nobody: after a crash it never was.</remarks>
+    /// <summary>The known recoveries, from this node's disk or from a peer's hello. The list never shrinks.</summary>
+    /// <remarks>This node's own recovery is listed only after its fsync. Peers must not learn of a recovery that a crash could
+    /// undo.</remarks>
     public EquatableArray<RecoveryMark> Recoveries
     {
         get;
@@ -21,35 +24,46 @@ internal sealed partial class RaftMachine
         }
     }
 
-    /// <summary>Names them all.</summary>
+    /// <summary>A hash of <see cref="Recoveries"/>.</summary>
     public Lineage Lineage { get; private set; }
 
-    /// <summary>Of the newest of them; 0: there was none.</summary>
+    /// <summary>The number of the newest known recovery; 0: there was none.</summary>
     public long Epoch => Recoveries.Count > 0 ? Recoveries[^1].Epoch : 0;
 
-    /// <summary>Of the newest that the own log has, on disk or not.</summary>
+    /// <summary>The number of the newest recovery in this node's log, fsynced or not.</summary>
     public long LogEpoch => log.Epoch;
 
     /// <summary>See <see cref="HardState.RetiredBy"/>.</summary>
     public long RetiredBy { get; private set; }
 
-    /// <summary>Its own disk is lost, by whatever word: nothing can be built on it.</summary>
+    /// <summary>This node's disk was retired or declared lost, so it can neither campaign nor be the base of a recovery.</summary>
     public bool IsOut => RetiredBy != 0 || host.IsLost(new Voter(self, disk));
 
-    /// <summary>When there was last somebody whom the leader that is known here could lead; null: no leader is known, or it leads nobody.</summary>
-    /// <remarks>One that stays alone of two does so for ever if the other never comes back, and commits nothing: a recovery is its way out.</remarks>
-    public Instant? LeaderFollowedAt =>
-        !IsLeader || !StaysAloneOfTwo || OtherOfTwo is not { } other ? LeaderHeardAt
-        : progress[other.Node] is var peer && (peer.Disk == default || peer.Holds(other)) ? peer.RepliedAt
-        : null;
+    /// <summary>Like <see cref="LeaderHeardAt"/>, but the leader of two that ignores check-quorum gives the other voter's last reply. Null:
+    /// no leader is known, or that voter no longer has its disk.</summary>
+    /// <remarks>If the other voter never returns, such a leader may stay for ever without committing anything. It must not block a
+    /// recovery.</remarks>
+    public Instant? LeaderFollowedAt
+    {
+        get
+        {
+            if (!IsLeader || !StaysAloneOfTwo || OtherOfTwo is not { } other)
+            {
+                return LeaderHeardAt;
+            }
+
+            var peer = progress[other.Node];
+            return peer.Disk == default || peer.Holds(other) ? peer.RepliedAt : null;
+        }
+    }
 
     /// <summary>The last entry's term and index, which recoveries compare.</summary>
     public (Term Term, LogIndex Index) Last => (log.LastTerm, log.LastIndex);
 
-    /// <summary>Goes on alone with what the own log holds. The caller has judged that it may.</summary>
+    /// <summary>Makes this node the only voter, with the log that it has. The caller has checked the plan.</summary>
     /// <param name="seen">The highest term that any survivor has seen.</param>
-    /// <remarks>Entry, term and vote are one write: after a crash the recovery is done or it never was. Nobody is sent any
-    /// of it before that write is fsynced, since others get only what is committed.</remarks>
+    /// <remarks>The entry, term and vote are one write, so a crash cannot leave half a recovery (R3). No peer gets the entry before the
+    /// fsync, because all peers are now non-voters and get only committed entries.</remarks>
     public EntryPayload.Recovered Recover(
         RecoveryPlan plan,
         AuditDetails audit,
@@ -75,7 +89,8 @@ internal sealed partial class RaftMachine
         return recovered;
     }
 
-    /// <summary>Drops the own recovery if it is not on disk yet: nobody has heard of it. The term stays, since it may be written.</summary>
+    /// <summary>Cancels this node's recovery if it is not on disk yet, so that no peer knows of it. The term stays, since it may have been
+    /// written.</summary>
     public void TakeBackRecovery()
     {
         if (LogEpoch > Epoch)
@@ -85,8 +100,8 @@ internal sealed partial class RaftMachine
         }
     }
 
-    /// <summary>What a peer of this cluster tells of recoveries, against what is known here.</summary>
-    /// <returns>Why the two cannot go together; null: they can.</returns>
+    /// <summary>Checks that a peer has no conflicting recovery, and that no recovery has declared its disk lost.</summary>
+    /// <returns>Why the peer is refused; null: it is accepted.</returns>
     public string? WhyApart(EquatableArray<RecoveryMark> theirs, Voter peer)
     {
         var ours = Recoveries;
@@ -110,8 +125,9 @@ internal sealed partial class RaftMachine
         return null;
     }
 
-    /// <summary>Takes over what an accepted peer tells of recoveries that are not known here.</summary>
-    /// <returns>Why this node is out; null: it takes part.</returns>
+    /// <summary>Adopts the recoveries that an accepted peer knows and this node does not (R5).</summary>
+    /// <remarks>This disk is retired if one of them declared it lost, or if the first discarded an entry that is committed here.</remarks>
+    /// <returns>Why this disk is retired; null: it is not.</returns>
     public string? Learn(EquatableArray<RecoveryMark> theirs)
     {
         if (RetiredBy == 0 && theirs.Count > Recoveries.Count)
@@ -132,7 +148,7 @@ internal sealed partial class RaftMachine
         return WhyRetired;
     }
 
-    /// <summary>For people: why, and what to do; null: this disk takes part.</summary>
+    /// <summary>Tells the operator why this disk is retired and what to do; null: it is not retired.</summary>
     public string? WhyRetired =>
         RetiredBy switch
         {
@@ -147,7 +163,7 @@ internal sealed partial class RaftMachine
 
     /// <summary>Retires this disk if the leader's log contradicts what is committed here (B9). It keeps its data for the operator.</summary>
     /// <param name="entries">Some of the leader's entries.</param>
-    /// <param name="index">One more of its entries, of which only the term and time are known.</param>
+    /// <param name="index">The index of another of the leader's entries, of which only the term and time are known.</param>
     private bool HasDiverged(EquatableArray<Entry> entries, LogIndex index, Term indexTerm, long? unixMs)
     {
         var isDiverged = Contradicts(index, indexTerm, unixMs);
@@ -159,7 +175,8 @@ internal sealed partial class RaftMachine
 
         if (isDiverged)
         {
-            // A recovery may have discarded an entry that is committed here, which its mark could not tell.
+            // If the log lacks a known recovery, blame that. It may have discarded a committed entry that RecoveryMark.Keeps could not
+            // detect.
             Retire(log.Epoch < Epoch ? Recoveries[log.Recoveries.Count].Epoch : HardState.Diverged);
         }
 
@@ -200,7 +217,8 @@ internal sealed partial class RaftMachine
         step.Note(new DiagnosticEvent.Retired(WhyRetired!));
     }
 
-    /// <summary>The group of before leads no more, and what it had not committed is not to be taken for the new one's.</summary>
+    /// <summary>Adopts a peer's recoveries, stops following the old leader, and drops the uncommitted entries that the recovery
+    /// discarded.</summary>
     private void Follow(EquatableArray<RecoveryMark> theirs, RecoveryMark first)
     {
         Recoveries = theirs;

@@ -6,10 +6,10 @@ internal sealed partial class RaftMachine
 {
     private const int AnsweringBeats = 10;
 
-    // Two are left for the question and its answer to travel.
+    // Every peer gets a beat this often. That leaves two intervals for the round trip before it counts as not answering.
     private const int UnaskedBeatsMax = AnsweringBeats - 2;
 
-    // After the ack has left, and together with failures that commit meanwhile.
+    // A committed failure is announced to all nodes ahead of the next beat. The delay lets the ack go first, and batches other failures.
     private static readonly TimeSpan AnnounceFailureAfter = TimeSpan.FromMilliseconds(5);
 
     private readonly SortedList<NodeId, Progress> progress = [];
@@ -21,7 +21,7 @@ internal sealed partial class RaftMachine
     private Instant announceAt = Instant.Never;
     private Instant quorumDeadline = Instant.Never;
     private Instant? pausedUntil;
-    private Instant allBeatenAt;
+    private Instant lastBeatToAllAt;
 
     private void BecomeLeader()
     {
@@ -37,7 +37,7 @@ internal sealed partial class RaftMachine
         quorumDeadline = step.Now + options.ElectionTimeoutMax + host.MasterGrace;
         nextBeat = step.Now + options.BeatEvery;
         AppendAsLeader(new EntryPayload.NoOp());
-        allBeatenAt = step.Now;
+        lastBeatToAllAt = step.Now;
         listener.OnLeadership(true);
     }
 
@@ -48,8 +48,7 @@ internal sealed partial class RaftMachine
         listener.OnAppended(entry);
     }
 
-    /// <summary>Sends what is new; called once at the end of a step, or of several that come together, so that their
-    /// entries travel together.</summary>
+    /// <summary>Sends new entries. It is called once after a step or a batch of steps, so that their entries share a message.</summary>
     public void Replicate()
     {
         if (!IsLeader)
@@ -62,7 +61,7 @@ internal sealed partial class RaftMachine
             var peer = progress.GetValueAtIndex(at);
             if (peer.Next.CompareTo(log.LastIndex) > 0)
             {
-                // It has been sent all that there is: so it is after nearly every step.
+                // The common case: the peer has been sent everything.
                 continue;
             }
 
@@ -76,12 +75,13 @@ internal sealed partial class RaftMachine
         }
     }
 
-    /// <summary>Something is committed that this node does not know to be.</summary>
+    /// <summary>The peer lacks committed entries, or has them but has not been sent the commit index.</summary>
     private bool HasNews(Progress peer) =>
         (peer.Next.CompareTo(CommitIndex) <= 0 && IsAnswering(peer))
         || (peer.SentCommit.CompareTo(CommitIndex) < 0 && peer.Match.CompareTo(CommitIndex) >= 0);
 
-    /// <summary>Without a vote nobody waits for its copy: it gets what is committed with the beats, unless that is much.</summary>
+    /// <summary>No commit waits for a non-voter, so it normally gets entries with the beats. It gets them at once if it lacks a full
+    /// batch.</summary>
     private bool IsFarBehind(Progress peer) =>
         log.CountAfter(peer.Next.Previous) - UncommittedCount >= options.EntriesPerAppendMax;
 
@@ -107,14 +107,15 @@ internal sealed partial class RaftMachine
         {
             nextBeat = step.Now + options.BeatEvery;
 
-            // However slow heartbeats are: who is not asked in time counts as one that does not answer (ADR 66).
-            var gap = nextBeat - allBeatenAt;
+            // Non-voters normally get a beat only with each heartbeat. If heartbeats are slow, send them extra beats, or they would count
+            // as not answering.
+            var gap = nextBeat - lastBeatToAllAt;
             var isForAll =
                 isHeartbeat || gap >= options.ElectionTimeoutMin || gap >= options.BeatEvery * UnaskedBeatsMax;
-            allBeatenAt = isForAll ? step.Now : allBeatenAt;
+            lastBeatToAllAt = isForAll ? step.Now : lastBeatToAllAt;
             foreach (var (node, peer) in progress)
             {
-                // Without a vote nobody waits for the beat; the rhythm of heartbeats is enough to be followed.
+                // Non-voters have no election timer, so they need the other beats only when something was committed.
                 if (isForAll || IsVoterNode(node) || HasNews(peer))
                 {
                     SendAppend(node, peer);
@@ -149,7 +150,7 @@ internal sealed partial class RaftMachine
         return false;
     }
 
-    /// <summary>A leader that does not hear a majority is none: it steps down before somebody else is elected for long.</summary>
+    /// <summary>Steps down if no majority answers, because the other voters may have elected another leader.</summary>
     private void CheckQuorum()
     {
         quorumDeadline = step.Now + (options.ElectionTimeoutMin / 2);
@@ -187,11 +188,11 @@ internal sealed partial class RaftMachine
                 return;
             }
 
-            // It hears its leader meanwhile, and what it answers says that it is there to take one.
+            // Send an empty beat instead. The peer keeps hearing its leader, and its reply shows that it can receive a snapshot.
             previous = log.SnapshotIndex;
         }
 
-        var entries = !isBehindLog && IsAnswering(peer) ? log.Slice(peer.Next, MostOf(to, peer)) : [];
+        var entries = !isBehindLog && IsAnswering(peer) ? log.Slice(peer.Next, EntriesAllowedFor(to, peer)) : [];
         var previousTerm = log.TermAt(previous) ?? throw new InvalidOperationException($"no term at {previous}");
         peer.SentAt = step.Now;
         peer.SentCommit = CommitIndex;
@@ -207,12 +208,14 @@ internal sealed partial class RaftMachine
         }
     }
 
-    /// <summary>Until its first commit a leader has no time to find out that a rail is cut (ADR 63).</summary>
+    /// <summary>Until its first commit, a new leader sends small appends on every rail, because detecting a cut rail would delay the
+    /// failover.</summary>
     private Spread SpreadOf(NodeId to, EquatableArray<Entry> entries) =>
         !IsReady && IsVoterNode(to) && EntrySize.AreSmall(entries) ? Spread.All : Spread.One;
 
-    /// <summary>What is not committed goes to those only who can commit it: others would fsync at that very moment.</summary>
-    private int MostOf(NodeId to, Progress peer)
+    /// <summary>Non-voters get only committed entries. Otherwise they would fsync at the same moment as the voters that the commit waits
+    /// for.</summary>
+    private int EntriesAllowedFor(NodeId to, Progress peer)
     {
         var batch = BatchFor(to, peer.Next);
         return IsVoterNode(to) ? batch : Math.Min(log.CountBetween(peer.Next.Previous, CommitIndex), batch);
@@ -234,7 +237,8 @@ internal sealed partial class RaftMachine
         {
             if (reply.Probe <= peer.LastProbeOfFormerDisk)
             {
-                // Held on its way: taken, it would have all sent again, a snapshot too.
+                // This may be a delayed reply from the former disk. Accepting it would reset the progress and resend everything, even a
+                // snapshot.
                 return;
             }
 
@@ -260,11 +264,12 @@ internal sealed partial class RaftMachine
         }
         else if (reply.Matched.Next.CompareTo(peer.Next) < 0 && reply.Probe >= peer.FirstProbeAgain)
         {
-            // Once for all that were on their way: each would have the rest of the log sent again, and breed more refusals (S12).
+            // Move back only once for all requests that were in flight. Resending the log for each rejection would cause more rejections
+            // (S12).
             peer.SetBack(reply.Matched, probe + 1);
         }
 
-        // That it has led since its pause stays true, whatever becomes of those who have said so.
+        // Once a majority has confirmed this leader after its pause, forget the pause. The proof holds even if those voters fail later.
         pausedUntil = MayBeReplaced ? pausedUntil : null;
     }
 
@@ -293,7 +298,7 @@ internal sealed partial class RaftMachine
         }
     }
 
-    /// <summary>Commits what the own log proves to be committed, whoever leads.</summary>
+    /// <summary>Commits entries that this node's log itself proves to be committed, without waiting for a leader.</summary>
     public void CommitProven(LogIndex upTo)
     {
         if (upTo.CompareTo(CommitIndex) > 0)
@@ -321,7 +326,8 @@ internal sealed partial class RaftMachine
     {
         if (append.Term.CompareTo(term) < 0)
         {
-            // It answers no request of this term: whoever leads now may have started anew and come to the same number (B5).
+            // Reply with probe 0. The reply carries our term, whose leader may have used the same probe number for another request, and
+            // could mistake the reply for a rolled-back disk (B5).
             Say(from, new Message.AppendEntriesReply(term, disk, false, log.LastIndex, 0));
             return;
         }
@@ -349,7 +355,7 @@ internal sealed partial class RaftMachine
             return;
         }
 
-        // Only now: what the disk tells later must not be an answer to a request that was refused.
+        // Set this only after accepting. The reply after the fsync cites this probe, and must not cite a rejected request.
         lastProbeSeen = append.Probe;
         var last = append.Entries.Count > 0 ? append.Entries[^1].Index : append.PreviousIndex;
         verifiedIndex = LogIndex.Max(verifiedIndex, last);
@@ -359,7 +365,7 @@ internal sealed partial class RaftMachine
             Commit(commit);
         }
 
-        // What is not on disk yet is told when it is; a reply before that says no more than one to a beat.
+        // If the entries are not on disk yet, OnPersisted replies. A reply now would acknowledge nothing new.
         if (append.Entries.Count == 0 || durableIndex.CompareTo(last) >= 0)
         {
             TellDurable(from, append.Probe);
@@ -367,7 +373,7 @@ internal sealed partial class RaftMachine
     }
 
     /// <summary>Appends what is new, and drops what contradicts the leader.</summary>
-    /// <returns>False: too much is waiting for the disk; nothing was taken.</returns>
+    /// <returns>False: too many entries are waiting for the disk, and the remaining ones were not appended.</returns>
     private bool TakeEntries(EquatableArray<Entry> entries)
     {
         foreach (var entry in entries)
@@ -398,8 +404,10 @@ internal sealed partial class RaftMachine
         return true;
     }
 
-    /// <summary>A beat that was held for longer than it takes to miss a leader says nothing of now, if others could elect
-    /// one that is heard in time. Where everything is slow there is nobody better, and it counts.</summary>
+    /// <summary>A beat that was delayed for an election timeout does not reset the election timer, so that a congested leader is
+    /// replaced.</summary>
+    /// <remarks>This applies only if a majority without that leader is heard promptly. If the whole network is slow, no other leader would
+    /// be better.</remarks>
     private bool IsLate(NodeId leader, Message.AppendEntries append) =>
         append.Held >= options.ElectionTimeoutMin && IsVoter && CanElectInTime(without: leader);
 
@@ -426,7 +434,7 @@ internal sealed partial class RaftMachine
 
         if (isLate && leaderTerm == term && Role == RaftRole.PreCandidate)
         {
-            // It stands because of such beats; what they carry is taken.
+            // This node campaigns because the beats are late. Accept the entries, but remain a pre-candidate.
             return !cluster.IsNone;
         }
 
@@ -442,7 +450,7 @@ internal sealed partial class RaftMachine
             ResetElectionDeadline(step.Now);
         }
 
-        // An empty disk belongs to no cluster yet and takes no log before it does (B2).
+        // An empty disk accepts no entries until it has joined a cluster (B2).
         return !cluster.IsNone;
     }
 
@@ -450,7 +458,8 @@ internal sealed partial class RaftMachine
     {
         if (Leader is { } leader && leader != self)
         {
-            // A new leader has asked on every rail, and the one that brought the last copy is the slowest (ADR 63).
+            // Reply on every rail until the term's first commit. The new leader sends on all of them, and the rail that brought the last
+            // copy is the slowest.
             TellDurable(leader, lastProbeSeen, IsVoter && log.TermAt(CommitIndex) != term ? Spread.All : Spread.One);
         }
     }

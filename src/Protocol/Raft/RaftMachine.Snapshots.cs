@@ -2,10 +2,10 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Snapshots of the log: made, sent to whom the log no longer reaches, and taken.</summary>
+/// <summary>Compacts the log, sends snapshots to followers that are behind its start, and installs received ones.</summary>
 internal sealed partial class RaftMachine
 {
-    // Each is held whole until it is written, and a disk may be full for days (S12).
+    // Each snapshot stays in memory until it is written, and a disk may be full for days (S12).
     private const int SnapshotsUnwrittenMax = 8;
     private const int BatchesBeforeCompactionMax = 4;
 
@@ -26,16 +26,19 @@ internal sealed partial class RaftMachine
 
     public void Compact(Snapshot snapshot)
     {
-        SendWhatIsToGo();
+        FlushToNonVoters();
         log.Install(snapshot);
         step.WriteSnapshot(snapshot);
     }
 
-    /// <summary>A link to that node has ended, and with it, perhaps, a snapshot that no link watches.</summary>
+    /// <summary>A link to the node has closed, and a snapshot may have been lost with it. Links do not track the delivery of large
+    /// snapshots.</summary>
     public void NoteCutOff(NodeId node) => progress.GetValueOrDefault(node)?.DoubtSnapshot(step.Now);
 
-    /// <summary>Who has no vote is sent only what is committed, so it always lacks the entry that fills the log, and would need a snapshot for it.</summary>
-    private void SendWhatIsToGo()
+    /// <summary>Sends non-voters the entries that are about to be compacted.</summary>
+    /// <remarks>They get only committed entries, so they always lack the one whose commit triggered the compaction, and would need a
+    /// snapshot for it.</remarks>
+    private void FlushToNonVoters()
     {
         if (!IsLeader)
         {
@@ -67,7 +70,7 @@ internal sealed partial class RaftMachine
     {
         if (install.Term.CompareTo(term) < 0)
         {
-            // As with entries: a leader that does not hear of the later term would send this for ever, and never fill us.
+            // Reply with our term. Otherwise the stale leader would resend this snapshot for ever.
             Say(from, new Message.AppendEntriesReply(term, disk, false, log.LastIndex, 0));
             return;
         }
@@ -84,7 +87,7 @@ internal sealed partial class RaftMachine
 
         if (snapshotsUnwritten.Count == SnapshotsUnwrittenMax)
         {
-            // As if it were lost: the leader tries again, and soon once this disk has told that it writes.
+            // Drop it. The leader will resend it, and sooner once this node reports that its disk is writing again.
             return;
         }
 

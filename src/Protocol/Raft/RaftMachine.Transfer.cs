@@ -7,13 +7,13 @@ internal sealed partial class RaftMachine
     private Instant? transferUntil;
     private (Term In, Instant Until) awaited;
 
-    /// <summary>The leader hands over to a caught-up voter on whom there is no word; nobody there: stays.</summary>
-    /// <param name="requested">This one and no other; null: the first in seat order.</param>
-    /// <param name="upTo">Who has the log so far counts as caught up; null: who has all of it.</param>
-    /// <returns>False: there is none that a road leads to, or it hands over already.</returns>
+    /// <summary>Hands leadership to a caught-up voter that is not reported to be going down.</summary>
+    /// <param name="requested">The only acceptable successor; null: the first suitable voter.</param>
+    /// <param name="upTo">A voter whose log ends here counts as caught up; null: it needs the whole log.</param>
+    /// <returns>False: no suitable voter is reachable, or a handover is already running.</returns>
     public bool TransferAway(NodeId? requested = null, LogIndex? upTo = null)
     {
-        // One after the other: two successors at once would stand against each other.
+        // Only one handover runs at a time, because two successors would campaign against each other.
         if (!IsLeader || IsTransferring)
         {
             return false;
@@ -25,7 +25,7 @@ internal sealed partial class RaftMachine
                 voter.Node != self
                 && (requested is null || voter.Node == requested)
                 && WhyNoSuccessor(voter, upTo is { } enough && progress[voter.Node].Match == enough) is null
-                // Its last answer may be older than the end of its links. To wait for one who was never asked would hold up the log for nothing.
+                // Its links may have closed since its last reply. Do not block proposals to wait for a node that never got the request.
                 && Say(voter.Node, new Message.TimeoutNow(term, step.Now), Spread.All)
             )
             {
@@ -46,33 +46,56 @@ internal sealed partial class RaftMachine
             : WhyNoSuccessor(voter, !isBegun && HasFsynced(voter.Node, CommitIndex))
         select (voter.Node, obstacle, obstacle is not null && WhyNoSuccessor(voter, isCaughtUp: true) is null);
 
-    /// <summary>This leader is about to hand over: what can wait is to stay out of the log, or nobody might ever have all of it (ADR 48).</summary>
+    /// <summary>A handover is being prepared. Entries that can wait should stay out of the log, or no voter might ever catch up.</summary>
     public bool AwaitsSuccessor => awaited.In == term && step.Now < awaited.Until;
 
-    /// <summary>Gives the voters the least election timeout to catch up in.</summary>
+    /// <summary>Gives the voters one minimum election timeout to catch up.</summary>
     public void AwaitSuccessor() => awaited = (term, step.Now + options.ElectionTimeoutMin);
 
     /// <summary>Why another voter cannot take over from this leader now; null: it can.</summary>
-    /// <param name="isCaughtUp">Its log is not looked at.</param>
-    public string? WhyNoSuccessor(Voter voter, bool isCaughtUp = false) =>
-        progress[voter.Node] is var peer && !peer.Holds(voter)
-            ? "it has not responded with the disk id that it votes under"
-        : !peer.IsAnswering(step.Now, options.BeatEvery * 3) ? "it does not answer the master"
-        : host.ReportOn(voter.Node) is not null ? "it is reported to be going down"
-        : host.IsStopping(voter.Node) && !IsLostOfTwo ? "it is being drained or removed"
-        : IsOut && !CanElectWithoutSelf
-            ? "too few voters respond to elect it, and the master cannot vote because its disk was declared lost"
-        : !isCaughtUp && peer.Match != log.LastIndex
-            ? $"it is not caught up: its log ends at entry {peer.Match}, the master's at {log.LastIndex}"
-        : null;
+    /// <param name="isCaughtUp">Skips the check of its log.</param>
+    public string? WhyNoSuccessor(Voter voter, bool isCaughtUp = false)
+    {
+        var peer = progress[voter.Node];
+        if (!peer.Holds(voter))
+        {
+            return "it has not responded with the disk id that it votes under";
+        }
 
-    /// <summary>The others that answer are enough to elect one of them. Of a group of two, the other one needs its own vote alone (<see cref="VotesWanted"/>).</summary>
+        if (!peer.IsAnswering(step.Now, options.BeatEvery * 3))
+        {
+            return "it does not answer the master";
+        }
+
+        if (host.ReportOn(voter.Node) is not null)
+        {
+            return "it is reported to be going down";
+        }
+
+        if (host.IsStopping(voter.Node) && !IsLostOfTwo)
+        {
+            return "it is being drained or removed";
+        }
+
+        if (IsOut && !CanElectWithoutSelf)
+        {
+            return "too few voters respond to elect it, and the master cannot vote because its disk was declared lost";
+        }
+
+        return !isCaughtUp && peer.Match != log.LastIndex
+            ? $"it is not caught up: its log ends at entry {peer.Match}, the master's at {log.LastIndex}"
+            : null;
+    }
+
+    /// <summary>The other live voters can elect a leader without this node. In a group of two, one vote is enough
+    /// (<see cref="VotesWanted"/>).</summary>
     private bool CanElectWithoutSelf =>
         Voters.Count(voter => voter.Node != self && IsLive(voter) && !host.IsLost(voter))
         >= (Voters.Count == 2 ? 1 : Majority);
 
-    /// <summary>Somebody whose disk writes had better lead. With a change in the log that this disk keeps from leaving nothing behind it
-    /// could be committed either, and no word: what could leave is enough then.</summary>
+    /// <summary>Hands over because this leader's disk is stuck, provided that the caught-up followers are a majority without it.</summary>
+    /// <remarks>A voter change that is not fsynced here cannot be sent, and blocks all later entries, including failure reports. A voter
+    /// that has everything before that change therefore counts as caught up.</remarks>
     private void HandOverStuckDisk()
     {
         stuckSince = step.Now;

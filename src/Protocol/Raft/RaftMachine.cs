@@ -3,8 +3,8 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>Consensus of the control group: Raft with pre-vote and check-quorum (protocol.md 5).</summary>
-/// <remarks>Source: Ongaro, "Consensus: Bridging Theory and Practice" (2014), chapters 3, 4 and 9.6. There are no leases.
-/// This file holds what all roles share; standing is in Election, replication in Replication, handing over in Transfer.</remarks>
+/// <remarks>Source: Ongaro, "Consensus: Bridging Theory and Practice" (2014), chapters 3, 4 and 9.6. There are no leases. The control group
+/// is the set of voters, and a beat is the leader's periodic AppendEntries. This file holds what all roles share.</remarks>
 internal sealed partial class RaftMachine : ILogReplica
 {
     private readonly NodeId self;
@@ -21,7 +21,7 @@ internal sealed partial class RaftMachine : ILogReplica
     private readonly Dictionary<
         (NodeId To, Type Kind, Ticket After),
         (Term In, Message Message, Spread Spread)
-    > unsaid = [];
+    > deferredSends = [];
     private ClusterId cluster;
     private Term term;
     private Voter? vote;
@@ -53,7 +53,7 @@ internal sealed partial class RaftMachine : ILogReplica
         durableIndex = log.LastIndex;
         Recoveries = log.Recoveries;
 
-        // What was committed once is committed; the disk may only have kept less of it.
+        // The stored commit index may be beyond the entries that reached the disk, or behind the snapshot, which is always committed.
         CommitIndex = LogIndex.Max(log.SnapshotIndex, LogIndex.Min(stored.CommitIndex, log.LastIndex));
         ResetElectionDeadline(step.Now);
     }
@@ -65,11 +65,19 @@ internal sealed partial class RaftMachine : ILogReplica
     /// <summary>The leader of this term; null: not known.</summary>
     public NodeId? Leader { get; private set; }
 
-    /// <summary>The leader's last beat here; now, if it is this node; null: no leader is known.</summary>
-    public Instant? LeaderHeardAt =>
-        IsLeader ? step.Now
-        : Leader is null ? null
-        : leaderHeardAt;
+    /// <summary>When the leader's last beat arrived, or now if this node leads; null: no leader is known.</summary>
+    public Instant? LeaderHeardAt
+    {
+        get
+        {
+            if (IsLeader)
+            {
+                return step.Now;
+            }
+
+            return Leader is null ? null : leaderHeardAt;
+        }
+    }
 
     public LogIndex CommitIndex { get; private set; }
 
@@ -79,7 +87,7 @@ internal sealed partial class RaftMachine : ILogReplica
 
     public bool IsLeader => Role == RaftRole.Leader;
 
-    /// <summary>The leader's first entry of this term is committed: what it says now stands.</summary>
+    /// <summary>This node leads and has committed its first entry of the term, so its commit index covers all earlier terms.</summary>
     public bool IsReady => IsLeader && CommitIndex.CompareTo(firstOfTerm) >= 0;
 
     /// <summary>The control group as of the newest entry.</summary>
@@ -97,7 +105,7 @@ internal sealed partial class RaftMachine : ILogReplica
 
     private bool IsDiskFarBehind => log.CountAfter(durableIndex) > options.UnpersistedMax;
 
-    /// <summary>The entry that founded the cluster; null: empty.</summary>
+    /// <summary>The cluster's first entry; null: this node has no cluster yet.</summary>
     public Entry? BootstrapEntry =>
         log.UpTo(log.LastIndex).FirstOrDefault(entry => entry.Payload is EntryPayload.Bootstrapped);
 
@@ -107,11 +115,11 @@ internal sealed partial class RaftMachine : ILogReplica
         AdoptBootstrap(new Entry(new LogIndex(1), new Term(1), bootstrapped), bootstrapped.Cluster);
         step.Note(new DiagnosticEvent.ClusterBootstrapped(bootstrapped.Cluster));
 
-        // Nobody else can stand before this node has told them, so there is nothing to wait for.
+        // Campaign at once. No other node knows of the cluster yet, so there can be no rival.
         electionDeadline = step.Now;
     }
 
-    /// <summary>Tells a peer whose disk is empty which cluster this is, once the founding entry is on disk here.</summary>
+    /// <summary>Sends the cluster's first entry to a peer whose disk is empty, once that entry is on disk here.</summary>
     public void AnnounceBootstrap(NodeId to)
     {
         if (BootstrapEntry is { } bootstrapEntry)
@@ -120,7 +128,7 @@ internal sealed partial class RaftMachine : ILogReplica
         }
     }
 
-    /// <summary>Takes over a cluster's first entry on an empty disk.</summary>
+    /// <summary>Joins a cluster by storing its first entry. Does nothing unless this disk is empty.</summary>
     public void Adopt(Entry bootstrapEntry)
     {
         if (log.IsEmpty && bootstrapEntry.Payload is EntryPayload.Bootstrapped bootstrapped && cluster.IsNone)
@@ -146,7 +154,6 @@ internal sealed partial class RaftMachine : ILogReplica
     /// <summary>True while this leader hands over and takes no new entries.</summary>
     public bool IsTransferring => transferUntil is { } until && step.Now < until;
 
-    /// <summary>When this machine wants to be woken.</summary>
     public Instant NextWake
     {
         get
@@ -162,8 +169,8 @@ internal sealed partial class RaftMachine : ILogReplica
         }
     }
 
-    /// <summary>What is due is done.</summary>
-    /// <param name="isHeartbeat">This node's heartbeats leave now, and a leader's beats go with them: what comes together wakes a node once.</param>
+    /// <param name="isHeartbeat">This node's heartbeats leave in this step. A leader sends its beats with them, so that peers wake only
+    /// once.</param>
     public void Wake(bool isHeartbeat)
     {
         if (IsLeader)
@@ -176,7 +183,7 @@ internal sealed partial class RaftMachine : ILogReplica
         }
     }
 
-    /// <summary>This process did not run: no deadline may be charged with that time.</summary>
+    /// <summary>Extends the deadlines by the time that this process was paused, since it could not receive anything then.</summary>
     public void OnPaused(TimeSpan pause)
     {
         pausedUntil = pause >= options.ElectionTimeoutMin ? step.Now : pausedUntil;
@@ -184,7 +191,7 @@ internal sealed partial class RaftMachine : ILogReplica
         electionDeadline += pause;
         lastLeaderBeat += pause;
 
-        // The yeses that it has kept meanwhile are old, and the beats of a master may be waiting.
+        // Stop yielding. The pre-votes collected before the pause are stale, and a leader's beats may be waiting to be read.
         yieldsUntil = null;
     }
 
@@ -254,7 +261,7 @@ internal sealed partial class RaftMachine : ILogReplica
         }
     }
 
-    /// <summary>Place of a voter in seat order; -1: it has no seat.</summary>
+    /// <summary>The voter's position in the group; -1: it is not a voter.</summary>
     private int VoterOf(Voter voter)
     {
         var voters = Voters.AsSpan();
@@ -301,7 +308,7 @@ internal sealed partial class RaftMachine : ILogReplica
         durableIndex = LogIndex.Min(durableIndex, last);
         verifiedIndex = LogIndex.Min(verifiedIndex, last);
 
-        // What is on its way to disk beyond here is not what the log now holds there.
+        // Writes in flight may contain dropped entries. Their completion must not mark the replacements at those indexes as durable.
         for (var count = appendsInFlight.Count; count > 0; count--)
         {
             var (ticket, upTo) = appendsInFlight.Dequeue();
@@ -315,10 +322,10 @@ internal sealed partial class RaftMachine : ILogReplica
         termTicket = step.Latest;
     }
 
-    /// <summary>Sends once term and vote are on disk; not at all if the term is over by then.</summary>
-    /// <remarks>Of what waits for the same write only the newest of a kind goes: a disk that stands still for minutes would let go
-    /// thousands of answers at once (S12), and all but the last are answers to what is over.</remarks>
-    /// <returns>False: no road leads there now, and nothing has left or will.</returns>
+    /// <summary>Sends a message once the term and vote are on disk, or drops it if the term has ended by then.</summary>
+    /// <remarks>While that write is pending, only the newest message of each kind is kept for each peer. Otherwise a disk that stalls for
+    /// minutes would release thousands of obsolete replies at once (S12).</remarks>
+    /// <returns>False: there is no route to that node now, and the message will not be sent.</returns>
     private bool Say(NodeId to, Message message, Spread spread = Spread.One)
     {
         if (termTicket.CompareTo(step.Persisted) <= 0)
@@ -326,32 +333,33 @@ internal sealed partial class RaftMachine : ILogReplica
             return step.Send(to, message, spread);
         }
 
-        SayLater(to, message, spread);
+        DeferSend(to, message, spread);
         return true;
     }
 
-    private void SayLater(NodeId to, Message message, Spread spread)
+    private void DeferSend(NodeId to, Message message, Spread spread)
     {
-        var place = (to, message.GetType(), termTicket);
-        var isFirst = !unsaid.TryGetValue(place, out var waiting);
+        var key = (to, message.GetType(), termTicket);
+        var isFirst = !deferredSends.TryGetValue(key, out var waiting);
         if (waiting.In == term && waiting.Message is Message.RequestVoteReply { Granted: true })
         {
-            // What has come last may be a request of an earlier term, over a slower rail. The vote is given, and is asked for once.
+            // Do not overwrite a granted vote. The newer reply may refuse an old request that came over a slower rail, and the candidate
+            // may not ask again.
             return;
         }
 
-        unsaid[place] = (term, message, spread);
+        deferredSends[key] = (term, message, spread);
         if (isFirst)
         {
-            step.AfterWrites(termTicket, () => SayNow(place));
+            step.AfterWrites(termTicket, () => SendDeferred(key));
         }
     }
 
-    private void SayNow((NodeId To, Type Kind, Ticket After) place)
+    private void SendDeferred((NodeId To, Type Kind, Ticket After) key)
     {
-        if (unsaid.Remove(place, out var reported) && reported.In == term)
+        if (deferredSends.Remove(key, out var deferred) && deferred.In == term)
         {
-            step.Send(place.To, reported.Message, reported.Spread);
+            step.Send(key.To, deferred.Message, deferred.Spread);
         }
     }
 
