@@ -3,7 +3,7 @@ namespace ClusterRas.Protocol;
 /// <summary>The rules for drain requests that do not depend on voters.</summary>
 internal static class DrainRules
 {
-    /// <returns>Why it is refused; empty: appended, or so already.</returns>
+    /// <returns>Why it is refused; empty: it was appended, or is already in effect.</returns>
     /// <param name="whyNot">Why a node that is not draining yet may not start to; null: it may.</param>
     public static MasterReply OnProposal(
         EntryPayload.StopPlanned proposal,
@@ -18,16 +18,18 @@ internal static class DrainRules
             return $"{activeTopology.Name(proposal.Node)} is no longer in boot {proposal.Boot}; try again";
         }
 
-        var isSo = appended.Group.IsStopping(proposal.Node) != proposal.IsOff;
+        var isInEffect = appended.Group.IsStopping(proposal.Node) != proposal.IsOff;
         var isAppended = appended.Audit.Find(proposal) is not null;
 
-        // A stop is appended also where an earlier one stands: somebody will switch a machine off by the answer, and only a commit shows that it stands still.
-        if (isSo && (proposal.IsOff || isAppended))
+        // A new drain request is appended even if the node is already drained. The operator may power it off on this answer, and only a
+        // commit proves that this master's state is current.
+        if (isInEffect && (proposal.IsOff || isAppended))
         {
             return "";
         }
 
-        // Its asker says it again until his own book shows it. By now somebody else may have wished the contrary, and has been told that it is so.
+        // The requesting node resends the request until its own state shows it. A later request has since reversed it, and may have been
+        // confirmed to its caller, so do not apply this one again.
         if (isAppended)
         {
             return proposal.IsOff
@@ -35,7 +37,7 @@ internal static class DrainRules
                 : $"a later request cancelled the drain of {activeTopology.Name(proposal.Node)}";
         }
 
-        if (!isSo && !proposal.IsOff && whyNot() is { } reason)
+        if (!isInEffect && !proposal.IsOff && whyNot() is { } reason)
         {
             return reason;
         }

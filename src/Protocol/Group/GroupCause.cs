@@ -6,19 +6,19 @@ public enum GroupCause
     /// <summary>Not set; refused.</summary>
     None = 0,
 
-    /// <summary>A caught-up follower was given a seat (G4).</summary>
+    /// <summary>A caught-up follower was promoted to voter (G4).</summary>
     Seated = 1,
 
-    /// <summary>Its death was told, and it is silent (G3).</summary>
+    /// <summary>The voter was reported to have failed, and its heartbeats have stopped (G3).</summary>
     Died = 2,
 
-    /// <summary>The disk of its seat is gone, or went back (B4, B5).</summary>
+    /// <summary>The voter's disk was replaced or rolled back (B4, B5).</summary>
     DiskLost = 3,
 
-    /// <summary>An operator stops it (G5).</summary>
+    /// <summary>The voter was drained, removed from the topology, or exchanged for a control node (G5, G8).</summary>
     Stopped = 4,
 
-    /// <summary>The change before could not be committed: the former group again (G2).</summary>
+    /// <summary>The previous change did not commit, so the former group was restored (G2).</summary>
     Undone = 5,
 
     /// <summary>It is configured not to vote, or its storage is volatile (G9).</summary>

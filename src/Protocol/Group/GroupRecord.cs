@@ -3,26 +3,26 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>What the log says about the control group, beside who sits in it: why, whose disk is lost, who is to stop.</summary>
-/// <remarks>A bounded number of items per node, so it does not grow with the log. Who sits in it is computed by consensus itself.</remarks>
+/// <summary>The control group's state apart from the voter list: its last change, recoveries, lost disks and drained nodes.</summary>
+/// <remarks>It has a bounded number of items per node, so it does not grow with the log. <see cref="RaftLog"/> tracks the voter
+/// list.</remarks>
 public sealed record GroupRecord
 {
     private const int LossesPerNodeMax = 16;
 
-    /// <summary>The record of an empty log.</summary>
     public static readonly GroupRecord Empty = new();
 
     /// <summary>The newest change; null: the group is still the first one.</summary>
     public Entry? Newest { get; init; }
 
-    /// <summary>Every recovery: none may be forgotten, since they say which disks are out.</summary>
+    /// <summary>All recoveries. None may be dropped, because they list the disks that must stay excluded.</summary>
     public ImmutableList<Entry> Recoveries { get; init; } = [];
 
     /// <summary>The last disk that each node has lost, with the entry that says so.</summary>
     public ImmutableSortedDictionary<NodeId, (DiskId Disk, LogIndex Index)> DisksLost { get; init; } =
         ImmutableSortedDictionary<NodeId, (DiskId, LogIndex)>.Empty;
 
-    /// <summary>Nodes that are to stop in their present life, with the entry that says so.</summary>
+    /// <summary>The drained nodes, each with the boot that was drained and the entry that did it.</summary>
     public ImmutableSortedDictionary<NodeId, (BootIdentity Boot, LogIndex Index)> Stops { get; init; } =
         ImmutableSortedDictionary<NodeId, (BootIdentity, LogIndex)>.Empty;
 
@@ -41,7 +41,7 @@ public sealed record GroupRecord
             .Concat(Recoveries.Select(recovery => recovery.Index))
             .Concat(Newest is { } newest ? [newest.Index] : []);
 
-    /// <summary>This disk of a node counts no more.</summary>
+    /// <summary>This is the disk that the node lost most recently. It no longer votes or counts for a majority.</summary>
     public bool IsLost(Voter voter) => DisksLost.TryGetValue(voter.Node, out var lost) && lost.Disk == voter.Disk;
 
     /// <summary>This disk id must not become a voter again, even if the node has lost another since (S1).</summary>
@@ -58,10 +58,9 @@ public sealed record GroupRecord
         return IsLost(voter);
     }
 
-    /// <summary>The node is to stop.</summary>
+    /// <summary>The node is draining or drained.</summary>
     public bool IsStopping(NodeId node) => Stops.ContainsKey(node);
 
-    /// <summary>The record after one more entry.</summary>
     public GroupRecord Apply(Entry entry) =>
         entry.Payload switch
         {
@@ -86,7 +85,7 @@ public sealed record GroupRecord
             },
             EntryPayload.StopPlanned { IsOff: true } off => this with { Stops = Stops.Remove(off.Node) },
             EntryPayload.StopPlanned stop => this with { Stops = Stops.SetItem(stop.Node, (stop.Boot, entry.Index)) },
-            // Who starts anew has stopped.
+            // A drain applies to one boot, so it ends when the node joins with another.
             EntryPayload.Joined joined when Stops.TryGetValue(joined.Node, out var stop) && stop.Boot != joined.Boot =>
                 this with
                 {

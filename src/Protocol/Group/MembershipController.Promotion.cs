@@ -4,14 +4,15 @@ namespace ClusterRas.Protocol;
 
 internal sealed partial class MembershipController
 {
-    /// <summary>As many seats as give most safety for their price.</summary>
+    /// <summary>Five voters tolerate two failures. More would make every commit more expensive.</summary>
     private const int VotersMax = 5;
 
     private const int VotersMin = 3;
 
     private readonly Queue<(Instant At, LogIndex Index)> marks = new();
 
-    /// <summary>G6: five, else the largest odd number of live nodes, and two when two are left. Who is to stop or to leave does not count.</summary>
+    /// <summary>The target size of the group: five, else the largest odd number of live nodes, or two if two are left (G6). Nodes that are
+    /// leaving do not count.</summary>
     private int VotersWanted
     {
         get
@@ -21,25 +22,25 @@ internal sealed partial class MembershipController
         }
     }
 
-    /// <summary>Seats of those who are not to stop or to leave, dead ones too: silence alone takes no seat.</summary>
+    /// <summary>The voters that are not leaving. Dead ones count too, because silence alone never removes a voter.</summary>
     private int StayingVoters => raft.Voters.Count(voter => !IsLeaving(voter.Node));
 
-    /// <summary>G5: a live voter is to go, and the others cannot do without it, as so many of them are silent without a word. Who sits in its
-    /// place is one beyond the aim, since the silent ones keep their seats.</summary>
-    /// <remarks>With an even number it could go, so there is never more than one.</remarks>
-    private bool IsSomebodyNeeded =>
+    /// <summary>A live voter is leaving, but so many others are unresponsive that removing it would lose the quorum (G5). Those keep their
+    /// votes, so its replacement has to be added beyond the target size.</summary>
+    /// <remarks>A voter can always leave an even group that has a quorum, so at most one extra voter is added.</remarks>
+    private bool NeedsExtraVoter =>
         raft.Voters.Count % 2 == 1
         && raft.Voters.Any(voter => IsLeaving(voter.Node) && raft.IsLive(voter) && !MayGo(voter));
 
     private void TryPromote()
     {
-        var isFull = StayingVoters - raft.Voters.Count(AwaitsReplacement) >= VotersWanted && !IsSomebodyNeeded;
+        var isFull = StayingVoters - raft.Voters.Count(AwaitsReplacement) >= VotersWanted && !NeedsExtraVoter;
         if (raft.IsLostOfTwo || (isFull && !MayExchange))
         {
             return;
         }
 
-        // The seeded nodes first: where they are up, the group is the one that people know.
+        // Prefer the topology's control nodes, which are the voters that the operator expects.
         var candidates = activeTopology
             .Topology.ControlGroup.Concat(activeTopology.Topology.Nodes.Select(node => node.Id))
             .Distinct();
@@ -53,8 +54,10 @@ internal sealed partial class MembershipController
         }
     }
 
-    /// <summary>G8: a control list that was applied is a wish, beyond the seed that it is at first. Where the group has its aim, and
-    /// all of it is sound, a node of the list is seated beside it, and a voter that is not in the list yields.</summary>
+    /// <summary>The first step of an exchange (G8): a control node may be added to a complete, healthy group that has a voter outside the
+    /// control list. <see cref="IsToYield"/> then removes that voter.</summary>
+    /// <remarks>The first topology's list only seeds the group. The list becomes a preference once a topology change has been
+    /// applied.</remarks>
     private bool MayExchange =>
         activeTopology.Version > 0
         && StayingVoters == VotersWanted
@@ -62,8 +65,9 @@ internal sealed partial class MembershipController
         && raft.Voters.All(IsHealthy)
         && raft.Voters.Any(voter => !activeTopology.Topology.IsControl(voter.Node));
 
-    /// <summary>G8, the second step: one more seat than is wanted, all of them sound, and the list does not have this node.</summary>
-    /// <remarks>From an even number of live voters to an odd one: as many may be lost afterwards as before.</remarks>
+    /// <summary>The second step of an exchange (G8): the group is healthy and has one voter too many, and this one is not in the control
+    /// list.</summary>
+    /// <remarks>Going from an even number of live voters to the odd number below tolerates as many failures as before.</remarks>
     private bool IsToYield(Voter voter) =>
         activeTopology.Version > 0
         && !activeTopology.Topology.IsControl(voter.Node)
@@ -71,7 +75,7 @@ internal sealed partial class MembershipController
         && raft.Voters.All(IsHealthy)
         && IsLastOutside(voter);
 
-    // The highest id goes first, as the lowest are seeded first; and one at a time.
+    // Selects one voter at a time. The highest id leaves first, because the lowest ids are the first to be seeded.
     private bool IsLastOutside(Voter voter) =>
         !raft.Voters.Any(other =>
             other.Node.CompareTo(voter.Node) > 0 && !activeTopology.Topology.IsControl(other.Node)
@@ -80,7 +84,7 @@ internal sealed partial class MembershipController
     private bool IsHealthy(Voter voter) =>
         raft.IsLive(voter) && !IsToLeave(voter.Node) && !HasOpenIncident(states.Appended, voter.Node);
 
-    /// <summary>G4; null: the node may not be seated now.</summary>
+    /// <summary>The voter that this node would become; null: it may not be promoted now (G4).</summary>
     private Voter? EligibleVoter(NodeId node)
     {
         if (
@@ -89,7 +93,8 @@ internal sealed partial class MembershipController
             || IsDrainedOrRemoved(node)
             || nonVoters.Bars(peers.PreferenceOf(node))
             || !peers.IsHeard(node)
-            // Who has come back with the disk of another cluster is refused, and what it has acknowledged is of a disk that is gone.
+            // A node that returns with another cluster's disk is heard but not linked. Its earlier acknowledgements are for a disk that is
+            // gone.
             || !peers.IsLinked(node)
             || HasOpenIncident(states.Committed, node)
             || HasOpenIncident(states.Appended, node)
@@ -99,12 +104,12 @@ internal sealed partial class MembershipController
             return null;
         }
 
-        // G6: no step, of whatever cause, leaves fewer live voters than a majority.
+        // The live voters, including the new one, must be a majority of the larger group (G6).
         var live = raft.Voters.Count(raft.IsLive) + 1;
         return live >= ((raft.Voters.Count + 1) / 2) + 1 ? voter : null;
     }
 
-    /// <summary>The seat that a follower could have with the disk with which it answers; null: it does not, or nothing can be built on that disk.</summary>
+    /// <summary>A follower with the disk that it answers with; null: it does not answer, or that disk was lost or rolled back.</summary>
     private Voter? PromotableVoter(NodeId node) =>
         raft.AnsweringDisk(node) is { } disk
         && !states.Appended.Group.WasEverLost(new Voter(node, disk))
@@ -112,10 +117,11 @@ internal sealed partial class MembershipController
             ? new Voter(node, disk)
             : null;
 
-    /// <summary>What is on its disk reached the commit index within the least election timeout.</summary>
+    /// <summary>The node has fsynced everything that was committed about one minimum election timeout ago.</summary>
     private bool IsCaughtUp(NodeId node) => marks.TryPeek(out var mark) && raft.HasFsynced(node, mark.Index);
 
-    /// <summary>Keeps the commit index of up to the least election timeout ago; the oldest is what followers are measured by.</summary>
+    /// <summary>Samples the commit index over the last minimum election timeout. <see cref="IsCaughtUp"/> compares with the oldest
+    /// sample.</summary>
     private void NoteCommitIndex()
     {
         while (marks.TryPeek(out var oldest) && step.Now - oldest.At > options.ElectionTimeoutMin - options.BeatEvery)

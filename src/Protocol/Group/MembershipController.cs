@@ -2,9 +2,8 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Decides as ready master who leaves the control group and who is seated (protocol.md 6 and B4).</summary>
-/// <remarks>One change at a time, whatever its cause; each is appended only under its rule's exact conditions. This file
-/// takes seats away; giving them is in Seating.</remarks>
+/// <summary>Runs on the master, and decides which voters to remove and which followers to promote (protocol.md 6 and B4).</summary>
+/// <remarks>It makes one change at a time. This file has the removals, and MembershipController.Promotion.cs the promotions.</remarks>
 internal sealed partial class MembershipController(
     NodeId self,
     ActiveTopology activeTopology,
@@ -15,10 +14,11 @@ internal sealed partial class MembershipController(
     IPeerView peers
 )
 {
-    /// <summary>Presence comes each two seconds.</summary>
+    /// <summary>Nodes send a presence message every two seconds.</summary>
     private static readonly TimeSpan PresenceLasts = TimeSpan.FromSeconds(4);
 
-    /// <summary>A handover holds entries up for the least election timeout, and they must have their turn in between.</summary>
+    /// <summary>The time between handover attempts. Each blocks proposals for a minimum election timeout, so they need time in
+    /// between.</summary>
     private TimeSpan HandOverEvery =>
         TimeSpan.FromSeconds(Math.Max(5, options.ElectionTimeoutMin.TotalSeconds * 5 / 3));
 
@@ -30,20 +30,21 @@ internal sealed partial class MembershipController(
     private Instant nextAwait;
     private NonVoters nonVoters;
 
-    /// <summary>G9: the node is to have no vote, as of the last review.</summary>
+    /// <summary>As of the last review, the node's vote preference keeps it out of the group (G9).</summary>
     public bool IsNonVoter(NodeId node) => nonVoters.Removes(peers.PreferenceOf(node));
 
-    /// <summary>A node tells which disk it has, by itself: no other word of a lost disk counts (B4).</summary>
+    /// <summary>Records the disk that a node says it has. Only the node itself can report that its disk was replaced (B4).</summary>
     public void OnPresence(NodeId node, DiskId disk) => present[node] = (disk, step.Now);
 
-    /// <summary>By the rhythm of the leader's beat, at which consensus wakes anyway.</summary>
+    /// <summary>Reviews the group once per beat interval, when the leader wakes anyway.</summary>
     public void Wake()
     {
         if (!raft.IsReady)
         {
             waits.Clear();
 
-            // A master that was deposed without knowing it has noted a commit index that was long passed (G4).
+            // A master that was deposed without knowing it has sampled stale commit indexes, which would make lagging nodes look caught up
+            // (G4).
             marks.Clear();
             readySince = null;
             nonVoters = default;
@@ -60,7 +61,8 @@ internal sealed partial class MembershipController(
         }
     }
 
-    /// <summary>A voter may have the whole log just now, and lack the next entry by the next review (ADR 48).</summary>
+    /// <summary>Tries a pending handover after each reply. A voter that has the whole log now may be behind again by the next
+    /// review.</summary>
     public void OnReply()
     {
         if (raft.AwaitsSuccessor && raft.IsReady && raft.OpenChange is null && raft.IsDiskPrompt)
@@ -69,7 +71,8 @@ internal sealed partial class MembershipController(
         }
     }
 
-    /// <summary>A change is committed. The seat of a lost disk, which has no vote, goes with the next one, and that at once.</summary>
+    /// <summary>Called when a change commits. If a voter with a lost disk remains, reviews again at once, because that voter cannot
+    /// vote.</summary>
     public void OnChanged()
     {
         if (raft.Voters.Any(states.Committed.Group.IsLost))
@@ -78,8 +81,8 @@ internal sealed partial class MembershipController(
         }
     }
 
-    /// <summary>A wish that a node stop, or stop not after all.</summary>
-    /// <returns>Why it is refused; empty: appended, or so already.</returns>
+    /// <summary>Handles a request to drain a node, or to cancel its drain.</summary>
+    /// <returns>Why it is refused; empty: it was appended, or is already in effect.</returns>
     public MasterReply OnProposal(EntryPayload.StopPlanned proposal) =>
         DrainRules.OnProposal(proposal, states.Appended, activeTopology, raft, () =>
             VoterOf(proposal.Node) is { } voter && !HasSuccessor(proposal.Node) && !MayGo(voter)
@@ -87,8 +90,9 @@ internal sealed partial class MembershipController(
                 : null
         );
 
-    /// <summary>The committed log shows what was wished: whoever is to stop has no seat any more.</summary>
-    /// <remarks>And nothing says otherwise that is only appended: the next master may commit that, and never have this wish.</remarks>
+    /// <summary>The request has taken effect: it is committed, and a drained node is no longer a voter.</summary>
+    /// <remarks>No uncommitted entry may reverse it, because the next master could commit that entry without ever seeing this
+    /// request.</remarks>
     public bool IsTrue(EntryPayload.StopPlanned proposal) =>
         DrainRules.IsCommitted(proposal, states.Committed, raft)
         && (
@@ -99,7 +103,7 @@ internal sealed partial class MembershipController(
     private void Review()
     {
         nonVoters = NonVotersWithout(null);
-        TellLostDisks();
+        DeclareLostDisks();
         DeclareRolledBackNonVoters();
         if (raft.OpenChange is { } open)
         {
@@ -138,8 +142,8 @@ internal sealed partial class MembershipController(
         TryPromote();
     }
 
-    // A live voter: transfer, add, remove (G5). Another master will do the rest, and takes the seat of a lost disk (B4). Not again at once:
-    // while it hands over, a master takes no entries.
+    // A master never removes itself. It hands over, and its successor adds a replacement and removes it (G5, B4). Attempts are spaced out,
+    // because a master accepts no entries during a handover.
     private bool TryHandOver()
     {
         if (IsToHandOver && step.Now >= nextHandOver && raft.TransferAway())
@@ -151,7 +155,7 @@ internal sealed partial class MembershipController(
         return false;
     }
 
-    /// <summary>Its seat is to be taken, which nobody does himself.</summary>
+    /// <summary>This master has to leave the group, so another node must lead first.</summary>
     private bool IsToHandOver => IsLeaving(self) || raft.IsOut || (VoterOf(self) is { } voter && IsToYield(voter));
 
     private bool TryRemove(Voter voter)
@@ -167,11 +171,14 @@ internal sealed partial class MembershipController(
             return false;
         }
 
-        if (EndOf(voter.Node) is { } incident)
+        if (ReportedFailureOf(voter.Node) is { } incident)
         {
-            return NotSilent(voter.Node) is not { } reason ? Remove(voter, GroupCause.Died, incident.Id)
-                : activeTopology.Has(voter.Node) ? Wait(voter.Node, reason)
-                : TryStop(voter);
+            if (WhyNotSilent(voter.Node) is not { } reason)
+            {
+                return Remove(voter, GroupCause.Died, incident.Id);
+            }
+
+            return activeTopology.Has(voter.Node) ? Wait(voter.Node, reason) : TryStop(voter);
         }
 
         if ((IsLeaving(voter.Node) && !IsToStay(voter)) || IsToYield(voter))
@@ -183,28 +190,29 @@ internal sealed partial class MembershipController(
         return false;
     }
 
-    /// <summary>G3 (d): one of three voters is down, and will return with its vote. Two voters would tolerate no more failures, and
-    /// after a shutdown of all three they could not start without the last one.</summary>
+    /// <summary>One of three voters is down. It is kept until a replacement has been added, or it returns with its disk (G3 d).</summary>
+    /// <remarks>Two voters would tolerate no failure either, and after a shutdown of all three they could not start without the last
+    /// one.</remarks>
     private bool AwaitsReplacement(Voter voter) =>
         raft.Voters.Count == VotersMin
         && !IsLeaving(voter.Node)
         && peers.PreferenceOf(voter.Node) != VotePreference.Fallback
-        && EndOf(voter.Node) is not null
-        && NotSilent(voter.Node) is null;
+        && ReportedFailureOf(voter.Node) is not null
+        && WhyNotSilent(voter.Node) is null;
 
-    /// <summary>It is to stop, the map has it no more, or it does not vote: in each case it has no seat in the end.</summary>
+    /// <summary>The node is drained, removed from the topology or a non-voter, so it should end up without a vote.</summary>
     private bool IsLeaving(NodeId node) =>
         states.Committed.Group.IsStopping(node) || !activeTopology.Has(node) || IsNonVoter(node);
 
-    /// <summary>Its stop is taken back by what this leader has appended. One that has stopped by then goes all the same: of two, only its removal could
-    /// commit that.</summary>
+    /// <summary>An uncommitted entry cancels this voter's drain, and it is still live.</summary>
+    /// <remarks>A voter that has stopped is removed anyway: in a group of two, the cancellation could not commit otherwise.</remarks>
     private bool IsToStay(Voter voter) =>
         activeTopology.Has(voter.Node)
         && !states.Appended.Group.IsStopping(voter.Node)
         && !IsNonVoter(voter.Node)
         && raft.IsLive(voter);
 
-    /// <summary>It is leaving, or will be as soon as what this leader has appended is committed: no seat is given or kept for it.</summary>
+    /// <summary>Like <see cref="IsLeaving"/>, but also counts uncommitted entries.</summary>
     private bool IsToLeave(NodeId node) => IsDrainedOrRemoved(node) || IsNonVoter(node);
 
     private bool IsDrainedOrRemoved(NodeId node) =>
@@ -215,7 +223,7 @@ internal sealed partial class MembershipController(
 
     private bool TryStop(Voter voter)
     {
-        if (!raft.IsLive(voter) && NotSilent(voter.Node) is { } reason)
+        if (!raft.IsLive(voter) && WhyNotSilent(voter.Node) is { } reason)
         {
             return Wait(voter.Node, reason);
         }
@@ -223,20 +231,25 @@ internal sealed partial class MembershipController(
         var isNonVoter = IsNonVoter(voter.Node) && !IsDrainedOrRemoved(voter.Node);
         var cause = isNonVoter ? GroupCause.NonVoter : GroupCause.Stopped;
 
-        // Add, then remove: while there is somebody to take the seat, it is kept for him.
-        return StayingVoters < VotersWanted || !KnowsFollowers
-                ? Wait(voter.Node, "a replacement voter must be added first")
-            : raft.IsLive(voter) && !WriteWithout(voter)
-                ? Wait(voter.Node, "too few other voters are writing their logs; check their disks")
+        // If a follower can replace this voter, promote it first, so that the group does not shrink in between (G5).
+        if (StayingVoters < VotersWanted || !KnowsFollowers)
+        {
+            return Wait(voter.Node, "a replacement voter must be added first");
+        }
+
+        return raft.IsLive(voter) && !CanCommitWithout(voter)
+            ? Wait(voter.Node, "too few other voters are writing their logs; check their disks")
             : Remove(voter, cause, null);
     }
 
-    /// <summary>Whoever has a full disk answers, and commits nothing: without a sound voter all would wait for it.</summary>
-    private bool WriteWithout(Voter voter) =>
+    /// <summary>Without this voter, a majority is still caught up. A voter with a full disk answers beats, but cannot help to
+    /// commit.</summary>
+    private bool CanCommitWithout(Voter voter) =>
         raft.Voters.Count(other => other != voter && (other.Node == self || IsCaughtUp(other.Node)))
         >= ((raft.Voters.Count - 1) / 2) + 1;
 
-    /// <summary>Without a seat a node is beaten by the rhythm of heartbeats: a master that has just begun knows of none that could have one.</summary>
+    /// <summary>Non-voters get beats only with the heartbeats, so a new master needs two heartbeat intervals to learn which could be
+    /// promoted.</summary>
     private bool KnowsFollowers => step.Now - readySince >= options.HeartbeatEvery * 2;
 
     private bool Remove(Voter voter, GroupCause cause, IncidentId? incident) =>
@@ -244,9 +257,9 @@ internal sealed partial class MembershipController(
             ? Change(new([.. raft.Voters.Where(other => other != voter)]), voter, cause, incident)
             : Wait(voter.Node, "the remaining voters would have no quorum");
 
-    /// <summary>(c) of G3, and of every other removal.</summary>
-    /// <remarks>An agent that has just ended seems live for a moment, and may come back without its disk. A master that finds its own disk lost has
-    /// no vote: while nobody can take over, the others must be able to elect without it.</remarks>
+    /// <summary>The other live voters are a majority of the group without this one. Every removal requires this (G3 c).</summary>
+    /// <remarks>A voter whose rasd has just exited does not count: it still seems live, and may return without its disk. Nor does this
+    /// master count if its own disk is lost, because the others must be able to elect a leader without its vote.</remarks>
     private bool MayGo(Voter voter) =>
         raft.Voters.Count(other =>
             other != voter
@@ -256,27 +269,30 @@ internal sealed partial class MembershipController(
         )
         >= ((raft.Voters.Count - 1) / 2) + 1;
 
-    /// <summary>(a) of G3: an open incident in the log says that the node's present life is ending.</summary>
-    private Incident? EndOf(NodeId node)
+    /// <summary>The open incident that reports the failure of the node's current boot; null: there is none (G3 a).</summary>
+    /// <remarks>In a group of two, an uncommitted incident is enough, because it cannot commit until the dead voter is removed.</remarks>
+    private Incident? ReportedFailureOf(NodeId node)
     {
         var isOfTwo = raft.Voters.Count == 2;
         var state = isOfTwo ? states.Appended : states.Committed;
-        var incident = state.OpenFatal(node) ?? (isOfTwo ? DismissedEndOf(node) : null);
+        var incident = state.OpenFatal(node) ?? (isOfTwo ? DismissedFailureOf(node) : null);
         return incident is { IsFailureReported: true } && state.IsCurrentBoot(incident, peers.AnnouncedBoot(node))
             ? incident
             : null;
     }
 
-    /// <summary>In a group of two appended is enough, since only the removal can commit it. But an operator's closing counts once it is committed:
-    /// else the dead one would stay, and nothing ever be.</summary>
-    private Incident? DismissedEndOf(NodeId node) =>
+    /// <summary>An incident that an operator has closed in an entry that is not committed yet.</summary>
+    /// <remarks>In a group of two it must still count. Otherwise the dead voter would stay, and nothing could commit again, not even the
+    /// closing.</remarks>
+    private Incident? DismissedFailureOf(NodeId node) =>
         states.Committed.OpenFatal(node) is { } incident
         && states.Appended.Incidents.GetValueOrDefault(incident.Id)?.Closed == CloseReason.Operator
             ? incident
             : null;
 
-    /// <summary>(b) of G3: null, or why the node is not known to be silent.</summary>
-    private string? NotSilent(NodeId node)
+    /// <summary>Why the node is not confirmed as unresponsive; null: the master and, if there is one, another live voter both miss it (G3
+    /// b).</summary>
+    private string? WhyNotSilent(NodeId node)
     {
         if (!peers.IsSilentHere(node))
         {
@@ -300,8 +316,9 @@ internal sealed partial class MembershipController(
         return hasWitness ? "no second voter has confirmed that it is unresponsive" : null;
     }
 
-    /// <summary>B4 and B5: what a node itself says of its disk, by its presence or by what it acknowledges.</summary>
-    private void TellLostDisks()
+    /// <summary>Proposes to declare a voter's disk lost if the voter announces another disk (B4), or its disk was rolled back
+    /// (B5).</summary>
+    private void DeclareLostDisks()
     {
         foreach (var voter in raft.Voters)
         {
@@ -310,7 +327,7 @@ internal sealed partial class MembershipController(
                 continue;
             }
 
-            // A seat without a disk is of a node that was missing when the cluster was founded.
+            // A voter has no disk id if it was missing at bootstrap.
             if (voter.Disk.IsNone || raft.HasGoneBack(voter.Node))
             {
                 raft.Propose(new EntryPayload.DiskLost(voter.Node, voter.Disk, voter.Disk));
@@ -327,7 +344,8 @@ internal sealed partial class MembershipController(
         }
     }
 
-    /// <summary>Otherwise such a node could not replace a failed voter for the rest of this term.</summary>
+    /// <summary>Declares the rolled-back disks of non-voters lost, so that they take a new disk id. Otherwise such a node could not replace
+    /// a failed voter for the rest of this term.</summary>
     private void DeclareRolledBackNonVoters()
     {
         if (raft.OpenChange is not null)
@@ -361,7 +379,7 @@ internal sealed partial class MembershipController(
         return true;
     }
 
-    /// <summary>Tells people why nothing happens, once it has lasted longer than it takes in good order.</summary>
+    /// <summary>Logs why a removal waits, once the reason has lasted longer than is normal. Always returns false.</summary>
     private bool Wait(NodeId node, string reason)
     {
         var known = waits.GetValueOrDefault(node);

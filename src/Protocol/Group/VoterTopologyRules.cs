@@ -11,7 +11,8 @@ internal sealed class VoterTopologyRules(ActiveTopology activeTopology, RaftMach
 
     public string? WhyNot(Topology next) => WhyNoVoterMayLeave(next) ?? WhyTooQuick(next);
 
-    /// <summary>Under elections that the network cannot keep up with there is no master, and so nobody to take the map back.</summary>
+    /// <summary>Refuses an election timeout that is too short for the measured round trips. No master could be elected to revert that
+    /// change.</summary>
     private string? WhyTooQuick(Topology next)
     {
         var timeoutMs = next.Tuning[ClusterOption.ElectionMinMs];
@@ -28,19 +29,25 @@ internal sealed class VoterTopologyRules(ActiveTopology activeTopology, RaftMach
             : null;
     }
 
-    /// <summary>Seats are not taken before all of the last change are. A map that takes none is no matter, whoever is on his way;
-    /// where all that the map has have died, adding somebody may be the only way out.</summary>
+    /// <summary>Refuses to remove more voters while one from the previous topology change is still a voter.</summary>
+    /// <remarks>A change that removes no further voter is always allowed: if all nodes of the topology have died, adding one may be the
+    /// only way out.</remarks>
     private string? WhyNoVoterMayLeave(Topology next)
     {
         var leaving = group.Voters.Where(voter => next.FindNode(voter.Node) is null).ToArray();
         var late = leaving.Where(voter => !activeTopology.Has(voter.Node)).ToArray();
-        return late.Length == leaving.Length ? null
-            : late.Length > 0
-                ? $"{activeTopology.Name(late[0].Node)} was removed by the last topology change but is still a voter; check rasctl status and try again"
+        if (late.Length == leaving.Length)
+        {
+            return null;
+        }
+
+        return late.Length > 0
+            ? $"{activeTopology.Name(late[0].Node)} was removed by the last topology change but is still a voter; check rasctl status and try again"
             : WhyNoMajority(next);
     }
 
-    /// <summary>Seats of who leaves are taken one by one; with those that are left there must be a master all the time.</summary>
+    /// <summary>The live voters that stay must be a majority of all that stay, so that there is a quorum after each single
+    /// removal.</summary>
     private string? WhyNoMajority(Topology next)
     {
         var staying = group.Voters.Where(voter => next.FindNode(voter.Node) is not null).ToArray();
