@@ -35,11 +35,11 @@ internal abstract class Backend
     public abstract List<NodeId> ReportTargets();
 
     /// <summary>Whether enough of the cluster agrees that a node is gone, given that no reachable peer hears it.</summary>
-    /// <param name="observers">The peers that have listened for it in vain.</param>
+    /// <param name="observers">The peers that have missed its heartbeats too.</param>
     /// <param name="isRefused">Its machine refuses connections.</param>
     public abstract bool ConfirmsSilence(NodeId node, Instant lastSign, List<NodeId> observers, bool isRefused);
 
-    /// <returns>Why the drain request is refused; empty: appended, or so already.</returns>
+    /// <returns>Why the drain request is refused; empty: it was appended, or is already in effect.</returns>
     public abstract MasterReply OnDrainRequest(EntryPayload.StopPlanned request);
 
     /// <summary>The committed log shows that the drain request has taken effect.</summary>
@@ -84,14 +84,14 @@ internal abstract class Backend
     /// <summary>Why a peer of this cluster is not let in; null: it is.</summary>
     public virtual string? RefusalOf(Message.Hello hello) => null;
 
-    /// <summary>Takes over the recoveries in a hello of this cluster.</summary>
+    /// <summary>Adopts the recoveries that a peer of this cluster announces in its hello.</summary>
     /// <returns>Why one of them excludes this node; null: none does.</returns>
     public virtual string? Learn(Message.Hello hello) => null;
 
     /// <summary>A hello was accepted, before its link counts as up.</summary>
     public virtual void OnPeerAccepted(Message.Hello hello, bool isNewProcess) { }
 
-    /// <summary>The same hello, once its link is up.</summary>
+    /// <summary>Called after <see cref="OnPeerAccepted"/>, once the link is up.</summary>
     public virtual void OnPeerLinked(Link link, Message.Hello hello) { }
 
     public virtual void OnLinkDown(NodeId peer) { }

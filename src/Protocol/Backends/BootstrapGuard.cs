@@ -10,7 +10,7 @@ public sealed record LedgerLoss(EquatableArray<NodeId> Lost, EquatableArray<Node
 /// <summary>For both back ends: keeps a node from bootstrapping in place of a lost cluster (B8), and logs why it waits.</summary>
 internal sealed class BootstrapGuard(BackendContext context)
 {
-    // As long as machines that were switched on together take to hear each other, and more.
+    // Longer than machines that were powered on together need to hear each other.
     private static readonly TimeSpan FirstStartTakes = TimeSpan.FromSeconds(5);
 
     private readonly PeerView peers = context.Peers;

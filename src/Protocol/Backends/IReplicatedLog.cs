@@ -15,7 +15,8 @@ internal interface IReplicatedLog
     /// <summary>Another leader may have been elected without this one knowing.</summary>
     bool MayBeReplaced { get; }
 
-    /// <summary>A handover is being prepared: entries that can wait should.</summary>
+    /// <summary>A handover is being prepared. Entries that can wait should stay out of the log, so that the successor can catch
+    /// up.</summary>
     bool AwaitsSuccessor { get; }
 
     LogIndex CommitIndex { get; }
@@ -33,7 +34,8 @@ internal interface IReplicatedLog
     bool HasLedAt(Instant then);
 
     /// <summary>The nodes that can be elected, this one included, each with why it cannot take over now.</summary>
-    /// <param name="isBegun">False: a node that is about to catch up has no obstacle.</param>
+    /// <param name="isBegun">Whether the handover has begun. Before that, a node that has all committed entries counts as caught
+    /// up.</param>
     /// <remarks>IsBehind: its only obstacle is that its log is behind.</remarks>
     IEnumerable<(NodeId Node, string? Obstacle, bool IsBehind)> Successors(bool isBegun);
 
