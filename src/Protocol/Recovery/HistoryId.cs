@@ -2,13 +2,13 @@ using System.Globalization;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Names a log that has lost nothing since it got this name. Marks in a scheduler and nodes' own files carry it.</summary>
-/// <remarks>The default is unknown: release 0.5.0 has no such name.</remarks>
+/// <summary>Identifies a log's history, and changes whenever the log loses entries. Scheduler marks and nodes' own files carry it, so that
+/// their indexes are not mistaken for those of another history.</summary>
+/// <remarks>The default value means unknown, because release 0.5.0 did not record this id.</remarks>
 /// <param name="Cluster">The first 32 bits of the <see cref="ClusterId"/>. Emptied servers choose another.</param>
 /// <param name="ResumedAt">See <see cref="LostHistory.ResumedAt"/>.</param>
 public readonly record struct HistoryId(uint Cluster, LogIndex ResumedAt)
 {
-    /// <summary>That of the committed log.</summary>
     public static HistoryId Of(ClusterState state) =>
         state.BootstrapEntry?.Payload is EntryPayload.Bootstrapped bootstrapped
             ? new((uint)(bootstrapped.Cluster.Value >> 96), state.LostHistory.ResumedAt)
@@ -27,8 +27,15 @@ public readonly record struct HistoryId(uint Cluster, LogIndex ResumedAt)
     }
 
     /// <summary>Such as "3fa9c012", or "3fa9c012.31536000000" after a loss; empty: unknown.</summary>
-    public override string ToString() =>
-        this == default ? ""
-        : ResumedAt == default ? FormattableString.Invariant($"{Cluster:x8}")
-        : FormattableString.Invariant($"{Cluster:x8}.{ResumedAt.Value}");
+    public override string ToString()
+    {
+        if (this == default)
+        {
+            return "";
+        }
+
+        return ResumedAt == default
+            ? FormattableString.Invariant($"{Cluster:x8}")
+            : FormattableString.Invariant($"{Cluster:x8}.{ResumedAt.Value}");
+    }
 }

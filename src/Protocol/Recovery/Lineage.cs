@@ -4,12 +4,12 @@ using System.Text;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Names all recoveries that a node knows of, and a cluster that was founded by order: nodes of different lineages have no
-/// consensus with each other.</summary>
-/// <remarks>Zero: neither. A number of recoveries would not do: two operators apart may each have made the first one.</remarks>
+/// <summary>A hash of the recoveries that a node knows, and of the cluster id if an operator ordered the bootstrap. Nodes with different
+/// lineages exchange no consensus messages (R4).</summary>
+/// <remarks>It is zero if there is neither. A count of recoveries would not do: operators on two sides of a partition may each perform
+/// recovery 1.</remarks>
 public readonly record struct Lineage(ulong Value)
 {
-    /// <summary>Of this cluster and these recoveries, oldest first.</summary>
     public static Lineage Of(ClusterId cluster, EquatableArray<RecoveryMark> recoveries)
     {
         if (recoveries.Count == 0 && !cluster.IsOrdered)

@@ -38,7 +38,7 @@ public sealed record LostHistory
     /// <summary>How that loss was noticed; null: none waits for an admin.</summary>
     public AuditDetails? Unconfirmed { get; private init; }
 
-    /// <summary>The log knows that it replaces a lost ledger, so agents of an earlier cluster are no news.</summary>
+    /// <summary>The log is known to replace a lost ledger, so an agent from an earlier cluster does not reveal a new loss.</summary>
     public bool ReplacesLedger { get; private init; }
 
     /// <summary>An admin has ordered an empty start, and the log has not skipped ahead yet.</summary>
@@ -101,7 +101,7 @@ public sealed record LostHistory
         return appended.LostHistory.Holds(request) || propose(request) ? "" : MasterReply.Busy;
     }
 
-    /// <summary>Such a request would change nothing.</summary>
+    /// <summary>The request is already in effect.</summary>
     internal bool Holds(EntryPayload request) =>
         request is EntryPayload.LedgerLost ? ReplacesLedger : ReplacesLedger && !IsUnconfirmed;
 

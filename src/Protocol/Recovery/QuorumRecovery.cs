@@ -22,7 +22,8 @@ internal sealed class QuorumRecovery(BackendContext context, RaftMachine raft)
         recovering = (ordered.Nonce, raft.Recover(plan!, ordered.Order.Audit, seen, isRestore, skipsAhead));
     }
 
-    /// <summary>Nobody waits for it any more. A recovery that a full disk holds back would put out a cluster that is well again by then.</summary>
+    /// <summary>Cancels a recovery whose caller has given up. If a full disk delayed its write, it could otherwise take effect much later,
+    /// and exclude the voters of a cluster that is healthy again.</summary>
     public void OnWithdrawn(ulong nonce)
     {
         if (recovering?.Nonce == nonce)

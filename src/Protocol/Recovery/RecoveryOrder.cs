@@ -2,10 +2,11 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>An operator has a node recover the cluster. It does so only if the plan drawn from this is still the one confirmed.</summary>
-/// <param name="Survivors">What each survivor said of itself.</param>
-/// <param name="Lost">Nodes that are gone for ever and are fenced, by the operator's word.</param>
-/// <param name="Confirmation">As the plan gave it when it was shown.</param>
+/// <summary>An operator's order to recover the cluster. The node recomputes the plan, and proceeds only if it is the confirmed one
+/// (R2).</summary>
+/// <param name="Survivors">The state that each survivor reported.</param>
+/// <param name="Lost">The nodes that the operator declares permanently gone and fenced.</param>
+/// <param name="Confirmation">The confirmation token from the dry run.</param>
 /// <param name="Audit">Who orders it, and why.</param>
 public sealed record RecoveryOrder(
     EquatableArray<SurvivorState> Survivors,

@@ -5,11 +5,11 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Who goes on after a lost majority, and what may be lost by it. Drawn from what the survivors say.</summary>
-/// <param name="Epoch">Of this recovery.</param>
-/// <param name="Chosen">The survivor with the newest log: it goes on alone, the others follow it.</param>
-/// <param name="Lost">Seats that are declared lost.</param>
-/// <param name="Confirmation">Names the cluster and binds an order to the state that was shown.</param>
+/// <summary>The plan for recovering from a lost majority, computed from the survivors' states (R1).</summary>
+/// <param name="Epoch">The number of this recovery.</param>
+/// <param name="Chosen">The survivor with the newest log. It becomes the only voter, and the others follow it.</param>
+/// <param name="Lost">The voters whose disks are declared lost.</param>
+/// <param name="Confirmation">A token that names the cluster and ties an order to the state that the dry run showed.</param>
 public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArray<Voter> Lost, string Confirmation)
 {
     /// <summary>Recoveries that a log may hold.</summary>
@@ -17,11 +17,10 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
 
     private const int ConfirmationDigits = 12;
 
-    /// <summary>Draws the plan, or says everything that is against one.</summary>
-    /// <param name="survivors">What each survivor says of itself.</param>
-    /// <param name="lost">Nodes that are gone for ever, by the operator's word.</param>
-    /// <param name="former">Names of the nodes that have left the map.</param>
-    /// <returns>A plan and no problems, or none and at least one.</returns>
+    /// <summary>Computes the plan, or lists every problem that prevents one.</summary>
+    /// <param name="lost">The nodes that the operator declares permanently gone.</param>
+    /// <param name="former">The names of the nodes that have left the topology.</param>
+    /// <returns>Either a plan or at least one problem.</returns>
     public static (RecoveryPlan? Plan, EquatableArray<string> Problems) Draw(
         Topology topology,
         EquatableArray<SurvivorState> survivors,
@@ -115,7 +114,9 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
                 );
             }
 
-            // Others hear also one that stays alone of two. It goes on itself, and says in the very step whether it leads anybody.
+            // A live master normally rules out a recovery. The exception is the leader of two voters that has lost the other one:
+            // non-voters still hear it, although it cannot commit. If it is the chosen survivor, its own state decides, and it rechecks
+            // that when it executes the order.
             if (state.Master is { } master && (newest?.Node != master || newest.Master is not null))
             {
                 problems.Add($"{name} still sees {nameOf(master)} as master: check rasctl status before recovering");
@@ -137,8 +138,9 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
         }
     }
 
-    /// <summary>Every node of the map, and every voter, is one or the other. The group may have changed without any survivor's hearing of it, so a node
-    /// that seems to follow may hold what was committed last.</summary>
+    /// <summary>Requires every node of the topology and every voter to be listed as a survivor or as lost.</summary>
+    /// <remarks>The group may have changed without any survivor knowing, so even an apparent non-voter may hold the latest committed
+    /// entries.</remarks>
     private static void FindUnnamed(
         Topology topology,
         Func<NodeId, string> nameOf,
@@ -152,11 +154,15 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
         var named = survivors.Select(state => state.Node).Concat(lost);
         foreach (var node in topology.Nodes.Select(node => node.Id).Concat(voters).Except(named))
         {
-            var (why, how) =
-                topology.FindNode(node) is null
-                    ? ("was removed from the topology but is still a voter", ", using a topology file that includes it")
-                : voters.Contains(node) ? ("is a voter", "")
-                : ("may have entries that no survivor has", "");
+            var (why, how) = topology.FindNode(node) switch
+            {
+                null => (
+                    "was removed from the topology but is still a voter",
+                    ", using a topology file that includes it"
+                ),
+                _ when voters.Contains(node) => ("is a voter", ""),
+                _ => ("may have entries that no survivor has", ""),
+            };
             problems.Add($"{nameOf(node)} {why}: list it as a survivor or as lost{how}");
         }
     }
@@ -164,7 +170,8 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
     private static bool Holds(SurvivorState state, Voter voter) =>
         state.Node == voter.Node && state.Disk == voter.Disk && !state.IsRetired;
 
-    /// <summary>Over what decides: an order is void once any survivor's log has moved. Terms may grow meanwhile.</summary>
+    /// <summary>Hashes the inputs of the plan, so that the token becomes invalid if any survivor's log changes. Current terms are left out,
+    /// because failed elections may raise them meanwhile.</summary>
     private static string Confirm(
         Topology topology,
         long epoch,

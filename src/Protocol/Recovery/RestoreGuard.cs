@@ -7,12 +7,12 @@ namespace ClusterRas.Protocol;
 public sealed record RestoreFinding(bool IsRestored = false, string? Refusal = null, string? Discarded = null);
 
 /// <summary>Decides whether a log may be replaced by a backup.</summary>
-/// <param name="Cluster">The backup's.</param>
+/// <param name="Cluster">The backup's cluster id.</param>
 /// <param name="Last">The term and index of the backup's last entry.</param>
 /// <param name="Discard">The short id of another cluster whose data may be given up; empty: none.</param>
 public sealed record RestoreGuard(ClusterId Cluster, (Term Term, LogIndex Index) Last, string Discard)
 {
-    /// <summary>The recovery, the feature level and the topology.</summary>
+    /// <summary>A restore appends at most a recovery, a feature level and a topology.</summary>
     private const int RestoreEntriesMax = 3;
 
     private const string UseOwnLedger = "it needs no restore, so see rasctl health for what else is wrong";
@@ -58,7 +58,9 @@ public sealed record RestoreGuard(ClusterId Cluster, (Term Term, LogIndex Index)
         return new(store.IsRestored, copy.Refusal, copy.Discarded ?? store.Discarded);
     }
 
-    /// <summary>New servers bootstrap by themselves, and agents join them. All that they report again is no data.</summary>
+    /// <summary>Describes the data that overwriting this ledger would lose; null: none.</summary>
+    /// <remarks>New servers bootstrap by themselves and agents join them, so such a ledger is rarely empty. Joins and the conditions that
+    /// nodes will report again do not count.</remarks>
     private static string? DataOf(ClusterState state)
     {
         var incidents = state.Incidents.Values.Count(static one =>

@@ -2,19 +2,16 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>What one node says of itself, when operators look what a lost majority has left.</summary>
+/// <summary>The state that a node reports for planning a quorum recovery.</summary>
 /// <param name="Cluster">None: its disk is empty.</param>
-/// <param name="Epoch">Of the newest recovery in its log; 0: none.</param>
-/// <param name="EpochHeard">Of the newest recovery that it has heard of; its log may not have that yet.</param>
-/// <param name="Term">The highest that it has seen.</param>
-/// <param name="LastTerm">Of its last entry.</param>
-/// <param name="LastIndex">Of its last entry.</param>
-/// <param name="CommitIndex">Up to here it knows the log to be committed.</param>
-/// <param name="Voters">The control group by its newest entry.</param>
-/// <param name="Master">Whom it has heard as master within twice the longest election timeout; null: nobody. A master names itself, unless it
-/// stays alone of two, and the other one has not answered for so long.</param>
+/// <param name="Epoch">The number of the newest recovery in its log; 0: none.</param>
+/// <param name="EpochHeard">The number of the newest recovery that it has heard of, which its log may lack.</param>
+/// <param name="Term">The highest term that it has seen.</param>
+/// <param name="Voters">The voters as of its newest entry.</param>
+/// <param name="Master">The master that it has heard within twice the maximum election timeout; null: none. A master names itself, unless
+/// it is one of two voters and the other has not answered for that long.</param>
 /// <param name="Hears">The other nodes that it hears on its links.</param>
-/// <param name="IsRetired">Its own disk was declared lost: nothing can be built on it.</param>
+/// <param name="IsRetired">Its disk was retired or declared lost, so a recovery cannot continue from it.</param>
 public sealed record SurvivorState(
     NodeId Node,
     DiskId Disk,
