@@ -1,7 +1,8 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>Replaces the committed log by a snapshot that is built in a job, and then drops from the book what the snapshot lacks.</summary>
-/// <param name="drop">Removes closed incidents from the books.</param>
+/// <summary>Replaces the committed log with a snapshot that a background job builds. It then drops the incidents that the snapshot left out
+/// from the cluster state, a few hundred per step.</summary>
+/// <param name="drop">Removes closed incidents from every version of the cluster state.</param>
 internal sealed class LogCompactor(
     SnapshotSchedule schedule,
     ProtocolOptions options,
@@ -13,7 +14,8 @@ internal sealed class LogCompactor(
 {
     internal const int DropsPerStep = 512;
 
-    // Sending a larger snapshot to a busy peer takes far longer than sending the entries that it lacks.
+    // A larger snapshot is installed only after lagging peers have caught up, or after AwaitPeersFor. Sending it to a busy peer would take
+    // far longer than sending the entries that the peer lacks.
     private const int SmallEntriesMax = 4096;
     private static readonly TimeSpan AwaitPeersFor = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan CheckPeersEvery = TimeSpan.FromMilliseconds(250);
@@ -36,7 +38,7 @@ internal sealed class LogCompactor(
         StartIfDue();
     }
 
-    /// <summary>Another node's snapshot has replaced the log and the book.</summary>
+    /// <summary>Another node's snapshot has replaced the log and the state, so the snapshot being built is obsolete.</summary>
     public void OnRestored()
     {
         drops.Clear();
@@ -61,7 +63,7 @@ internal sealed class LogCompactor(
         }
     }
 
-    /// <param name="entries">All that made the book.</param>
+    /// <param name="entries">All entries that were applied to <paramref name="state"/>.</param>
     private static (Snapshot, IncidentId[]) Build(ClusterState state, IEnumerable<Entry> entries, int closedMax)
     {
         var (kept, retained) = state.Retain(RetentionRule.Limit(state, closedMax));

@@ -9,7 +9,7 @@ internal sealed class SnapshotReplayer(ProtocolOptions options, IReplicatedLog l
     private (Snapshot? Snapshot, Action Deliver)? next;
 
     /// <summary>Delivers an input once its snapshot, and the one before it, is replayed. Only the newest input waits for its turn.</summary>
-    /// <param name="snapshot">Null: it has none to replay.</param>
+    /// <param name="snapshot">Null: the input has no snapshot to replay.</param>
     public void Admit(Snapshot? snapshot, Action deliver)
     {
         if (replaying is not null)
@@ -41,7 +41,7 @@ internal sealed class SnapshotReplayer(ProtocolOptions options, IReplicatedLog l
         }
     }
 
-    /// <summary>The state that a snapshot being delivered stands for.</summary>
+    /// <summary>The state that a snapshot replays to, taken from the job if one has computed it.</summary>
     public ClusterState StateOf(Snapshot snapshot) =>
         replaying is var (replayed, _, state) && ReferenceEquals(replayed, snapshot)
             ? state.Result

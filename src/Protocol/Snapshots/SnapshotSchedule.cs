@@ -25,11 +25,12 @@ internal sealed class SnapshotSchedule(NodeId self, ActiveTopology activeTopolog
             rank += member.Id.Value < self.Value ? 1 : 0;
         }
 
-        // A snapshot costs time in proportion to the site, so a large one takes it less often, and not while kernels wait.
+        // A snapshot's cost grows with the number of agents, so a large site takes fewer. Shortly after an incident the limit is higher
+        // still, because kernels may be waiting for acks.
         var isStorm = now - incidentOpenedAt < StormEndsAfter + (TurnAfterStorm * rank);
         var limit = options.LogEntriesMax + ((isStorm ? 2 : 1) * EntriesPerAgent * agents);
 
-        // Limits that are less than one batch apart would be passed by the same commit.
+        // Give each member its own limit. The limits are whole batches apart, or one commit could pass several of them at once.
         var batchesApart = limit / (2 * members.Length * options.EntriesPerAppendMax);
         return limit - (rank * batchesApart * options.EntriesPerAppendMax);
     }
