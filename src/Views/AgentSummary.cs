@@ -182,7 +182,7 @@ public sealed record AgentSummary(
             else if (
                 state == NodeState.Unreachable
                 && status.State.OutagesOf(node).LastOrDefault() is { Closed: CloseReason.Operator } outage
-                && status.State.IsCurrentBoot(outage, applyPayload: null)
+                && status.State.IsCurrentBoot(outage, announcedBoot: null)
             )
             {
                 knownDown.Add(agent.Name);

@@ -31,6 +31,8 @@ public sealed record AuditRecord
         }
     }
 
+    internal IEnumerable<LogIndex> Retained => Entries.Select(static entry => entry.Index);
+
     /// <summary>The entry that holds this very wish; null: none.</summary>
     public Entry? Find(EntryPayload proposal) => Entries.FindLast(entry => entry.Payload == proposal);
 

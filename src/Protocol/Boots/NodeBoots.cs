@@ -29,6 +29,9 @@ public sealed record NodeBoots(
     /// <remarks>Without it a snapshot may have an older one just there, which was without this node and is kept for another's sake.</remarks>
     public LogIndex? JoinedUnder { get; private init; }
 
+    internal IEnumerable<LogIndex> Retained =>
+        new[] { CurrentIndex, PreviousIndex, LeftAt, ReturnedAt, JoinedUnder }.OfType<LogIndex>();
+
     /// <summary>Both lives have this tag, each from another disk.</summary>
     internal bool ShareBootCounter(int bootCounter) =>
         Current.Counter == bootCounter && Previous?.Counter == bootCounter;

@@ -20,6 +20,9 @@ internal sealed record IncidentIndex(
         null
     );
 
+    public static IncidentIndex Of(IEnumerable<Incident> incidents) =>
+        incidents.Aggregate(Empty, static (index, incident) => index.With(incident));
+
     public ImmutableSortedDictionary<IncidentId, Incident> OutagesOf(NodeId victim) =>
         Outages.GetValueOrDefault(victim) ?? ImmutableSortedDictionary<IncidentId, Incident>.Empty;
 

@@ -26,15 +26,61 @@ public static class RetentionRule
     /// <summary>The entry that changes the rule applies the old one a last time, so that all replicas go on from the same incidents.</summary>
     internal static IEnumerable<IncidentId> DroppedBy(Entry entry, ClusterState before, int closedMax) =>
         entry.Payload is EntryPayload.FeatureLevelRaised { Level: >= FairFromLevel } && !IsFair(before)
-            ? before.Surplus(Limit(before, closedMax))
+            ? Dropped(before, Limit(before, closedMax))
             : [];
 
     /// <summary>The number of closed incidents that this cluster retains.</summary>
     internal static int Limit(ClusterState state, int closedMax) =>
         closedMax + Math.Min(state.Agents.Active.Count, ForAgentsMax);
 
+    /// <summary>The closed incidents that a snapshot drops.</summary>
+    internal static IEnumerable<IncidentId> Dropped(ClusterState state, int limit)
+    {
+        var noted = new List<Incident>();
+        var outages = new List<Incident>();
+        foreach (var incident in state.Incidents.Values)
+        {
+            if (!incident.IsOngoing && !IsLastQuarantine(state, incident))
+            {
+                (incident.Closed == CloseReason.Noted ? noted : outages).Add(incident);
+            }
+        }
+
+        // For each node, keep the last unresponsive incident that an operator closed during its current boot. Without it, a machine
+        // that stays off would be declared unresponsive and fenced a second time (S6).
+        var dismissed = outages
+            .Where(static incident => incident is { FellSilent: true, Closed: CloseReason.Operator })
+            .Where(incident =>
+                state.NodeBoots.GetValueOrDefault(incident.Victim)?.CurrentIndex.Value < incident.ClosedAt?.Value
+            )
+            .GroupBy(
+                static incident => incident.Victim,
+                static (_, all) => all.MaxBy(static one => one.ClosedAt?.Value)!
+            );
+        var panics = KeptPanics(state, outages.FindAll(IsPanic), limit);
+        return Surplus(state, outages, noted, limit)
+            .Select(static incident => incident.Id)
+            .Except(dismissed.Concat(panics).Select(static incident => incident.Id));
+    }
+
+    /// <summary>A node's last quarantine is kept. Otherwise the failures before its release would count towards a new quarantine.</summary>
+    private static bool IsLastQuarantine(ClusterState state, Incident incident) =>
+        incident.Condition is { Condition.Type: Condition.Quarantine } record
+        && state.NodeBoots.ContainsKey(record.Node)
+        && state.Conditions.LastQuarantineOf(record.Node) == record;
+
+    /// <summary>It was reported as a panic, or has a dump or stack trace. Only other panics can evict such an incident.</summary>
+    private static bool IsPanic(Incident incident) =>
+        !incident.IsDrill
+        && (
+            incident.Kind == EventKind.Panic
+            || incident.Attachments.Any(static record =>
+                record.Attachment.Type is AttachmentTypes.Dump or AttachmentTypes.StackTrace
+            )
+        );
+
     /// <summary>The outages and the noted events that are over the limit. Both lists are oldest first.</summary>
-    internal static IEnumerable<Incident> Surplus(
+    private static IEnumerable<Incident> Surplus(
         ClusterState state,
         List<Incident> outages,
         List<Incident> noted,
@@ -55,7 +101,7 @@ public static class RetentionRule
     }
 
     /// <summary>The panics that stay even if they are surplus. The list is oldest first.</summary>
-    internal static IEnumerable<Incident> KeptPanics(ClusterState state, List<Incident> panics, int limit)
+    private static IEnumerable<Incident> KeptPanics(ClusterState state, List<Incident> panics, int limit)
     {
         if (!IsFair(state))
         {

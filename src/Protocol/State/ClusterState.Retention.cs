@@ -2,14 +2,15 @@ using System.Collections.Immutable;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>What a snapshot keeps of the book (S12).</summary>
+// A snapshot is the log without the entries that no longer matter (S12). Each part lists the entries that it still needs.
 public sealed partial record ClusterState
 {
-    /// <summary>The entries that a snapshot must keep so that replaying them gives this book again.</summary>
-    /// <param name="closedMax">Closed incidents to keep. As many panics outlast them.</param>
+    /// <summary>Drops old incidents, and returns the smaller state with the entries that a replay needs to rebuild it.</summary>
+    /// <remarks>The caller adds the entries that <see cref="IncidentOf"/> assigns to a retained incident.</remarks>
+    /// <param name="closedMax">How many closed incidents to keep. Up to as many panics are kept beyond that.</param>
     public (ClusterState State, ImmutableHashSet<LogIndex> Retained) Retain(int closedMax)
     {
-        var state = Without(Surplus(closedMax)).WithoutUnusedRecords();
+        var state = Without(RetentionRule.Dropped(this, closedMax)).WithoutUnusedRecords();
         var retained = ImmutableHashSet.CreateBuilder<LogIndex>();
         retained.UnionWith(state.Agents.Retained);
         if (BootstrapEntry is not null)
@@ -17,19 +18,13 @@ public sealed partial record ClusterState
             retained.Add(BootstrapEntry.Index);
         }
 
-        foreach (var boots in state.NodeBoots.Values)
-        {
-            retained.Add(boots.CurrentIndex);
-            LogIndex?[] others = [boots.PreviousIndex, boots.LeftAt, boots.ReturnedAt, boots.JoinedUnder];
-            retained.UnionWith(others.OfType<LogIndex>());
-        }
-
+        retained.UnionWith(state.BootRegistry.Retained);
         retained.UnionWith(
             state.Incidents.Values.SelectMany(incident => ReplayableIncident.Dependencies(this, incident))
         );
         retained.UnionWith(state.Proofs.Retained);
         retained.UnionWith(state.Boots.Retained);
-        retained.UnionWith(state.FeatureLevelEntries);
+        retained.UnionWith(state.FeatureLevelRecord.Retained);
         retained.UnionWith(state.Orders.Retained);
         retained.UnionWith(state.KnownIssues.Retained);
         retained.UnionWith(state.Group.Retained);
@@ -39,8 +34,8 @@ public sealed partial record ClusterState
             retained.Add(topology.Index);
         }
 
-        retained.UnionWith(state.Audit.Entries.Select(entry => entry.Index));
-        retained.UnionWith(state.Handlers.Values.Select(handler => handler.Index));
+        retained.UnionWith(state.Audit.Retained);
+        retained.UnionWith(state.HandlerRegistry.Retained);
         retained.UnionWith(state.NotificationRules.Retained);
         retained.UnionWith(state.Revocations.Retained);
         retained.UnionWith(state.Revocations.Sessions.Retained);
@@ -48,64 +43,18 @@ public sealed partial record ClusterState
         return (state, retained.ToImmutable());
     }
 
-    /// <summary>Without the removed agents, boots and proofs that no incident or node needs.</summary>
+    /// <summary>Forgets closed incidents and their reports.</summary>
+    public ClusterState Without(IEnumerable<IncidentId> forgotten)
+    {
+        var incidents = forgotten.Aggregate(IncidentSet, static (set, id) => set.Without(id));
+        return incidents == IncidentSet ? this : this with { IncidentSet = incidents };
+    }
+
+    /// <summary>Forgets the removed agents, boots and proofs that no incident or node refers to.</summary>
     internal ClusterState WithoutUnusedRecords()
     {
-        var agents = Agents.Trimmed(
-            Audit.Entries.Select(static entry => entry.Index),
-            Incidents.Values.Select(static incident => incident.Victim)
-        );
-        var gone = NodeBoots.Keys.Where(node =>
-            node.IsAgent && !agents.Active.ContainsKey(node) && !agents.Former.ContainsKey(node)
-        );
-        var state = this with { Agents = agents, NodeBoots = NodeBoots.RemoveRange(gone) };
+        var agents = Agents.Trimmed(Audit.Retained, Incidents.Values.Select(static incident => incident.Victim));
+        var state = this with { Agents = agents, BootRegistry = BootRegistry.RetainedBy(agents) };
         return state with { Boots = Boots.RetainedBy(state), Proofs = Proofs.RetainedBy(state) };
     }
-
-    /// <summary>The closed ones that <see cref="RetentionRule"/> drops.</summary>
-    /// <remarks>Beside them, of each node the last silence that an operator has closed in its present life: else a machine that stays off would be
-    /// called silent, and fenced, once more (S6).</remarks>
-    internal IEnumerable<IncidentId> Surplus(int closedMax)
-    {
-        var noted = new List<Incident>();
-        var deaths = new List<Incident>();
-        foreach (var incident in Incidents.Values)
-        {
-            if (!incident.IsOngoing && !IsLastQuarantine(incident))
-            {
-                (incident.Closed == CloseReason.Noted ? noted : deaths).Add(incident);
-            }
-        }
-
-        var dismissed = deaths
-            .Where(static incident => incident is { FellSilent: true, Closed: CloseReason.Operator })
-            .Where(incident =>
-                NodeBoots.GetValueOrDefault(incident.Victim)?.CurrentIndex.Value < incident.ClosedAt?.Value
-            )
-            .GroupBy(
-                static incident => incident.Victim,
-                static (_, all) => all.MaxBy(static one => one.ClosedAt?.Value)!
-            );
-        var panics = RetentionRule.KeptPanics(this, deaths.FindAll(IsPanic), closedMax);
-        return RetentionRule
-            .Surplus(this, deaths, noted, closedMax)
-            .Select(static incident => incident.Id)
-            .Except(dismissed.Concat(panics).Select(static incident => incident.Id));
-    }
-
-    /// <summary>Without it, the failures before the release would count again.</summary>
-    private bool IsLastQuarantine(Incident incident) =>
-        incident.Condition is { Condition.Type: Condition.Quarantine } record
-        && NodeBoots.ContainsKey(record.Node)
-        && Conditions.LastQuarantineOf(record.Node) == record;
-
-    /// <summary>Reported as one, or shown to be one by its dump or stack trace. Only other panics evict it.</summary>
-    private static bool IsPanic(Incident incident) =>
-        !incident.IsDrill
-        && (
-            incident.Kind == EventKind.Panic
-            || incident.Attachments.Any(static record =>
-                record.Attachment.Type is AttachmentTypes.Dump or AttachmentTypes.StackTrace
-            )
-        );
 }

@@ -1,0 +1,217 @@
+using System.Collections.Immutable;
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>The part of <see cref="ClusterState"/> that holds the retained incidents and their indexes.</summary>
+/// <remarks>It is a struct so that applying an entry, which every ack waits for, allocates nothing for the part itself.</remarks>
+internal readonly record struct IncidentSet(
+    IncidentIndex Index,
+    ImmutableSortedDictionary<NodeId, ImmutableSortedSet<IncidentId>> Open,
+    ImmutableDictionary<ReportId, IncidentId> ByReport,
+    ConditionIndex Conditions
+)
+{
+    public static readonly IncidentSet Empty = new(
+        IncidentIndex.Empty,
+        ImmutableSortedDictionary<NodeId, ImmutableSortedSet<IncidentId>>.Empty,
+        ImmutableDictionary<ReportId, IncidentId>.Empty,
+        ConditionIndex.Empty
+    );
+
+    /// <summary>The incident that an entry belongs to, if any. A snapshot keeps the entry for as long as it keeps the incident.</summary>
+    /// <remarks>Attachments and condition changes give null, because a snapshot keeps them only until a later entry replaces them.</remarks>
+    public static IncidentId? IncidentOf(Entry entry) =>
+        entry.Payload switch
+        {
+            EntryPayload.Opened => new IncidentId(entry.Index),
+            EntryPayload.Reported reported => reported.Incident,
+            EntryPayload.Answered answered => answered.Incident,
+            EntryPayload.Released released => released.Incident,
+            EntryPayload.FellSilent silent => silent.Incident,
+            EntryPayload.SilenceSeen seen => seen.Incident,
+            EntryPayload.Closed closed => closed.Incident,
+            EntryPayload.Notified notified => notified.Incident,
+            EntryPayload.Ordered { IsChange: true } ordered => ordered.Order.Incident,
+            _ => null,
+        };
+
+    public Incident? Find(IncidentId id) => Index.All.GetValueOrDefault(id);
+
+    /// <summary>The node's newest open incident that says that it is down, whether reported or unresponsive. Drills do not count.</summary>
+    /// <remarks>An incident whose boot is unknown is about an earlier boot, so it is returned only if there is no other.</remarks>
+    public Incident? OpenFatal(NodeId victim)
+    {
+        Incident? ofUnknownBoot = null;
+        if (Open.TryGetValue(victim, out var open))
+        {
+            for (var at = open.Count - 1; at >= 0; at--)
+            {
+                var incident = Index.All[open[at]];
+                if ((incident.Kind.IsFatal() || incident.IsFailureReported) && !incident.IsDrill)
+                {
+                    if (incident.Boot != default)
+                    {
+                        return incident;
+                    }
+
+                    ofUnknownBoot ??= incident;
+                }
+            }
+        }
+
+        return ofUnknownBoot;
+    }
+
+    /// <summary>The incidents that an entry has closed, in order of id. This set is the result of applying it to <paramref name="before"/>.</summary>
+    public IEnumerable<Incident> ClosedBy(Entry entry, IncidentSet before)
+    {
+        IEnumerable<IncidentId> touched = entry.Payload switch
+        {
+            EntryPayload.AgentsRemoved removed => before.OpenOf(removed.Nodes),
+            EntryPayload.Joined joined => before.Open.GetValueOrDefault(joined.Node) ?? [],
+            EntryPayload.Opened => [new IncidentId(entry.Index)],
+            EntryPayload.Released released => [released.Incident],
+            EntryPayload.Closed closed => [closed.Incident],
+            _ => [],
+        };
+        return touched.Select(Index.All.GetValueOrDefault).OfType<Incident>().Where(one => one.ClosedAt == entry.Index);
+    }
+
+    /// <param name="boots">The boots before this entry.</param>
+    public IncidentSet Apply(Entry entry, BootRegistry boots, Instant now) =>
+        ApplyPayload(entry, boots, now).Dated(entry, this);
+
+    public IncidentSet Without(IncidentId id)
+    {
+        if (Find(id) is not { } incident)
+        {
+            return this;
+        }
+
+        // If a report was resent after the master had forgotten this incident, it now belongs to a later one. Keep that mapping.
+        var byReport = ByReport;
+        var reports = incident
+            .Reports.Select(static report => report.Report.Id)
+            .Where(report => byReport.GetValueOrDefault(report) == id);
+
+        // Remove it from Open too: a follower's copy of the appended state may not have seen it close.
+        return new(
+            Index.Without(incident),
+            OpenAfter(incident, isOpen: false),
+            byReport.RemoveRange(reports),
+            Conditions.Without(incident.Condition)
+        );
+    }
+
+    private IncidentSet ApplyPayload(Entry entry, BootRegistry boots, Instant now) =>
+        entry.Payload switch
+        {
+            EntryPayload.Opened opened => With(
+                IncidentChanges.Open(entry, opened, boots.Of(opened.Victim), now),
+                opened.Report
+            ),
+            EntryPayload.Reported reported => ApplyReported(entry.Index, reported, now),
+            EntryPayload.Answered answered => Change(answered.Incident, one => IncidentChanges.Answer(one, answered)),
+            EntryPayload.Released released => Change(released.Incident, one => one.After(entry.Index, released)),
+            EntryPayload.FellSilent silent => Change(silent.Incident, static one => one with { FellSilent = true }),
+            EntryPayload.SilenceSeen seen => Change(seen.Incident, one =>
+                IncidentChanges.AddSilence(one, entry.Index, seen)
+            ),
+            EntryPayload.Closed closed => Change(closed.Incident, one =>
+                IncidentChanges.Close(one, entry.Index, closed, now)
+            ),
+            EntryPayload.HoldDecided hold => Change(hold.Incidents, one =>
+                ActionHold.Apply(one, entry.Index, hold.IsHeld)
+            ),
+            EntryPayload.Notified notified => Change(notified.Incident, one =>
+                IncidentChanges.AddNotification(one, entry.Index, notified)
+            ),
+            EntryPayload.Attached attached => Change(attached.Incident, one =>
+                AttachmentRules.Apply(one, entry.Index, attached.Attachment)
+            ),
+            EntryPayload.ConditionChanged change => Change(change.Incident, one =>
+                one with
+                {
+                    Condition = one.Condition?.After(entry, change),
+                }
+            ),
+            EntryPayload.Ordered { IsChange: true, Order: { Incident: { } id } order } => Change(id, one =>
+                one with
+                {
+                    Notes = [.. one.Notes, IncidentNote.Of(entry, order)],
+                }
+            ),
+            EntryPayload.Joined joined when boots.Of(joined.Node)?.Current != joined.Boot => Change(
+                Open.GetValueOrDefault(joined.Node) ?? [],
+                one => IncidentChanges.AfterJoin(one, entry.Index, joined.Boot)
+            ),
+            EntryPayload.AgentsRemoved removed => Change(OpenOf(removed.Nodes), one =>
+                IncidentChanges.Close(one, CloseReason.Operator, removed.Audit.By, entry.Index)
+            ),
+            _ => this,
+        };
+
+    private IncidentSet ApplyReported(LogIndex index, EntryPayload.Reported reported, Instant now)
+    {
+        // Look for a duplicate in this incident only, not in ByReport. Nodes forget old incidents at different times,
+        // and all must reach the same state.
+        if (
+            Find(reported.Incident) is not { } incident
+            || incident.Reports.Exists(known => known.Report.Id == reported.Report.Id)
+        )
+        {
+            return this;
+        }
+
+        return With(IncidentChanges.AddReport(incident, index, reported, now), reported.Report);
+    }
+
+    /// <summary>Adds an entry's wall-clock time to the incident that it changed, or to those that it closed.</summary>
+    private IncidentSet Dated(Entry entry, IncidentSet before)
+    {
+        if (entry.UnixMs is not { } time)
+        {
+            return this;
+        }
+
+        if (IncidentOf(entry) is not { } id)
+        {
+            return ClosedBy(entry, before).Aggregate(this, (set, closed) => set.With(closed.Dated(entry, time)));
+        }
+
+        return Find(id) is { } incident && incident != before.Find(id) ? With(incident.Dated(entry, time)) : this;
+    }
+
+    private IEnumerable<IncidentId> OpenOf(EquatableArray<NodeId> nodes)
+    {
+        var open = Open;
+        return nodes.Distinct().SelectMany(node => open.GetValueOrDefault(node) ?? []).Order();
+    }
+
+    private IncidentSet Change(IncidentId id, Func<Incident, Incident> change) =>
+        Find(id) is { } incident ? With(change(incident)) : this;
+
+    private IncidentSet Change(IEnumerable<IncidentId> ids, Func<Incident, Incident> change) =>
+        ids.Aggregate(this, (set, id) => set.Change(id, change));
+
+    private IncidentSet With(Incident incident, EventReport? newReport = null) =>
+        new(
+            Index.With(incident),
+            OpenAfter(incident, incident.IsOpen),
+            newReport is null ? ByReport : ByReport.SetItem(newReport.Id, incident.Id),
+            Conditions.With(incident.Condition)
+        );
+
+    private ImmutableSortedDictionary<NodeId, ImmutableSortedSet<IncidentId>> OpenAfter(Incident incident, bool isOpen)
+    {
+        var known = Open.GetValueOrDefault(incident.Victim) ?? [];
+        var open = isOpen ? known.Add(incident.Id) : known.Remove(incident.Id);
+        if (open == known)
+        {
+            return Open;
+        }
+
+        return open.IsEmpty ? Open.Remove(incident.Victim) : Open.SetItem(incident.Victim, open);
+    }
+}
