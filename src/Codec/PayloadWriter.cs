@@ -178,7 +178,9 @@ internal static class PayloadWriter
                     Nodes = { unmuted.Nodes.Select(static node => (uint)node.Value) },
                 },
             },
-            _ => throw new UnreachableException(payload.GetType().Name),
+
+            // EntryCodec writes the stored bytes of an unknown entry, and never calls this for one.
+            EntryPayload.Unknown => throw new UnreachableException(payload.GetType().Name),
         };
 
     private static V1.HandoverAsked HandoverAsked(EntryPayload.HandoverAsked asked)

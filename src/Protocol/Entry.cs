@@ -25,12 +25,10 @@ public sealed record Entry(LogIndex Index, Term Term, EntryPayload Payload)
 }
 
 /// <summary>What an entry says. Entries of a newer version are kept as <see cref="Unknown"/> and passed on.</summary>
-public abstract record EntryPayload
+public closed record EntryPayload
 {
     /// <summary>Most nodes that one entry names.</summary>
     public const int NodesMax = Limits.AgentCountMax + Limits.NodeCountMax;
-
-    private EntryPayload() { }
 
     /// <summary>A new master's first entry: commits what older terms left.</summary>
     /// <remarks>As a request it appends nothing, and is granted once the asker has all that the master had committed.</remarks>

@@ -68,23 +68,53 @@ public sealed record AuditRecord
     }
 
     public static bool IsAudited(EntryPayload payload) =>
-        payload
-            is EntryPayload.Bootstrapped { Audit: not null }
-                or EntryPayload.HandoverAsked
-                or EntryPayload.StopPlanned
-                or EntryPayload.Recovered
-                or EntryPayload.LedgerLost { Audit: not null }
-                or EntryPayload.LedgerLossAccepted
-                or EntryPayload.TopologyChanged
-                or EntryPayload.Muted
-                or EntryPayload.Unmuted
-                or EntryPayload.Audited
-                or EntryPayload.HandlerDropped { Audit: not null }
-                or EntryPayload.Revoked { Audit: not null }
-                or EntryPayload.Ordered { IsChange: true }
-                or EntryPayload.AgentsRemoved { IsExpiry: false, Order.Value: 0 }
-                or EntryPayload.NodesLabelled { Order.Value: 0 }
-                or EntryPayload.NodesDeclared
-                or EntryPayload.HoldDecided { Audit: not null }
-                or EntryPayload.Closed { Reason: CloseReason.Operator };
+        payload switch
+        {
+            EntryPayload.HandoverAsked
+            or EntryPayload.StopPlanned
+            or EntryPayload.Recovered
+            or EntryPayload.LedgerLossAccepted
+            or EntryPayload.TopologyChanged
+            or EntryPayload.Muted
+            or EntryPayload.Unmuted
+            or EntryPayload.Audited
+            or EntryPayload.NodesDeclared => true,
+            EntryPayload.Bootstrapped bootstrapped => bootstrapped.Audit is not null,
+            EntryPayload.LedgerLost lost => lost.Audit is not null,
+            EntryPayload.HandlerDropped dropped => dropped.Audit is not null,
+            EntryPayload.Revoked revoked => revoked.Audit is not null,
+            EntryPayload.HoldDecided hold => hold.Audit is not null,
+            EntryPayload.Closed closed => closed.Reason == CloseReason.Operator,
+            EntryPayload.Ordered ordered => ordered.IsChange,
+
+            // If these carry out an order, the order's own entry is the audit entry.
+            EntryPayload.AgentsRemoved removed => removed is { IsExpiry: false, Order.Value: 0 },
+            EntryPayload.NodesLabelled labelled => labelled.Order.Value == 0,
+            EntryPayload.NoOp
+            or EntryPayload.Joined
+            or EntryPayload.Opened
+            or EntryPayload.Reported
+            or EntryPayload.Answered
+            or EntryPayload.Released
+            or EntryPayload.FellSilent
+            or EntryPayload.SilenceSeen
+            or EntryPayload.GroupChanged
+            or EntryPayload.DiskLost
+            or EntryPayload.HandlerDeclared
+            or EntryPayload.ChannelDeclared
+            or EntryPayload.Notified
+            or EntryPayload.FeatureLevelRaised
+            or EntryPayload.Attached
+            or EntryPayload.SessionEnded
+            or EntryPayload.BootDescribed
+            or EntryPayload.AccessChecked
+            or EntryPayload.AgentRegistered
+            or EntryPayload.AgentJoinRequested
+            or EntryPayload.JoinRefused
+            or EntryPayload.ConditionChanged
+            or EntryPayload.ConditionRequested
+            or EntryPayload.OrderRequested
+            or EntryPayload.OrderDone
+            or EntryPayload.Unknown => false,
+        };
 }

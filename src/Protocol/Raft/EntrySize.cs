@@ -46,7 +46,34 @@ public static class EntrySize
             EntryPayload.Ordered ordered => BytesOf(ordered.Order) + (ordered.Quarantined.Count * NumberBytes),
             EntryPayload.OrderRequested request => BytesOf(request.Order),
             EntryPayload.Unknown unknown => unknown.Bytes.Count,
-            _ => 0,
+
+            // These always fit in PlainBytes.
+            EntryPayload.NoOp
+            or EntryPayload.Joined
+            or EntryPayload.Released
+            or EntryPayload.FellSilent
+            or EntryPayload.SilenceSeen
+            or EntryPayload.Closed
+            or EntryPayload.GroupChanged
+            or EntryPayload.DiskLost
+            or EntryPayload.StopPlanned
+            or EntryPayload.HandoverAsked
+            or EntryPayload.LedgerLost
+            or EntryPayload.LedgerLossAccepted
+            or EntryPayload.HandlerDeclared
+            or EntryPayload.HandlerDropped
+            or EntryPayload.ChannelDeclared
+            or EntryPayload.Notified
+            or EntryPayload.FeatureLevelRaised
+            or EntryPayload.Revoked
+            or EntryPayload.SessionEnded
+            or EntryPayload.BootDescribed
+            or EntryPayload.AccessChecked
+            or EntryPayload.AgentRegistered
+            or EntryPayload.AgentJoinRequested
+            or EntryPayload.ConditionChanged
+            or EntryPayload.ConditionRequested
+            or EntryPayload.OrderDone => 0,
         };
 
     private static int BytesOf(Order order) =>

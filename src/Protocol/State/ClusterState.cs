@@ -204,7 +204,17 @@ public sealed partial record ClusterState
             {
                 NotificationRules = NotificationRules.Apply(entry, FeatureLevel),
             },
-            _ => this,
+
+            // Only RefusedJoins, LostHistory and Audit record these.
+            EntryPayload.JoinRefused
+            or EntryPayload.LedgerLost
+            or EntryPayload.LedgerLossAccepted
+            or EntryPayload.HandoverAsked
+            or EntryPayload.Audited => this,
+
+            // Requests, which the master turns into other entries. They never reach the log.
+            EntryPayload.AgentJoinRequested or EntryPayload.ConditionRequested or EntryPayload.OrderRequested => this,
+            EntryPayload.NoOp or EntryPayload.Unknown => this,
         };
 
     private ClusterState ApplyToIncidents(Entry entry, Instant now)
