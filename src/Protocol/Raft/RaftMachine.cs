@@ -54,7 +54,7 @@ internal sealed partial class RaftMachine : ILogReplica
         Recoveries = log.Recoveries;
 
         // The stored commit index may be beyond the entries that reached the disk, or behind the snapshot, which is always committed.
-        CommitIndex = LogIndex.Max(log.SnapshotIndex, LogIndex.Min(stored.CommitIndex, log.LastIndex));
+        CommitIndex = LogIndex.Max(log.SnapshotIndex, log.Before(stored.CommitIndex.Next));
         ResetElectionDeadline(step.Now);
     }
 
