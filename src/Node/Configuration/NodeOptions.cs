@@ -9,7 +9,7 @@ using ClusterRas.Storage.Archive;
 
 namespace ClusterRas.Node;
 
-/// <summary>What one <c>rasd</c> is told at its start; checked, with every mistake at once, by <see cref="NodeOptionsReader"/>.</summary>
+/// <summary>A server's startup options, validated by <see cref="NodeOptionsReader"/>.</summary>
 internal sealed record NodeOptions : LocalOptions
 {
     public NodeOptions() { }
@@ -17,37 +17,33 @@ internal sealed record NodeOptions : LocalOptions
     public NodeOptions(RasdSettings settings, Guid bootId)
         : base(settings, bootId) { }
 
-    /// <summary>The map; the same on every node.</summary>
+    /// <summary>The topology from the file. The ledger may hold a newer one.</summary>
     public required Topology Topology { get; init; }
 
-    /// <summary>What the rules of maps have to say about it all the same: told at the start, and no reason not to.</summary>
+    /// <summary>Validation warnings, which are logged but do not prevent startup.</summary>
     public ImmutableArray<TopologyProblem> TopologyWarnings { get; init; } = [];
 
-    /// <summary>Where the map was read from, for messages.</summary>
     public required string TopologyPath { get; init; }
 
-    /// <summary>This node.</summary>
     public required TopologyNode Node { get; init; }
 
     /// <summary>From <c>--vote</c> and the storage.</summary>
     public VotePreference VotePreference { get; init; } = VotePreference.Voter;
 
-    /// <summary>Where to listen by the file, per DIE: its address unless overridden.</summary>
+    /// <summary>The listen address of each rail: the one in the topology file, unless an option overrides it.</summary>
     public required ImmutableArray<HostPort> Listen { get; init; }
 
-    /// <summary>Where an earlier core of this process has listened, which the next one keeps to: a machine moves when rasd is started there. Null: this is the first.</summary>
+    /// <summary>The addresses of this process's previous core; null for the first core. They change only when rasd restarts.</summary>
     public ImmutableArray<HostPort>? ListensAlready { get; init; }
 
-    /// <summary>Where to listen by another map: the ledger's may be newer than the file.</summary>
+    /// <summary>Computes the listen addresses for any topology, since the ledger's may be newer than the file.</summary>
     public required ListenPlan Listening { get; init; }
 
-    /// <summary>What this server's archive keeps.</summary>
     public ArchiveLimits ArchiveLimits { get; init; } = new(int.MaxValue, long.MaxValue);
 
     /// <summary>Null: this server makes no daily backup.</summary>
     public Backups.BackupSettings? Backup { get; init; }
 
-    /// <summary>The dump directories to watch.</summary>
     public ImmutableArray<Evidence.Dumps.DumpStoreOptions> DumpStores { get; init; } = [];
 
     /// <summary>Null: this node does not analyze vmcores.</summary>
@@ -65,13 +61,13 @@ internal sealed record NodeOptions : LocalOptions
     /// <summary>Driver arming and xalarm.</summary>
     public Sources.SentryOptions Sentry { get; init; } = new();
 
-    /// <summary>Up to two cluster keys of 32 bytes. The first signs; both verify.</summary>
+    /// <summary>Up to two cluster keys of 32 bytes. The first signs, and both verify.</summary>
     public ImmutableArray<ImmutableArray<byte>> ClusterKeys { get; init; } = [];
 
     /// <summary>The TLS files as they were at the start; null: no TLS.</summary>
     public NodeCertificate? Tls { get; init; }
 
-    /// <summary>Of a console session that began with a token.</summary>
+    /// <summary>The lifetime of a console session that began with a token.</summary>
     public TimeSpan SessionLifetime { get; init; } = SignInOptions.SessionLifetime.Default;
 
     /// <summary>Null: no single sign-on.</summary>
@@ -86,7 +82,7 @@ internal sealed record NodeOptions : LocalOptions
     /// <summary>Programs that react to events on this node.</summary>
     public ImmutableArray<ExecutableHandlerOptions> Handlers { get; init; } = [];
 
-    /// <summary>By which people are told of incidents, while this node is master.</summary>
+    /// <summary>The notification channels that this node delivers to while it is master.</summary>
     public ImmutableArray<ChannelOptions> Channels { get; init; } = [];
 
     /// <summary>QMP, fence_kdump and the watchdog's boot status.</summary>
@@ -94,31 +90,29 @@ internal sealed record NodeOptions : LocalOptions
 
     public override bool HasHostSources => base.HasHostSources || Sentry.ManagesDrivers;
 
-    /// <summary>The file that keeps this boot's tag, whatever becomes of the data folder.</summary>
+    /// <summary>Keeps the boot counter outside the data directory, so that it survives the loss of that directory.</summary>
     public required string BootCounterPath { get; init; }
 
-    /// <summary>New file that receives what the core was given and decided; null: none.</summary>
+    /// <summary>A new file in which to record the core's inputs and effects; null disables recording.</summary>
     public string? RecordPath { get; init; }
 
-    /// <summary>The file of the site's nodes; null: none.</summary>
     public string? InventoryPath { get; init; }
 
-    /// <summary>Wires that may carry links, best first; gRPC is the last of them.</summary>
+    /// <summary>The transports that links may use, in order of preference. gRPC is always last.</summary>
     public ImmutableArray<TransportKind> Transports { get; init; } = [TransportKind.Grpc];
 
     /// <summary>Null: the embedded Raft.</summary>
     public EtcdSettings? Etcd { get; init; }
 
-    /// <summary>The file of liburma; null: as distributions install it.</summary>
+    /// <summary>The path of liburma; null uses the distribution's default.</summary>
     public string? UrmaLibrary { get; init; }
 
     /// <summary>Serial consoles and the hang policy.</summary>
     public SerialConsoleOptions Serial { get; init; } = SerialConsoleOptions.None;
 
-    /// <summary>The file of libcras_uvb; null: where the loader looks.</summary>
+    /// <summary>The path of libcras_uvb; null uses the loader's search path.</summary>
     public string? UvbLibrary { get; init; }
 
-    /// <summary>Rhythms and limits.</summary>
     public ProtocolOptions Protocol { get; init; } = new();
 
     public override NodeOptions Reloaded(LocalOptions read)
@@ -142,16 +136,16 @@ internal sealed record NodeOptions : LocalOptions
 }
 
 /// <summary>A program that is started for events.</summary>
-/// <param name="Declaration">What the ledger is to know of it.</param>
+/// <param name="Declaration">What is declared in the ledger.</param>
 /// <param name="Command">The program and its arguments; no shell.</param>
 internal sealed record ExecutableHandlerOptions(HandlerDeclaration Declaration, ImmutableArray<string> Command);
 
-/// <summary>A channel that people are told by: a webhook or a program.</summary>
-/// <param name="Kinds">Incidents of these kinds.</param>
-/// <param name="TellsEnd">Also when they are over.</param>
-/// <param name="Webhook">Null: a program.</param>
-/// <param name="Command">The program and its arguments; no shell. Empty: a webhook.</param>
-/// <param name="Timeout">Of one try.</param>
+/// <summary>A notification channel: a webhook or a program.</summary>
+/// <param name="Kinds">The incident kinds to notify.</param>
+/// <param name="TellsEnd">Also notify when an incident closes.</param>
+/// <param name="Webhook">Null for a program.</param>
+/// <param name="Command">The program and its arguments, without a shell. Empty for a webhook.</param>
+/// <param name="Timeout">The limit for one attempt.</param>
 internal sealed record ChannelOptions(
     string Name,
     ImmutableHashSet<EventKind> Kinds,

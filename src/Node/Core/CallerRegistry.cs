@@ -2,18 +2,20 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Node;
 
-/// <summary>How a caller's word ended.</summary>
-/// <param name="Verdict">None: the window ended first.</param>
+/// <summary>The answer to a report that was submitted over the API.</summary>
+/// <param name="Verdict">None if the window ended first.</param>
 /// <param name="IsLate">The answer came, but after the window.</param>
 internal sealed record CallerAnswer(IncidentId? Incident, Verdict Verdict, ulong Result, bool IsLate);
 
-/// <summary>Programs that said a word over the API and wait for its answer. A word that is said again has two of them.</summary>
+/// <summary>API callers that wait for the answer to their report. A resubmitted report can have several callers.</summary>
 internal sealed class CallerRegistry
 {
     private readonly Lock gate = new();
     private readonly Dictionary<ReportId, List<Caller>> waiting = [];
 
-    /// <summary>A caller comes; to be called before its word is posted. Disposing the result lets it go.</summary>
+    /// <summary>
+    /// Registers a caller until the result is disposed. Call this before posting the report, or the answer may be missed.
+    /// </summary>
     public Caller Come(ReportId report)
     {
         var caller = new Caller(this, report);
@@ -32,9 +34,11 @@ internal sealed class CallerRegistry
         return caller;
     }
 
-    /// <summary>Gives all callers of a word its answer.</summary>
-    /// <param name="found">Told whether anybody was there, before another can come. The core drops a copy of a word while it waits to hear that,
-    /// and who had said that copy would never be answered.</param>
+    /// <summary>Answers every caller that waits for the report.</summary>
+    /// <param name="found">
+    /// Receives whether any caller was waiting. It runs under the lock, because the core drops duplicates of the report until it learns
+    /// this, and a caller that registered in between would never be answered.
+    /// </param>
     public void Answer(ReportId report, CallerAnswer answer, Action<bool>? found = null)
     {
         List<Caller>? callers;
@@ -58,14 +62,12 @@ internal sealed class CallerRegistry
         }
     }
 
-    /// <summary>One call that waits.</summary>
     internal sealed class Caller(CallerRegistry registry, ReportId report) : IDisposable
     {
         private readonly TaskCompletionSource<CallerAnswer> answer = new(
             TaskCreationOptions.RunContinuationsAsynchronously
         );
 
-        /// <summary>The answer, once it is there.</summary>
         public Task<CallerAnswer> Answer => answer.Task;
 
         internal void Take(CallerAnswer given) => answer.TrySetResult(given);

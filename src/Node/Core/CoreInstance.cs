@@ -16,7 +16,9 @@ internal sealed class CoreInstance : IAsyncDisposable
     private static readonly TimeSpan RecordingEndsWithin = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan HandlersEndWithin = TimeSpan.FromSeconds(30);
 
-    /// <summary>A service manager waits longer; and who cannot hand over by then will not.</summary>
+    /// <summary>
+    /// Limits the handover at shutdown. It is below the service manager's stop timeout, and a longer wait would not help.
+    /// </summary>
     private static readonly TimeSpan LeaveWithin = TimeSpan.FromSeconds(2);
 
     private readonly CancellationTokenSource stopping = new();
@@ -40,7 +42,7 @@ internal sealed class CoreInstance : IAsyncDisposable
     private readonly Action logStarted;
     private Task observing = Task.CompletedTask;
 
-    /// <summary>Nothing runs yet.</summary>
+    /// <summary>Builds the core without starting it.</summary>
     /// <exception cref="IOException">The recording cannot be created.</exception>
     public CoreInstance(CoreState state, IEnumerable<IEventSource> sources, IServiceProvider services)
     {
@@ -64,7 +66,7 @@ internal sealed class CoreInstance : IAsyncDisposable
             (span, stop) => Task.Delay(span, TimeProvider.System, stop)
         );
 
-        // The time spent starting must not count as silence of the peers.
+        // Startup time must not count towards the peers' heartbeat timeouts.
         start = start with { Now = MonotonicClock.Now };
         recording = RunRecording.Begin(options, start, log);
         etcd = EtcdWiring.Create(options, start.Stored.HardState.Cluster, Post);
@@ -111,13 +113,13 @@ internal sealed class CoreInstance : IAsyncDisposable
     /// <summary>The options of the core that follows this one.</summary>
     public NodeOptions NextOptions { get; }
 
-    /// <summary>Ends, with the reason, when the process must not go on.</summary>
+    /// <summary>Completes with the reason when the process must exit.</summary>
     public Task<string> Failure => failure.Task;
 
-    /// <summary>Ends when the map has other timing or limits than those that this core keeps for life: another one is to take its place.</summary>
+    /// <summary>Completes when the topology's timing or limits have changed. They are fixed for a core, so it must be replaced.</summary>
     public Task OtherTiming { get; private set; } = Task.CompletedTask;
 
-    /// <summary>That has come well after the others have begun anew.</summary>
+    /// <summary>Whether this core restarts for the new timing well after the other nodes did.</summary>
     public bool IsLate => timing.IsLate;
 
     /// <summary>Ends when the core is to restart with a new disk id; see <see cref="NodeMachine.NeedsNewDiskId"/>.</summary>
@@ -166,7 +168,7 @@ internal sealed class CoreInstance : IAsyncDisposable
     /// <inheritdoc cref="Ledger.FlushAsync"/>
     public Task<bool> FlushLedgerAsync(CancellationToken stop) => ledger.FlushAsync(stop);
 
-    /// <summary>Writes what still waits of the recording, if the disk takes it soon: the last step says most.</summary>
+    /// <summary>Flushes the recording, whose last step matters most, but does not wait long for a slow disk.</summary>
     public async Task EndRecordingAsync()
     {
         try
@@ -176,11 +178,11 @@ internal sealed class CoreInstance : IAsyncDisposable
         }
         catch (TimeoutException)
         {
-            // What is there can be replayed.
+            // The part that was written can still be replayed.
         }
     }
 
-    /// <summary>Before a stop that is wanted: whoever is master sees to it that another one is, and the cluster misses nobody.</summary>
+    /// <summary>Hands over the master role before a planned stop, so that the cluster need not wait for an election timeout.</summary>
     public async Task LeaveAsync(string why)
     {
         var before = await feed.ReadAsync().WaitAsync(LeaveWithin);
@@ -295,7 +297,7 @@ internal sealed class CoreInstance : IAsyncDisposable
             }
             catch (Exception error) when (supervisor.Contain(observer.Feature, error))
             {
-                // Only that feature has missed the fact.
+                // The exception is contained, so the other observers still get the event.
             }
         }
     }
@@ -318,7 +320,8 @@ internal sealed class CoreInstance : IAsyncDisposable
             return false;
         }
 
-        // What they do for a machine that is dead by now nobody would do again. But two rhythms in a cluster hide the next death, so this ends.
+        // Let running handlers finish, because their work for a dead machine might not be repeated after the restart. The wait is bounded,
+        // because the next failure can go undetected while nodes run with different timings.
         await DrainHandlersAsync(stop);
         return true;
     }

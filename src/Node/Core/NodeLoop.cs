@@ -4,14 +4,16 @@ using ClusterRas.Transport;
 namespace ClusterRas.Node;
 
 /// <summary>The one thread that calls <see cref="NodeMachine.Step"/>. Everything else posts to it.</summary>
-/// <remarks>What has arrived is taken before a timer that is due, so that a process that could not run for a while
-/// hears its peers before it judges their silence; windows are checked by the machine at every step.</remarks>
+/// <remarks>
+/// Queued inputs go before a due timer, so that a process that was paused sees its peers' heartbeats before it times them out. This cannot
+/// cause a late ack, because the machine checks windows at every step.
+/// </remarks>
 internal sealed class NodeLoop : IDisposable
 {
-    /// <summary>Inputs that may wait. Beyond it frames of peers are dropped: they will be repeated, words would not.</summary>
+    /// <summary>Beyond this queue length, frames from peers are dropped, since peers resend them. Local reports are still queued.</summary>
     private const int QueueMax = 65_536;
 
-    /// <summary>Inputs after which new entries leave at the latest, however many more wait.</summary>
+    /// <summary>New log entries are sent after at most this many inputs, even if more inputs are queued.</summary>
     private const int TogetherMax = 64;
 
     private readonly NodeMachine machine;
@@ -28,10 +30,10 @@ internal sealed class NodeLoop : IDisposable
     private bool isWaiting;
     private volatile bool isStopping;
 
-    /// <param name="machine">Touched by this loop alone from now on.</param>
-    /// <param name="run">Carries out the effects of one step, in order; must not wait.</param>
-    /// <param name="failed">Told when a step threw: a broken invariant, after which nothing may be said.</param>
-    /// <param name="recording">Shown each step before its effects are carried out; null: none.</param>
+    /// <param name="machine">Only this loop may use it from now on.</param>
+    /// <param name="run">Carries out the effects of one step, in order. It must not block.</param>
+    /// <param name="failed">Called when a step throws. An invariant is then broken, so the node must send nothing more.</param>
+    /// <param name="recording">If not null, records each step before its effects are carried out.</param>
     public NodeLoop(
         NodeMachine machine,
         Action<IReadOnlyList<Effect>> run,
@@ -53,10 +55,9 @@ internal sealed class NodeLoop : IDisposable
     /// <summary>Null: entries are not dated.</summary>
     public WallClockWatch? WallClock { get; init; }
 
-    /// <summary>Begins to step.</summary>
     public void Start() => thread.Start();
 
-    /// <summary>Puts an input in the queue; from any thread, never waits.</summary>
+    /// <summary>Queues an input without blocking. Thread-safe.</summary>
     public void Post(Input input)
     {
         lock (gate)
@@ -79,7 +80,9 @@ internal sealed class NodeLoop : IDisposable
         return answer.Task;
     }
 
-    /// <summary>Ends in good order: the words that were caught are taken yet, since few sources show one again (L5). Waits for that.</summary>
+    /// <summary>
+    /// Stops the loop and waits for it. Queued reports are processed first, because few sources would deliver them again (L5).
+    /// </summary>
     public void Dispose()
     {
         isStopping = true;
@@ -136,7 +139,7 @@ internal sealed class NodeLoop : IDisposable
                 Step(report, effects, isFollowed: false);
             }
 
-            // Those who asked may outlive this loop.
+            // Answer pending queries, whose callers may outlive this loop.
             foreach (var question in batch.OfType<Action>())
             {
                 question();
@@ -168,7 +171,7 @@ internal sealed class NodeLoop : IDisposable
         run(effects);
     }
 
-    /// <summary>Of many that come together the first one wakes the loop, which looks for more before it waits again.</summary>
+    /// <summary>Only the first item of a burst signals the loop, which checks the queue again before it sleeps.</summary>
     private void Put(object item)
     {
         bool wasWaiting;
@@ -193,8 +196,8 @@ internal sealed class NodeLoop : IDisposable
         }
     }
 
-    /// <summary>Takes out of the batch what must wait, and puts behind it what has waited enough.</summary>
-    /// <returns>When more has.</returns>
+    /// <summary>Moves rate-limited reports out of the batch, and appends those that are now due.</summary>
+    /// <returns>When the next ones are due.</returns>
     private Instant HoldFloodsBack()
     {
         var (now, nextTurn) = (MonotonicClock.Now, Instant.Never);

@@ -4,7 +4,7 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Node;
 
-/// <summary>Operators and programs that wish an entry and wait until it is committed.</summary>
+/// <summary>Tracks callers that have made a proposal and wait for it to be committed or refused.</summary>
 internal sealed class ProposalRegistry
 {
     private readonly ConcurrentDictionary<ulong, TaskCompletionSource<Effect.Granted>> waiting = new();
@@ -25,7 +25,7 @@ internal sealed class ProposalRegistry
             waiting.TryRemove(nonce, out _);
             if (!answer.Task.IsCompletedSuccessfully)
             {
-                // Nobody is there any more to hear what came of it, so nothing shall come of it later.
+                // The caller has stopped waiting. Withdraw the proposal, so that it does not take effect later without anyone knowing.
                 post(new Input.Withdrawn(nonce));
             }
         }
@@ -40,7 +40,7 @@ internal sealed class ProposalRegistry
         }
     }
 
-    /// <summary>The core says what became of a wish.</summary>
+    /// <summary>Wakes the caller with the core's result.</summary>
     public void Answer(Effect.Granted granted)
     {
         if (waiting.TryGetValue(granted.Nonce, out var caller))

@@ -3,12 +3,14 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Node;
 
-/// <summary>Sees when the map in force has other timing or limits than those with which this node's core has begun, and which it keeps for life.</summary>
-/// <param name="began">The map of that beginning.</param>
-/// <param name="currentTopology">The one in force.</param>
-/// <param name="isKept">The next start would begin with the map in force, and nothing is cut off by it.</param>
+/// <summary>
+/// Decides when to restart the core because the active topology has different timing or limits, which are fixed for a core.
+/// </summary>
+/// <param name="began">The topology with which the core started.</param>
+/// <param name="currentTopology">The active topology.</param>
+/// <param name="isKept">Whether a restart is safe: it would load the active topology and interrupt no work.</param>
 /// <param name="now">The monotonic clock.</param>
-/// <param name="pause">Waits so long.</param>
+/// <param name="pause">Waits for the given time.</param>
 internal sealed class TimingWatch(
     NodeId self,
     Topology began,
@@ -18,25 +20,27 @@ internal sealed class TimingWatch(
     Func<TimeSpan, CancellationToken, Task> pause
 )
 {
-    /// <summary>Whatever may be wrong, a node does not begin anew more often than that.</summary>
+    /// <summary>The minimum run time of a core, which prevents a tight restart loop.</summary>
     private static readonly TimeSpan RunsAtLeast = TimeSpan.FromSeconds(2);
 
-    /// <summary>By then whoever asked for the map has his answer, and all who are there know that it is committed.</summary>
+    /// <summary>
+    /// Time for the operator who applied the topology to get a reply, and for all connected nodes to learn of the commit.
+    /// </summary>
     private static readonly TimeSpan SettlesWithin = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>By then those whom nothing holds up have begun anew, and can take over.</summary>
+    /// <summary>By this time, nodes that were not delayed have restarted and can take over.</summary>
     private static readonly TimeSpan OthersBackWithin = SettlesWithin + TimeSpan.FromSeconds(1);
 
     private readonly TaskCompletionSource seen = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>This node is to begin anew, and well after the others.</summary>
+    /// <summary>Whether this node restarts well after the others.</summary>
     public bool IsLate { get; private set; }
 
     private bool IsOther =>
         currentTopology.Topology.FindNode(self) is not null
         && TunedProtocol.Of(currentTopology.Topology) != TunedProtocol.Of(began);
 
-    /// <summary>Another map is in force; on the loop's thread.</summary>
+    /// <summary>Called on the loop's thread when the active topology changes.</summary>
     public void Look()
     {
         if (IsOther)
@@ -45,13 +49,14 @@ internal sealed class TimingWatch(
         }
     }
 
-    /// <summary>Ends when this node is to begin anew.</summary>
+    /// <summary>Completes when the core should restart.</summary>
     public async Task ChangedAsync(CancellationToken stop)
     {
         await pause(RunsAtLeast, stop);
         await seen.Task.WaitAsync(stop);
 
-        // Only what holds up this node alone makes it late: all run their least time, and all wait while a map is taken back.
+        // Only a delay that is specific to this node counts as lateness. Every node waits out the minimum run time, and every node waits
+        // while the change is reverted, so the measurement excludes both.
         var dueSince = now();
         bool isOther;
         do

@@ -10,7 +10,7 @@ using ClusterRas.Transport.Uvb;
 
 namespace ClusterRas.Node;
 
-/// <summary>The wires that this node was told to use, as one.</summary>
+/// <summary>Combines this node's configured transports into one.</summary>
 internal sealed class NodeTransports
 {
     private readonly NodeId self;
@@ -47,22 +47,22 @@ internal sealed class NodeTransports
         All = Choice is null ? Grpc : Choice;
     }
 
-    /// <summary>Always there: what operators and programs speak comes the same way.</summary>
+    /// <summary>Always present, because the API also uses gRPC.</summary>
     public GrpcTransport Grpc { get; }
 
-    /// <summary>Null: not wanted.</summary>
+    /// <summary>Null unless URMA is configured.</summary>
     public UrmaTransport? Urma { get; }
 
-    /// <summary>Picks a wire for each link; null: there is one only.</summary>
+    /// <summary>Picks a transport for each link; null if only one is configured.</summary>
     public TransportSelector? Choice { get; }
 
-    /// <summary>Which wire carries a link, and why no better one; null: there is one wire only.</summary>
+    /// <summary>Describes which transport a link uses and why not a preferred one; null if only one is configured.</summary>
     public Func<LinkId, string>? DescribeTransport => Choice is { } choice ? choice.Tell : null;
 
-    /// <summary>What the core sends by.</summary>
+    /// <summary>The transport through which the core sends.</summary>
     public ITransport All { get; }
 
-    /// <summary>Another map is in force.</summary>
+    /// <summary>Updates the links after a topology change.</summary>
     public void Follow(Effect.TopologyTaken taken)
     {
         Grpc.Follow(GrpcLinkAddress.AllOf(renumbering.Dialled(taken.Topology), self, listening), taken.Links);
@@ -114,7 +114,10 @@ internal sealed class NodeTransports
         );
     }
 
-    /// <summary>Nobody else dials the lowest node. Where its agent has ended, that must be known before it would be called silent.</summary>
+    /// <summary>
+    /// Peers dial the lowest node only as a fallback. If its rasd has exited, they must see the refused connection before the node would be
+    /// declared unresponsive, so the fallback starts within half of that timeout.
+    /// </summary>
     private static TimeSpan StandInAfter(ProtocolOptions timing)
     {
         var usual = new GrpcTransportOptions().StandInAfter;

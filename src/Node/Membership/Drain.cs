@@ -3,13 +3,13 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Node;
 
-/// <summary>Has a node give up its seat before somebody stops it, or keep it after all, and waits until that is so.</summary>
+/// <summary>Removes a node from the voters before a planned stop, or cancels that, and waits for the result.</summary>
 internal sealed class Drain(StatusFeed feed, ClusterClient cluster, Func<NodeId, string> nameOf)
 {
-    /// <summary>Asks the master, whoever that is.</summary>
-    /// <param name="isOff">The node is not to be stopped after all.</param>
-    /// <param name="within">For all of it. What is committed by then stays so.</param>
-    /// <returns>Why it was refused or is not done yet, empty if it is; and how things stand here afterwards.</returns>
+    /// <summary>Sends the request to the current master.</summary>
+    /// <param name="isOff">Cancel the drain.</param>
+    /// <param name="within">The overall timeout. What has been committed by then stays in effect.</param>
+    /// <returns>Why the drain was refused or is unfinished (empty on success), and this node's status afterwards.</returns>
     public async Task<(string Refusal, NodeStatus After)> AskAsync(
         NodeId node,
         bool isOff,

@@ -4,13 +4,15 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Node;
 
-/// <summary>Has another node made master, and waits until one is.</summary>
+/// <summary>Transfers the master role and waits for the new master.</summary>
 internal sealed class Handover(StatusFeed feed, ClusterClient cluster)
 {
     private static readonly TimeSpan CatchUpWithin = TimeSpan.FromSeconds(2);
 
-    /// <summary>As <see cref="MoveAsync"/>, at a master that is to end. One whose own death was told a moment before hands over already and refuses
-    /// the wish, and so does one that is deposed meanwhile: that transfer is waited for instead.</summary>
+    /// <summary>
+    /// Like <see cref="MoveAsync"/>, for a master that is shutting down. A master refuses the request if it is already handing over because
+    /// its own failure was just reported, or if it was deposed meanwhile. In those cases this waits for the successor.
+    /// </summary>
     public async Task<(string Refusal, NodeStatus After)> LeaveAsync(
         Term term,
         AuditDetails audit,
@@ -28,10 +30,10 @@ internal sealed class Handover(StatusFeed feed, ClusterClient cluster)
         return (IsFollowed(term, after) ? "" : refusal, after);
     }
 
-    /// <summary>Asks the master, whoever that is.</summary>
-    /// <param name="to">Who is to be master; null: whoever can.</param>
-    /// <param name="within">For each request to the master; then it is withdrawn.</param>
-    /// <returns>Why it was refused, empty if it was not; and how things stand here afterwards.</returns>
+    /// <summary>Sends the request to the current master.</summary>
+    /// <param name="to">The successor; null lets the master choose.</param>
+    /// <param name="within">The timeout of each request, after which it is withdrawn.</param>
+    /// <returns>The reason for a refusal (empty on success), and this node's status afterwards.</returns>
     public Task<(string Refusal, NodeStatus After)> MoveAsync(
         NodeId? to,
         AuditDetails audit,
@@ -43,7 +45,7 @@ internal sealed class Handover(StatusFeed feed, ClusterClient cluster)
         return AskAsync(new(to, audit), policy, stop);
     }
 
-    /// <summary>At the master of <paramref name="term"/>. No later master gets the request.</summary>
+    /// <summary>Asks only the master of <paramref name="term"/>. No later master gets the request.</summary>
     /// <returns>False: the same master still leads, so another successor can be tried.</returns>
     public async Task<bool> TryMoveAsync(
         Term term,
@@ -96,7 +98,7 @@ internal sealed class Handover(StatusFeed feed, ClusterClient cluster)
     private static bool IsFollowed(Term term, NodeStatus status) =>
         status.Term.CompareTo(term) > 0 && status.Master is { } master && master != status.Node;
 
-    /// <summary>One that has not come off within the least election timeout has failed.</summary>
+    /// <summary>Waits for a transfer in progress. One that takes longer than the minimum election timeout has failed.</summary>
     private async Task<NodeStatus> AwaitTransferAsync(
         Term term,
         NodeStatus before,

@@ -3,7 +3,7 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Node;
 
-/// <summary>The configured channels, and the desk that tells them.</summary>
+/// <summary>Owns the configured notification channels and their dispatcher.</summary>
 internal sealed class Notifier : IDisposable
 {
     private readonly DeliveryFactory deliveries = new();
@@ -80,7 +80,7 @@ internal sealed class Notifier : IDisposable
         }
     }
 
-    /// <summary>On the loop's thread.</summary>
+    /// <summary>Called on the loop's thread.</summary>
     public void Note(DiagnosticEvent diagnostic) => dispatcher.Note(diagnostic);
 
     /// <summary>Requests the channels' declarations synchronously. Call before the node loop starts, so that no incident precedes them.</summary>

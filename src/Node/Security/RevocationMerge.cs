@@ -4,7 +4,7 @@ using ClusterRas.Security;
 namespace ClusterRas.Node.Security;
 
 /// <summary>Pure functions between the revocations that a server has saved and those of the log.</summary>
-/// <remarks>A server accepts a token if <c>saved.With(book, now).Refusal(token, issued)</c> is null.</remarks>
+/// <remarks>A server accepts a token if <c>saved.With(state, now).Refusal(token, issued)</c> is null.</remarks>
 internal static class RevocationMerge
 {
     /// <summary>The union of both. Only sessions that have expired are dropped.</summary>

@@ -35,7 +35,8 @@ internal sealed class RevocationPublisher(
         long nowUnixMs
     )
     {
-        // An order revokes a name up to the time of its audit details. The present time would hit the tokens that replaced the revoked ones.
+        // An order revokes a name up to the time in its audit details, so keep the original time. The current time would also revoke the
+        // tokens that have replaced the revoked ones.
         var orders = missing
             .Holders.Select(one => Order(OrderKind.RevokeHolder, one.Key, one.Value))
             .Concat(missing.TokenSerials.Select(serial => Order(OrderKind.RevokeSerial, serial, nowUnixMs)))
@@ -67,7 +68,7 @@ internal sealed class RevocationPublisher(
 
     public async Task RunAsync(CancellationToken stop)
     {
-        // Before that, the log may have what this server's copy lacks.
+        // Until this server has caught up, revocations that seem to be missing may already be in the log.
         await catchUp.Done.WaitAsync(stop);
         while (true)
         {
@@ -90,7 +91,7 @@ internal sealed class RevocationPublisher(
         }
     }
 
-    /// <returns>The master refused something.</returns>
+    /// <returns>True if a request was not committed.</returns>
     private async Task<bool> PublishAsync(CancellationToken stop)
     {
         var (unlogged, now) = (Unlogged(), ClusterTime.UnixMs);
@@ -103,7 +104,8 @@ internal sealed class RevocationPublisher(
             return false;
         }
 
-        // Unlike the shared copy of the book, the status cannot be a step behind what the keeper has from the log.
+        // Check again against the status. Unlike currentTopology.State, it cannot lag behind the revocations that the keeper has read from
+        // the log.
         var status = await feed.ReadAsync().WaitAsync(stop);
         if (!status.IsBootRegistered)
         {

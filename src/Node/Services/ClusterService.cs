@@ -6,7 +6,7 @@ using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Node.Services;
 
-/// <summary>What operators and consoles see and may do; every node answers from its own log.</summary>
+/// <summary>The API for operators and consoles. Every node answers queries from its own copy of the log.</summary>
 internal sealed class ClusterService(
     StatusFeed feed,
     StatusView view,
@@ -26,7 +26,7 @@ internal sealed class ClusterService(
     private const int ByCharsMax = 128;
     private static readonly TimeSpan HandoverWithin = TimeSpan.FromSeconds(4);
 
-    // A handover, a seat for another one, and the removal.
+    // Allows for a handover, the promotion of a replacement voter, and the removal.
     private static readonly TimeSpan DrainWithin = TimeSpan.FromSeconds(12);
 
     /// <inheritdoc />
@@ -287,7 +287,9 @@ internal sealed class ClusterService(
         }
     }
 
-    /// <summary>As the log will have it, for by that a wish is known as granted.</summary>
+    /// <summary>
+    /// Builds audit details exactly as the log will store them, because a committed proposal is recognized by comparing them.
+    /// </summary>
     internal static AuditDetails Signed(string by, string why) => new(By(by), FreeText.Clip(why), ClusterTime.UnixMs);
 
     private static string By(string given) =>

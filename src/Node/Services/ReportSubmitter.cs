@@ -5,22 +5,25 @@ using ClusterRas.Transport;
 
 namespace ClusterRas.Node.Services;
 
-/// <summary>How a word that a caller said has ended.</summary>
-/// <param name="Answer">Null: the window ended without one.</param>
-/// <param name="LeftMs">What is left of the window; null: there was none.</param>
+/// <summary>The outcome of a report that was submitted over the API.</summary>
+/// <param name="Answer">Null if the window ended without an answer.</param>
+/// <param name="LeftMs">The rest of the window; null if the report had no window.</param>
 internal sealed record ReportOutcome(CallerAnswer? Answer, long? LeftMs);
 
-/// <summary>Says the words of callers into the core and waits for their endings.</summary>
+/// <summary>Submits API callers' reports to the core and waits for the answers.</summary>
 internal sealed class ReportSubmitter(NodeId self, BootIdentity boot, CallerRegistry callers, Action<Input> post)
 {
-    /// <summary>Without a window a caller is told when the word is recorded, or at the latest after this.</summary>
+    /// <summary>How long to wait for a report without a window to be recorded.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
-    /// <summary>The core tells the first caller when a window is over; one that says the same word later hears no end.</summary>
+    /// <summary>
+    /// A grace period after the window. The core signals the window's end only once, so a caller that resubmits the report later needs its
+    /// own timeout.
+    /// </summary>
     private static readonly TimeSpan EndHeardWithin = TimeSpan.FromSeconds(1);
 
-    /// <summary>Says one word and waits: for the answer, the end of the window, or the caller's leaving.</summary>
-    /// <param name="nonce">The sender's 128 bits; null: made here.</param>
+    /// <summary>Submits a report and waits until it is answered, its window ends or the caller cancels.</summary>
+    /// <param name="nonce">The sender's id for the report; null generates one.</param>
     /// <param name="raisedAt">When the event happened and its window began; null: now.</param>
     public async Task<ReportOutcome> SayAsync(
         EventKind kind,

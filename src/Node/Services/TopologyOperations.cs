@@ -7,16 +7,15 @@ using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Node.Services;
 
-/// <summary>Operators look at the cluster's map, and have another one applied.</summary>
+/// <summary>Implements the RPCs that read and apply the topology.</summary>
 internal sealed class TopologyOperations(NodeOptions options, StatusFeed feed, ClusterClient cluster)
 {
-    /// <summary>A commit, with an election before it.</summary>
+    /// <summary>Allows for an election followed by a commit.</summary>
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(8);
 
-    /// <summary>More are not told at once: the operator's own tool tells all.</summary>
+    /// <summary>Limits the problems in a reply. rasctl validates the file too, and lists them all.</summary>
     private const int ProblemsMax = 20;
 
-    /// <summary>The map that this node runs with.</summary>
     public async Task<V1.GetTopologyReply> ReadAsync()
     {
         var (status, isCurrent) = await feed.TryReadCurrentAsync(cluster, CancellationToken.None);
@@ -38,7 +37,7 @@ internal sealed class TopologyOperations(NodeOptions options, StatusFeed feed, C
         };
     }
 
-    /// <summary>Has the map applied, and waits until it is in force here. Refused by the rules, or by the master: nothing has changed.</summary>
+    /// <summary>Proposes the topology and waits until it is active on this node. A refusal changes nothing.</summary>
     public async Task<V1.ApplyTopologyReply> ApplyAsync(
         V1.ApplyTopologyRequest request,
         AuditDetails audit,
@@ -82,7 +81,10 @@ internal sealed class TopologyOperations(NodeOptions options, StatusFeed feed, C
         return new V1.ApplyTopologyReply { MapVersion = (ulong)after.Version, TopologyDigest = next.Digest.ToString() };
     }
 
-    /// <summary>What no master would find, since it never gets the wish, or does not know how this node is started.</summary>
+    /// <summary>
+    /// Checks what the master cannot: whether the proposal is too large to reach it, and whether this node could restart with its own
+    /// listen options.
+    /// </summary>
     private string? WhyNot(Topology present, Topology next, string text)
     {
         if (text.Length > TopologyRecord.TextLengthMax)

@@ -4,7 +4,7 @@ using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Node.Services;
 
-/// <summary>What one watcher has been told, so that it is told only what has changed.</summary>
+/// <summary>Remembers what one watch client has been sent, so that it gets only changes.</summary>
 internal sealed class Watcher(StatusView view, int closedIncidents)
 {
     // Thousands of incidents in one message would exceed a client's limit.
@@ -14,13 +14,13 @@ internal sealed class Watcher(StatusView view, int closedIncidents)
     private readonly Dictionary<(uint Peer, uint Die, V1.TransportKind), V1.LinkView> links = [];
     private readonly Dictionary<string, V1.HandlerView> handlers = [];
 
-    // The book's own: what it forgets is forgotten here.
+    // Compare with the previous immutable state rather than a copy of each incident, so that evicted incidents are freed here too.
     private ClusterState? state;
     private V1.MasterView? master;
     private V1.Status? own;
     private ulong sequence;
 
-    /// <summary>The whole state the first time, then what is different.</summary>
+    /// <summary>Returns the whole state on the first call, and the differences on later calls.</summary>
     public IEnumerable<V1.WatchUpdate> Changes(NodeStatus status)
     {
         var now = view.Of(status);
@@ -49,7 +49,7 @@ internal sealed class Watcher(StatusView view, int closedIncidents)
         state = status.State;
         if (isFirst)
         {
-            // All of it was in the state.
+            // Drop the differences, which the initial state message already contains.
             updates.RemoveRange(1, updates.Count - 1);
             updates.AddRange(following.Select(incident => new V1.WatchUpdate { Incident = MessageOf(incident) }));
         }
@@ -80,7 +80,7 @@ internal sealed class Watcher(StatusView view, int closedIncidents)
         {
             foreach (var rail in member.Rails)
             {
-                // Always different, and no news.
+                // This changes all the time, and would cause an update on every comparison.
                 rail.ClearHeardAgoMs();
             }
 

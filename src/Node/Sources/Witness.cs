@@ -5,18 +5,15 @@ using ClusterRas.Sentry;
 
 namespace ClusterRas.Node.Sources;
 
-/// <summary>This node, as the one who says what its kernel was told.</summary>
-/// <param name="Node">Who.</param>
-/// <param name="BootIdentity">Its present life.</param>
+/// <summary>Turns the records of this node's kernel into reports, with this node as their witness.</summary>
 internal sealed record Witness(NodeId Node, BootIdentity BootIdentity)
 {
-    // The local reporters add 5 s to a setting of at most one hour; more than that no kernel says.
+    // The kernel's local reporters add 5 s to a setting of at most one hour, so no real window is longer.
     private const int WindowMsMax = Limits.WindowMsMax + 5000;
 
-    /// <summary>Its present boot, part of every id, so that two boots never collide.</summary>
+    /// <summary>Part of every report id, so that ids from different boots never collide.</summary>
     public BootId Boot => BootIdentity.Id;
 
-    /// <summary>The kind that a record claims.</summary>
     public static EventKind KindOf(DeviceRecord record) =>
         record switch
         {
@@ -29,7 +26,6 @@ internal sealed record Witness(NodeId Node, BootIdentity BootIdentity)
             _ => throw new UnreachableException(),
         };
 
-    /// <summary>The address that a record names, if it is about another node.</summary>
     private static Eid? EidOf(DeviceRecord record) =>
         record switch
         {
@@ -38,11 +34,11 @@ internal sealed record Witness(NodeId Node, BootIdentity BootIdentity)
             _ => null,
         };
 
-    /// <summary>Names a record's word; the same for every copy of it.</summary>
+    /// <summary>Derives the report's id, which is the same for every copy of the record.</summary>
     public ReportId Name(DeviceRecord record) =>
         ReportId.ForDevice(Node, Boot, KindOf(record), record.Msgid, record.StartSendTimeNs);
 
-    /// <summary>This node's word of a record, also if its window is over: that is for the core to judge.</summary>
+    /// <summary>Builds the report even if its window has ended. The core decides what to do with a late report.</summary>
     public Report Report(DeviceRecord record, Instant now)
     {
         var (windowMs, bootCounter) = WindowOf(record);
@@ -63,11 +59,11 @@ internal sealed record Witness(NodeId Node, BootIdentity BootIdentity)
         return new Report(report, raisedAt, ends);
     }
 
-    /// <summary>How long the kernel waits, and the life that armed it.</summary>
+    /// <summary>Splits the record's timeout into the window and the victim's boot counter.</summary>
     /// <remarks>
-    /// A stock kernel waits whole seconds; of a panic or reboot the rest is the life's tag. A setting that somebody
-    /// else made reads alike: 1500 is 1 s of a life with tag 500. Under 1 s no kernel sends, but a program at a FIFO
-    /// may: its window is taken as it stands. Windows of this node's own events carry no tag: their life is known.
+    /// A stock kernel waits whole seconds, so in a panic or reboot the milliseconds carry the boot counter. A timeout that another program
+    /// set is read the same way: 1500 means 1 s and boot 500. No kernel sends a timeout under 1 s, but a program that writes to a FIFO may,
+    /// and that is used as it is. Local events carry no counter, because their boot is known.
     /// </remarks>
     private static (long? WindowMs, int BootCounter) WindowOf(DeviceRecord record)
     {
@@ -84,7 +80,7 @@ internal sealed record Witness(NodeId Node, BootIdentity BootIdentity)
         return ((long)Math.Min(timeout, WindowMsMax), 0);
     }
 
-    // 0: the sender did not say. Ahead of us: another clock's, or a lie; to believe it would lengthen the window.
+    // 0 means that the sender gave no time. A future time is from another clock or forged, and trusting it would lengthen the window.
     private static Instant RaisedAt(ulong startSendTimeNs, Instant now) =>
         startSendTimeNs == 0 || startSendTimeNs > (ulong)now.Nanoseconds ? now : new Instant((long)startSendTimeNs);
 

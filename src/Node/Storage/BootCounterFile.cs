@@ -7,13 +7,16 @@ using ClusterRas.Storage;
 
 namespace ClusterRas.Node;
 
-/// <summary>Keeps a boot's tag outside the data folder, too: with another tag the cluster would take the same boot for a reboot.</summary>
-/// <remarks>One line, boot id and tag. It is of use within its boot only, so it needs no fsync.</remarks>
+/// <summary>
+/// Keeps a copy of the boot counter outside the data directory. If that directory were lost and the counter changed, the cluster would
+/// mistake the same boot for a reboot.
+/// </summary>
+/// <remarks>The file has one line with the boot id and the counter. It matters only during this boot, so it needs no fsync.</remarks>
 internal static partial class BootCounterFile
 {
     private const string FolderDefault = "/run/clusterras";
 
-    /// <summary>Where it is kept. Who names a boot id of his own stands in for a machine, and the tag lies beside that.</summary>
+    /// <summary>A custom boot id file simulates a machine, so the counter is kept next to it instead of in /run.</summary>
     public static string PathOf(string bootIdPath, string cluster, string node)
     {
         var named = Path.GetFullPath(bootIdPath);
@@ -21,8 +24,8 @@ internal static partial class BootCounterFile
         return Path.Combine(folder ?? FolderDefault, $"{cluster}.{node}.tag");
     }
 
-    /// <summary>This boot's life, which the ledger has by then. Whatever is wrong with the file is told, and no more.</summary>
-    /// <exception cref="LedgerException">The ledger's disk did not take it.</exception>
+    /// <summary>Returns this boot's identity after storing it in the ledger. Problems with the file are only logged.</summary>
+    /// <exception cref="LedgerException">The ledger could not store it.</exception>
     public static BootIdentity Take(BootId boot, string path, Ledger ledger, ILogger log)
     {
         var kept = Read(boot, path, log);
@@ -35,7 +38,7 @@ internal static partial class BootCounterFile
         return bootIdentity;
     }
 
-    /// <summary>Null: there is none of this boot.</summary>
+    /// <summary>Returns null if the file has no valid counter for this boot.</summary>
     private static int? Read(BootId boot, string path, ILogger log)
     {
         if (!File.Exists(path))
@@ -43,7 +46,7 @@ internal static partial class BootCounterFile
             return null;
         }
 
-        // A pipe has no length either, and would be waited for.
+        // Skip a file of length 0. It may be a FIFO, and reading that would block.
         byte[] bytes = [];
         var refusal = new FileInfo(path) is { Exists: true, Length: > 0 } ? InputFile.Refusal(path, out bytes) : null;
         if (
@@ -66,7 +69,8 @@ internal static partial class BootCounterFile
         {
             Directory.CreateDirectory(Path.GetDirectoryName(path) ?? FolderDefault);
 
-            // Made anew, so that no link leads the write elsewhere. Half a line has no end, and is not believed.
+            // Delete and recreate the file, so that a symlink cannot redirect the write. A partial line lacks its newline, so Read rejects
+            // it.
             File.Delete(path);
             using var file = new FileStream(path, FileMode.CreateNew, FileAccess.Write);
             file.Write(Encoding.ASCII.GetBytes(FormattableString.Invariant($"{boot.Id.Value:x32} {boot.Counter}\n")));

@@ -8,11 +8,13 @@ using ClusterRas.Views;
 
 namespace ClusterRas.Node.Telemetry;
 
-/// <summary>One trace for each incident, with one root: what its witness, its master and its handlers did, told by each node for itself.</summary>
-/// <remarks>No frame carries a trace. Its id and that of its root span are computed from the entry that opened the incident, which
-/// every node has. What a master tells of an entry is told by the node that led the term of that entry: there is one such node, it
-/// knows that it is, and no later master says it again. Called by the loop alone, so it remembers and makes spans, and sends nothing.</remarks>
-/// <param name="isRooted">False: span ids cannot be chosen here (<see cref="ChosenSpanId"/>). Spans are then beside each other in their trace.</param>
+/// <summary>Builds one trace for each incident. The witnesses and the master each emit their own spans under a common root.</summary>
+/// <remarks>
+/// Frames carry no trace context. Instead, every node computes the trace id and root span id from the entry that opened the incident. The
+/// master's spans for an entry are emitted by the leader of that entry's term, so a later master does not repeat them. Only the node loop
+/// calls this class, so it creates spans but does no I/O.
+/// </remarks>
+/// <param name="isRooted">False if span ids cannot be chosen (<see cref="ChosenSpanId"/>). The spans then have no parent.</param>
 internal sealed class IncidentTracing(
     NodeId self,
     CurrentTopology currentTopology,
@@ -21,13 +23,12 @@ internal sealed class IncidentTracing(
     TimeProvider clock
 )
 {
-    /// <summary>Name of the source, for whoever listens.</summary>
     public const string SourceName = "ClusterRas.Incidents";
 
-    /// <summary>Words, incidents and terms that are remembered; in a flood the oldest are told without a span.</summary>
+    /// <summary>How many reports, incidents and terms are remembered. In a flood, the oldest get no span.</summary>
     private const int RememberedMax = 1000;
 
-    /// <summary>Ages come from others. No span begins longer ago than this.</summary>
+    /// <summary>Caps how far back a span can start, because report ages come from other nodes and may be wrong.</summary>
     private static readonly TimeSpan AgeMax = TimeSpan.FromDays(1);
 
     private readonly Recent<ReportId, DateTimeOffset> raised = new(RememberedMax);
@@ -36,7 +37,6 @@ internal sealed class IncidentTracing(
     private readonly Recent<IncidentId, Known> incidents = new(RememberedMax);
     private readonly Recent<Term, NodeId> led = new(RememberedMax);
 
-    /// <summary>Takes in what the core tells.</summary>
     public void Note(DiagnosticEvent diagnostic)
     {
         var now = clock.GetUtcNow();
@@ -130,7 +130,9 @@ internal sealed class IncidentTracing(
         }
     }
 
-    /// <summary>Told when the incident begins and not when it ends: that may be days away, and until then viewers would miss it.</summary>
+    /// <summary>
+    /// Emits the root span when the incident opens. It may not close for days, and trace viewers would lack the root until then.
+    /// </summary>
     private void TellRoot(IncidentId id, EntryPayload.Opened opened, Known known, DateTimeOffset now)
     {
         var appendedAt =
@@ -178,17 +180,16 @@ internal sealed class IncidentTracing(
     private static void Judge(Activity? span, bool isGood) =>
         span?.SetStatus(isGood ? ActivityStatusCode.Ok : ActivityStatusCode.Error);
 
-    /// <summary>A span under the root.</summary>
     private Activity? Begin(string name, IncidentId id, Known known, DateTimeOffset start, DateTimeOffset end)
     {
-        // A parent that nobody ever tells would be worse than none.
+        // Without a chosen root id, naming the root would refer to a span that is never exported.
         var parent = isRooted
             ? known.Root
             : new ActivityContext(known.Root.TraceId, default, ActivityTraceFlags.Recorded);
         return Begin(name, id, known, parent, start, end);
     }
 
-    /// <summary>A span with its start and end; it is told when it is disposed. Null: nobody listens.</summary>
+    /// <summary>Creates a span that is exported when it is disposed. Returns null if there is no listener.</summary>
     private Activity? Begin(
         string name,
         IncidentId id,

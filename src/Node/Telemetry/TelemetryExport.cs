@@ -12,12 +12,11 @@ internal sealed class TelemetryExport(StatusFeed feed, OtlpProviders providers, 
     : IHostedService,
         IDisposable
 {
-    /// <summary>Name of the meter, for whoever listens.</summary>
     public const string MeterName = "ClusterRas";
 
     private static readonly TimeSpan ReadWithin = TimeSpan.FromSeconds(1);
 
-    /// <summary>All measures of one collection are of one look at the state.</summary>
+    /// <summary>The status is cached for this long, so that all metrics of one collection come from the same snapshot.</summary>
     private static readonly TimeSpan SameLook = TimeSpan.FromMilliseconds(200);
 
     private static readonly TimeSpan EndsWithin = TimeSpan.FromMilliseconds(500);
@@ -44,7 +43,7 @@ internal sealed class TelemetryExport(StatusFeed feed, OtlpProviders providers, 
 
     public Task StopAsync(CancellationToken cancellationToken)
     {
-        // A collector that is away must not hold up the end.
+        // An unreachable collector must not delay the shutdown.
         var endsWithin = (int)EndsWithin.TotalMilliseconds;
         providers.Traces?.Shutdown(endsWithin);
         providers.Metrics?.Shutdown(endsWithin);
@@ -53,7 +52,7 @@ internal sealed class TelemetryExport(StatusFeed feed, OtlpProviders providers, 
 
     public void Dispose() => meter.Dispose();
 
-    /// <summary>On the exporter's own thread, which may wait.</summary>
+    /// <summary>Runs on the exporter's thread, so it may block.</summary>
     private NodeStatus? Look()
     {
         lock (gate)
@@ -63,7 +62,7 @@ internal sealed class TelemetryExport(StatusFeed feed, OtlpProviders providers, 
                 return newest;
             }
 
-            // What cannot be read now is not told now.
+            // If the read times out, export nothing rather than stale values.
             var reading = feed.ReadAsync();
             newest = reading.Wait(ReadWithin) ? reading.Result : null;
             readAt = clock.GetTimestamp();

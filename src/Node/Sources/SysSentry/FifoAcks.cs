@@ -5,16 +5,15 @@ using Microsoft.Win32.SafeHandles;
 
 namespace ClusterRas.Node.Sources;
 
-/// <summary>Where answers to a FIFO's records go: a FIFO with a waiter at its end, or a file that grows.</summary>
+/// <summary>Writes the acks for records that came from a FIFO, either to another FIFO or to the end of a file.</summary>
 /// <remarks>
-/// The FIFO stays open from the first answer until its last reader has gone, so that a reader sees one stream of
-/// answers and no end after each. Then it is closed, and answers that nobody has read are gone with the reader.
+/// An ack FIFO stays open until its last reader leaves, so that a reader does not see EOF after each ack. Closing it then discards unread
+/// acks.
 /// </remarks>
 internal sealed class FifoAcks(string path) : IDisposable
 {
     private SafeFileHandle? open;
 
-    /// <summary>The sibling of a FIFO of records.</summary>
     public static string PathOf(string records) => records + ".ack";
 
     /// <summary>Writes one answer whole or not at all.</summary>
@@ -25,7 +24,7 @@ internal sealed class FifoAcks(string path) : IDisposable
         return wasOpen && isUnread ? TryWrite(ack, out _) : result;
     }
 
-    /// <summary>The last reader has gone: the next one must not get what was meant for it.</summary>
+    /// <summary>Closes the FIFO if it has no reader, so that the next reader does not get stale acks.</summary>
     public void CloseIfUnread()
     {
         if (open is not null && LibC.HasNoReader(open))
@@ -63,7 +62,7 @@ internal sealed class FifoAcks(string path) : IDisposable
             return Failed($"{path} is full; its reader is not keeping up");
         }
 
-        // A file is opened anew for each answer, as it may be moved away or emptied; a FIFO that failed likewise.
+        // Reopen a regular file for each ack, because it may be rotated or truncated. Also reopen a FIFO after an error.
         if (errno != Errno.None || FileIdentity.Of(open, out _) is not { Type: FileType.Fifo })
         {
             Dispose();
@@ -79,7 +78,7 @@ internal sealed class FifoAcks(string path) : IDisposable
             return Failed($"write {path}: {LibC.Describe(errno)}");
         }
 
-        // To a FIFO 88 bytes are written whole or not at all; a full disk can cut them.
+        // An 88-byte write to a FIFO is atomic, but a write to a file on a full disk can be partial.
         return count == ack.Length
             ? new AckResult(ReleaseOutcome.Acked, "")
             : Failed($"wrote only {count} of {ack.Length} bytes to {path}");

@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace ClusterRas.Node.Sources;
 
-/// <summary>A FIFO in the driver's place; answers go to its sibling (<see cref="FifoAcks"/>).</summary>
+/// <summary>Reads records from a FIFO instead of the driver's device. <see cref="FifoAcks"/> writes the acks.</summary>
 internal sealed class FifoChannel : SentryChannel
 {
     private readonly SafeFileHandle fifo;
@@ -41,7 +41,7 @@ internal sealed class FifoChannel : SentryChannel
     /// <inheritdoc />
     public override AckResult Ack(byte[] ack) => acks.Write(ack);
 
-    /// <summary>The FIFO was removed or made anew: what is written to its name would not come here.</summary>
+    /// <summary>Whether the FIFO was removed or recreated, so that writes to its path no longer reach this handle.</summary>
     public override bool IsReplaced() => FileIdentity.Of(path, out _) != identity;
 
     /// <inheritdoc />

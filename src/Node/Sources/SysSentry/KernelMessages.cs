@@ -5,14 +5,16 @@ using ClusterRas.Transport.Urma;
 
 namespace ClusterRas.Node.Sources;
 
-/// <summary>Words of stock kernels that say them to this node's own jetty, where no driver of theirs stands between.</summary>
+/// <summary>
+/// Handles panic and reboot messages that stock sysSentry kernels send straight to this node's jetty, with no local driver in between.
+/// </summary>
 /// <remarks>
-/// A kernel says its event once a second until somebody answers, on each DIE by itself. The first copy is raised; the answer is sent
-/// when the cluster has given it, and again with each copy that comes later, for then it has not arrived. The messages have no number:
-/// the eid, the number that the sender's kernel drew when it started, and the instant of the first copy name the word.
-/// A message is dated by the earliest instant at which it may have come, so what a witness that stood still reads late is old. But its
-/// kernel may die only now, perhaps in a later life than that date tells. So it is held back until a copy that is read in time has
-/// given it a fresh date, or none has come: two words that far apart would be two claims (S6).
+/// A kernel repeats its message once a second on each DIE until it is acked. The first copy becomes a report. The ack is sent when the
+/// cluster answers, and again for each later copy, which shows that the ack was lost. Messages have no id, so the report's id is derived
+/// from the eid, the random number that the kernel drew at boot, and the first copy's time. A message is dated by its earliest possible
+/// arrival. After this process was paused, that date may be much too early, and may even point to an earlier boot of the victim. A message
+/// that is read late is therefore held back until a timely copy gives it a better date, or until no copy comes. Reporting both dates would
+/// open two incidents for one failure (S6).
 /// </remarks>
 internal sealed class KernelMessages(
     int number,
@@ -26,16 +28,16 @@ internal sealed class KernelMessages(
 {
     private const string Name = "urma";
 
-    /// <summary>Of each node a panic and a reboot on two DIEs.</summary>
+    /// <summary>Room for a panic and a reboot from each node on each DIE.</summary>
     private const int HeldMax = Limits.NodeCountMax * Limits.DieCountMax * 2;
 
-    /// <summary>A kernel that goes on later than this after its window says something new.</summary>
+    /// <summary>A message that arrives more than this long after the window has ended is a new event.</summary>
     private static readonly TimeSpan CopiesEndWithin = TimeSpan.FromSeconds(2);
 
-    /// <summary>A kernel waits so long after each copy before it says the next or gives up.</summary>
+    /// <summary>How long a kernel waits after each copy before it resends or gives up.</summary>
     private static readonly TimeSpan Round = TimeSpan.FromSeconds(1);
 
-    /// <summary>A kernel that waits yet has said another copy by then.</summary>
+    /// <summary>A kernel that is still waiting sends another copy within this time.</summary>
     private static readonly TimeSpan NextCopyWithin = Round * 1.5;
 
     private readonly Lock gate = new();
@@ -60,7 +62,7 @@ internal sealed class KernelMessages(
         }
     }
 
-    /// <summary>A message of 40 bytes has come on a jetty of this node; from any thread.</summary>
+    /// <summary>Handles a 40-byte message from one of this node's jetties. Thread-safe.</summary>
     public void Hear(HeardMessage heard)
     {
         var (_, from, message, since, _) = heard;
@@ -113,7 +115,7 @@ internal sealed class KernelMessages(
         }
     }
 
-    /// <summary>What is held back is raised, and then nothing more is handed on.</summary>
+    /// <summary>Raises the reports that are held back, and then stops forwarding.</summary>
     public ValueTask DisposeAsync()
     {
         lock (gate)
@@ -201,12 +203,12 @@ internal sealed class KernelMessages(
         held.Remove(gone);
     }
 
-    /// <param name="before">The word that was made of the same message; null: none.</param>
+    /// <param name="before">The earlier report of the same message, if any.</param>
     private Held Hold(EventKind kind, HeardMessage heard, Held? before)
     {
         var (die, from, message, since, portOpenedAt) = heard;
 
-        // This word takes its place, so it is never raised if it was not yet.
+        // The new report replaces the earlier one. If that was still held back, it is never raised.
         if (before is not null)
         {
             before.HeldBack?.Dispose();
@@ -215,7 +217,7 @@ internal sealed class KernelMessages(
 
         MakeRoom((kind, from));
 
-        // As the driver would have numbered it: unlike any other of this boot of either kernel.
+        // Build the msgid as the driver would. It is unique for this boot of the sender and of this node.
         var msgid = ((ulong)die.Value << 56) | ((ulong)message.Cna << 32) | message.RandomId;
         var start = (ulong)since.Nanoseconds;
         var cna = new Cna(message.Cna);
@@ -225,19 +227,19 @@ internal sealed class KernelMessages(
                 : new DeviceRecord.KernelReboot(msgid, start, message.TimeoutMs, cna, from);
         var report = witness.Report(record, since);
 
-        // The kernel's window ends between the old date's and this one's. By the one a handler may have no time left, by the other
-        // the master may wait for it too long.
+        // The kernel's real window ends somewhere between the ends computed from the old date and the new one. The old end may leave
+        // handlers no time, and with the new one the master may answer too late. Keep the old end if it leaves at least half the time.
         if (before is not null && before.Report.AckBy - since >= (report.AckBy - since) / 2)
         {
             report = report with { WindowEnds = before.Report.WindowEnds };
         }
 
-        // A kernel that is heard as soon as anybody listens may have said this for nearly all of its window.
+        // If the first copy came just after the port opened, earlier copies may have been missed and the window may be almost over.
         Instant? mayEndAt = before?.MayEndAt ?? (since > portOpenedAt + NextCopyWithin ? null : since);
         return new Held(report, die, message, null) { MayEndAt = mayEndAt };
     }
 
-    // Told at 1, 2, 4, 8...: whoever floods us shall not flood the log.
+    // Log only the 1st, 2nd, 4th, 8th... refusal, so that a flood of messages does not flood the log.
     private void Refuse(string why, Eid from)
     {
         var count = Interlocked.Increment(ref refused);
@@ -247,21 +249,24 @@ internal sealed class KernelMessages(
         }
     }
 
-    /// <summary>What a kernel waits for.</summary>
-    /// <param name="Answer">Null: not given yet.</param>
+    /// <summary>A message whose sender waits for an ack.</summary>
+    /// <param name="Answer">Null until the ack has been sent.</param>
     private sealed record Held(Report Report, Die Die, NodeMessage Message, NodeMessage? Answer)
     {
-        /// <summary>Raises it, unless a copy is read in time before; null: it is raised.</summary>
+        /// <summary>Raises the report unless a timely copy arrives first. Null once the report has been raised.</summary>
         public ITimer? HeldBack { get; init; }
 
-        /// <summary>The earliest end of the kernel's window, by copies that were read late or may have been missed; null: there were none.</summary>
+        /// <summary>The earliest possible end of the window, if copies were read late or may have been missed; otherwise null.</summary>
         public Instant? MayEndAt { get; init; }
 
         private Instant LastCopyAt { get; init; }
 
         public bool IsOverAt(Instant at) => at > Report.WindowEnds + CopiesEndWithin;
 
-        /// <summary>Beyond the earliest end only a copy shows that the kernel waits yet, and only for its round (S7).</summary>
+        /// <summary>
+        /// An ack must not follow the window (S7). After the earliest possible end, only a recent copy proves that the kernel still waits,
+        /// and only for one round.
+        /// </summary>
         public bool IsWaitedForAt(Instant now) =>
             now <= Report.WindowEnds && (MayEndAt is not { } end || now <= end || now <= LastCopyAt + Round);
 
