@@ -34,10 +34,12 @@ public sealed class ArchiveFile : IDisposable
     /// <summary>No rollback to release 0.4.0 is possible any more, so its tables and its history.db can go.</summary>
     public bool IsMigrated => Summary.Archive.FeatureLevel >= FeatureLevels.Archive;
 
-    /// <summary>The cluster's <see cref="ProtocolOptions.ClosedIncidentsMax"/>, which tells what a snapshot may have dropped.</summary>
+    /// <summary>
+    /// The cluster's <see cref="ProtocolOptions.ClosedIncidentsMax"/>, which determines what a snapshot may have dropped.
+    /// </summary>
     public int ClosedMax { get; set; } = new ProtocolOptions().ClosedIncidentsMax;
 
-    /// <summary>Told of files that were set aside, and of rows that a recovery has discarded.</summary>
+    /// <summary>Receives warnings about files that were set aside and rows that a recovery has discarded.</summary>
     public Action<string> Warn { get; init; } = static _ => { };
 
     public static string PathIn(string folder) => Path.Combine(folder, "archive.db");
@@ -271,7 +273,7 @@ public sealed class ArchiveFile : IDisposable
             database.CheckpointAll() && database.Number("PRAGMA freelist_count") is > 0 and var left && left < before
         )
         {
-            // Moving a page also changes its parent and the map of pages.
+            // Moving a page also changes its parent and SQLite's pointer map.
             database.Execute(
                 $"PRAGMA incremental_vacuum({Math.Min(left, StepOf(freeBytes, 3 * LedgerFiles.PageBytes))})"
             );

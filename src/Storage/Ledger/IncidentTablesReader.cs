@@ -18,8 +18,8 @@ internal static class IncidentTablesReader
         "handlers",
     ];
 
-    /// <summary>Each incident as log entries that give it when applied to an empty book, by id.</summary>
-    /// <remarks>Entries share an index where the tables give none. No transaction stays open between two incidents.</remarks>
+    /// <summary>Returns each incident, in id order, as the log entries that recreate it when applied to an empty state.</summary>
+    /// <remarks>Entries share an index where the tables store none. No transaction stays open between two incidents.</remarks>
     public static IEnumerable<List<Entry>> Read(SqliteConnection ledger)
     {
         if (!ledger.HasTable("incidents"))

@@ -5,9 +5,11 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Storage;
 
 /// <summary>One node's ledger: everything that the protocol must find again after a crash.</summary>
-/// <remarks>One thread puts all that waits into one transaction and one fsync (group commit), as <see cref="WriteQueue"/>
-/// orders it. Small appends go to the <see cref="LedgerJournal"/> first, and other connections see them only later. Nothing that enqueues ever waits; reading goes over a connection of its own and is served while the disk takes
-/// no writes. What happens when it does not: docs/internals/adr/0005-full-disk-and-failed-fsync.md.</remarks>
+/// <remarks>
+/// One thread writes all queued work in one transaction with one fsync (group commit), in the order of <see cref="WriteQueue"/>. Small
+/// appends go to the <see cref="LedgerJournal"/> first, so other connections see them only later. Enqueuing never blocks. Reads use their
+/// own connection and keep working while the disk refuses writes. For that case, see docs/internals/adr/0005-full-disk-and-failed-fsync.md.
+/// </remarks>
 public sealed class Ledger : IDisposable
 {
     private readonly Lock gate = new();
@@ -39,7 +41,7 @@ public sealed class Ledger : IDisposable
         Reader = reader;
     }
 
-    /// <summary>What the file holds, as another connection finds it.</summary>
+    /// <summary>Reads the database through a separate connection.</summary>
     public LedgerReader Reader { get; }
 
     /// <summary>Opens the ledger in the folder, or makes one. One that fails a check (B5) is set aside, never
@@ -48,12 +50,15 @@ public sealed class Ledger : IDisposable
     /// read-only, unreadable or too full for a new ledger, or the ledger is of another version. Nothing was lost.</exception>
     public static LedgerOpening Open(LedgerOptions options) => new LedgerOpener(options).Open();
 
-    /// <summary>The tag of this boot's life: the stored one for the boot that is stored, else the next, 1 to 999 and 1
-    /// again. It is fsynced before it is returned, or on a full disk before any other write. To be called before <see cref="Start"/>.</summary>
+    /// <summary>
+    /// Returns the stored counter if this boot is the stored one, and otherwise the next counter. It is fsynced before it is returned or,
+    /// on a full disk, before any other write. Call this before <see cref="Start"/>.
+    /// </summary>
     /// <param name="boot">This boot.</param>
-    /// <param name="given">The tag that this boot has already, maybe of another ledger: it goes before both, and the count
-    /// goes on from it. Null: none is known.</param>
-    /// <exception cref="LedgerException">The disk did not take it; the process cannot go on without a life.</exception>
+    /// <param name="given">
+    /// A counter that this boot already uses, perhaps from another ledger. It takes precedence, and counting continues from it.
+    /// </param>
+    /// <exception cref="LedgerException">The write failed. The process cannot run without a boot counter.</exception>
     public int NextBootCounter(BootId boot, int? given = null)
     {
         if (thread is not null)
@@ -103,15 +108,17 @@ public sealed class Ledger : IDisposable
         _ = Enqueue(new LedgerWork.Flush(new()));
     }
 
-    /// <summary>1 to 999, then 1 again; 0 is nobody's.</summary>
+    /// <summary>Counts from 1 to 999 and wraps to 1, because 0 means "no counter".</summary>
     internal static int BootCounterAfter(int bootCounter) => (bootCounter % BootIdentity.CounterMax) + 1;
 
-    /// <summary>A node may append so many entries without having them on disk: while that hangs, all of them wait here. The map says how
-    /// many, and which map counts is read from the ledger. To be called before <see cref="Start"/>.</summary>
+    /// <summary>
+    /// Enlarges the queue to hold all entries that a node may append while its disk hangs. That limit is in the topology, which is known
+    /// only after the ledger has been read. Call this before <see cref="Start"/>.
+    /// </summary>
     public void MakeRoomFor(int unpersistedMax) =>
         queuedMax = Math.Max(queuedMax, unpersistedMax * LedgerOptions.QueuedPerUnpersisted);
 
-    /// <summary>Starts writing; once.</summary>
+    /// <summary>Starts the writer thread.</summary>
     public void Start(LedgerSignals listener)
     {
         if (thread is not null)
@@ -123,9 +130,8 @@ public sealed class Ledger : IDisposable
         thread.Start();
     }
 
-    /// <summary>In place of <see cref="Start"/>, for programs that have one thread for everything: writes what waits now, on the caller's
-    /// thread, in one transaction as far as it may hold it. Waits for the disk, and for nothing else while the disk takes writes.</summary>
-    /// <returns>False: nothing was waiting, or the ledger has failed, as the listener was told.</returns>
+    /// <summary>Replaces <see cref="Start"/> in single-threaded programs: writes one group of queued work on the caller's thread.</summary>
+    /// <returns>False if nothing was queued, or if the ledger has failed, which is also reported to the listener.</returns>
     internal bool WriteWaiting(LedgerSignals listener)
     {
         if (thread is not null)
@@ -142,10 +148,14 @@ public sealed class Ledger : IDisposable
         return group.Count > 0 && WriteGroup(listener);
     }
 
-    /// <summary>To disk, after everything before it; answered by <see cref="LedgerSignals.Persisted"/>. A write that
-    /// only drops words from the outbox has no fsync and no answer of its own: the next one's is its too.</summary>
-    /// <returns>False: it is not taken, since the queue is full or the ledger has failed or is closing. The process
-    /// must end then: what came later may not be written without this.</returns>
+    /// <summary>
+    /// Queues a write, which <see cref="LedgerSignals.Persisted"/> confirms. A write that only removes reports from the outbox has no fsync
+    /// or confirmation of its own, and is covered by the next one.
+    /// </summary>
+    /// <returns>
+    /// False if the queue is full, or the ledger has failed or is closing. The process must then exit, because later writes must not be
+    /// stored without this one.
+    /// </returns>
     public bool Enqueue(Ticket ticket, DiskWrite write)
     {
         lock (gate)
@@ -183,11 +193,10 @@ public sealed class Ledger : IDisposable
         return Enqueue(flush) ? flush.Done.Task.WaitAsync(stop) : Task.FromResult(false);
     }
 
-    /// <summary>Writes what waits, unless the disk takes no writes, and closes. What was not told as persisted may be
-    /// lost.</summary>
+    /// <summary>Writes the queued work, unless the disk refuses it, and closes. Writes that were not confirmed may be lost.</summary>
     public void Dispose() => Close(tidies: true);
 
-    /// <summary>Closes as a crash does: what waits is not written by this call, and the write-ahead log stays as it is.</summary>
+    /// <summary>Simulates a crash: discards the queued work and leaves the write-ahead log as it is.</summary>
     internal void Abandon()
     {
         lock (gate)
@@ -222,7 +231,7 @@ public sealed class Ledger : IDisposable
         bool isSooner;
         lock (gate)
         {
-            // For good: the answer to a later write would stand for the refused one, too.
+            // An overflow is permanent, because confirming a later write would also confirm the refused one.
             overflowed |= queued > 0 && queued + work.Weight > queuedMax;
             if (failed || closing || overflowed)
             {
@@ -300,10 +309,13 @@ public sealed class Ledger : IDisposable
         hasJournaled = writer.HasJournaled;
     }
 
-    /// <summary>Tries until the group is written.</summary>
-    /// <remarks>What comes while the disk refuses a group joins it: it may take back what the group holds, as with a recovery, and a disk
-    /// with room for the one alone would bring that into force at the next start. All of it joins, so only the queue bounds that transaction.</remarks>
-    /// <returns>False: failed, or closing while the disk takes no writes.</returns>
+    /// <summary>Retries until the group is written.</summary>
+    /// <remarks>
+    /// Work that arrives while the disk refuses the group is added to it. The new work may undo the old, as a recovery does, and if the
+    /// disk had room for the old work alone, the next start would act on it. All queued work is added, so only the queue's limit bounds
+    /// that transaction.
+    /// </remarks>
+    /// <returns>False if the ledger has failed, or is closing while the disk refuses writes.</returns>
     private bool WriteGroup(LedgerSignals listener)
     {
         bool isAwaited;
@@ -329,7 +341,7 @@ public sealed class Ledger : IDisposable
                 {
                     isCommitted = true;
 
-                    // Told before it is marked, as nobody waits for the mark: it may be one write behind (B5).
+                    // Confirm before writing the mark file, so that acks do not wait for it. The mark may be one write behind (B5).
                     Tell();
                 }
 
@@ -350,7 +362,7 @@ public sealed class Ledger : IDisposable
             }
             catch (Exception trouble)
             {
-                // Whatever else it was, it is not known what is on disk: nothing may be written any more.
+                // After any other error the state of the disk is unknown, so nothing more may be written.
                 lock (gate)
                 {
                     failed = true;
@@ -368,7 +380,8 @@ public sealed class Ledger : IDisposable
 
             lock (gate)
             {
-                // Where only its mark was refused the group is not written again, and what joined it would be told and lost.
+                // If only the mark failed, the retry does not write the group again. Work added now would be confirmed without being
+                // stored.
                 if (!isCommitted)
                 {
                     waiting.Fill(group, int.MaxValue);
@@ -387,7 +400,7 @@ public sealed class Ledger : IDisposable
 
         void Tell()
         {
-            // The end of a stall is told also where nobody waits for what it held up.
+            // Signal even if no write awaits confirmation, because this also reports the end of a stall.
             if (isAwaited || stalledFor is not null)
             {
                 listener.Persisted(awaited);

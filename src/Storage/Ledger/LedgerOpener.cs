@@ -4,9 +4,11 @@ using ClusterRas.Storage.Sqlite;
 
 namespace ClusterRas.Storage;
 
-/// <summary>Finds out what is in the folder, and makes of it a ledger that can be trusted.</summary>
-/// <remarks>Only what is proved wrong is set aside. A disk that is read-only or unreadable proves nothing: then
-/// nothing is opened and nothing is touched. On a full disk an existing ledger opens, and its writes wait.</remarks>
+/// <summary>Checks the data directory and opens, creates or replaces its ledger.</summary>
+/// <remarks>
+/// A ledger is set aside only if it is proven bad. A read-only or unreadable disk proves nothing, so opening fails and no file is touched.
+/// On a full disk an existing ledger opens, and its writes wait.
+/// </remarks>
 internal sealed class LedgerOpener(LedgerOptions options)
 {
     private readonly LedgerFiles files = new(options.Folder);
@@ -81,10 +83,10 @@ internal sealed class LedgerOpener(LedgerOptions options)
             return new LedgerFinding.Untrusted("ledger.mark is unreadable");
         }
 
-        // Whoever removes the one file, or a move that was cut short, leaves the write-ahead log, which is no database by itself.
+        // Deleting ledger.db alone, or an interrupted move, leaves the write-ahead log behind. That is not a database by itself.
         if (!database || !File.Exists(files.Database))
         {
-            // The mark is made first; without a write yet this is a first start that was cut short.
+            // The mark is created first, so a mark without writes means that the first start was interrupted.
             return mark.Writes == 0
                 ? Create(marks, mark, ref connection)
                 : new LedgerFinding.Untrusted($"ledger.db is missing, but ledger.mark records {mark.Writes} writes");
@@ -209,9 +211,11 @@ internal sealed class LedgerOpener(LedgerOptions options)
         return new LedgerOpening(ledger, sound.State, condition, reason, setAside, notes) { IsLost = isLost };
     }
 
-    /// <summary>What was read may be in the page cache alone: the process before this one may have ended because of a failed
-    /// fsync, after which the kernel calls such pages clean. Copying all of it and writing the mark anew makes it true.</summary>
-    /// <returns>False: the disk is full, so this must be repeated before the first write.</returns>
+    /// <summary>
+    /// Rewrites the data and the mark to make them durable. The previous process may have exited after a failed fsync, and Linux then marks
+    /// the pages clean, so what was just read may exist only in the page cache.
+    /// </summary>
+    /// <returns>False if the disk is full. This must then be repeated before the first write.</returns>
     private bool TrySync(SqliteConnection connection, MarkFile marks, HighWaterMark mark)
     {
         try
@@ -250,8 +254,9 @@ internal sealed class LedgerOpener(LedgerOptions options)
         }
     }
 
-    /// <summary>Boot and tag of a ledger that is not trusted otherwise: a tag that is used again would join two
-    /// lives.</summary>
+    /// <summary>
+    /// Rescues the boot id and counter from an untrusted ledger, because reusing a counter would make two boots look like one.
+    /// </summary>
     private (BootId Boot, int BootCounter) Salvage(MarkFile marks, ref SqliteConnection? connection)
     {
         if (marks.Latest is { } mark)

@@ -2,10 +2,11 @@ using ClusterRas.Storage.Sqlite;
 
 namespace ClusterRas.Storage;
 
-/// <summary>Carries one group of work into the journal, or into the database and then the mark. Used by one thread at a time.</summary>
-/// <remarks>Throws what SQLite or the mark's file throw, and <see cref="LedgerException"/> for a broken rule. After any
-/// exception the same group may be given again, if <see cref="WriteTrouble"/> calls the exception passing; with more behind
-/// it, unless it was committed.</remarks>
+/// <summary>Writes one group of work to the journal, or to the database and then the mark file. Used by one thread at a time.</summary>
+/// <remarks>
+/// Passes on SQLite and file errors, and throws <see cref="LedgerException"/> for a broken invariant. If <see cref="WriteTrouble"/>
+/// classifies the error as transient, the group may be retried. Work may be added to it unless it was committed.
+/// </remarks>
 internal sealed class LedgerWriter : IDisposable
 {
     /// <summary>How long an operator's shell may hold the database before that counts as a stall.</summary>
@@ -27,7 +28,7 @@ internal sealed class LedgerWriter : IDisposable
     private bool syncs;
     private int pagesWritten;
 
-    /// <summary>Takes over a connection that was checked, and the mark that says the same. Without one it connects at the first write.</summary>
+    /// <summary>Takes over a verified connection and its matching mark. Without a connection, it connects at the first write.</summary>
     internal LedgerWriter(
         LedgerFiles files,
         LedgerOptions options,
@@ -59,7 +60,9 @@ internal sealed class LedgerWriter : IDisposable
     /// <summary>The disk was full at the opening, and the opening's writes are still to be done.</summary>
     internal bool IsDeferred => deferred is not null;
 
-    /// <summary>Before anything else is written: checkpoints, writes the mark, and takes <paramref name="next"/> if it differs.</summary>
+    /// <summary>
+    /// Schedules startup work to precede the first write: a checkpoint, the mark, and <paramref name="next"/> if it differs.
+    /// </summary>
     internal void Defer(HighWaterMark next) => deferred = next;
 
     /// <summary>Makes the group durable without a transaction.</summary>
@@ -119,8 +122,10 @@ internal sealed class LedgerWriter : IDisposable
         return true;
     }
 
-    /// <summary>Brings the mark up to the last durable commit. Nothing is committed before that has succeeded: the next
-    /// start takes a database that is one write ahead of its mark, and no more.</summary>
+    /// <summary>
+    /// Updates the mark to the last durable commit. This must succeed before the next commit, because startup accepts a database that is at
+    /// most one write ahead of its mark.
+    /// </summary>
     internal void Mark()
     {
         if (unmarked)
@@ -130,7 +135,7 @@ internal sealed class LedgerWriter : IDisposable
         }
     }
 
-    /// <summary>Takes the tag of a new boot or a new disk id, fsynced; see <see cref="Ledger.NextBootCounter"/>.</summary>
+    /// <summary>Durably stores a new boot counter or disk id; see <see cref="Ledger.NextBootCounter"/>.</summary>
     internal void Take(HighWaterMark next)
     {
         var (open, logTables) = Connected();
@@ -161,8 +166,9 @@ internal sealed class LedgerWriter : IDisposable
         Mark();
     }
 
-    /// <summary>Copies the write-ahead log into the database when it has grown long. SQLite's own automatic does the
-    /// same, but keeps a failed fsync to itself.</summary>
+    /// <summary>
+    /// Checkpoints once the write-ahead log has grown long. SQLite's automatic checkpoint is not used, because it hides a failed fsync.
+    /// </summary>
     internal void CheckpointIfDue()
     {
         if (connection is not { } open)
@@ -177,7 +183,7 @@ internal sealed class LedgerWriter : IDisposable
         }
     }
 
-    /// <summary>At an orderly end: leaves everything in the database and an empty write-ahead log.</summary>
+    /// <summary>At a clean shutdown, moves everything into the database and empties the write-ahead log.</summary>
     internal void CheckpointAll()
     {
         try
@@ -267,7 +273,7 @@ internal sealed class LedgerWriter : IDisposable
                 throw new LedgerException(Replaced);
             }
 
-            // One more than known: a commit is there that was answered with an error. The next start sorts that out.
+            // A commit that returned an error may have been stored after all. The checks at the next start resolve that.
             if (writes != at.Writes)
             {
                 throw new LedgerException(
@@ -275,7 +281,7 @@ internal sealed class LedgerWriter : IDisposable
                 );
             }
 
-            // What has filled the disk may be the write-ahead log, which begins anew only behind a checkpoint.
+            // The write-ahead log may be what filled the disk, and SQLite reuses its space only after a checkpoint.
             if (files.WalPages > options.CheckpointPages)
             {
                 Checkpoint(open);
@@ -294,7 +300,8 @@ internal sealed class LedgerWriter : IDisposable
     {
         open.Execute("PRAGMA wal_autocheckpoint=0; PRAGMA synchronous=FULL; PRAGMA trusted_schema=OFF");
 
-        // Else it stays as long as an operator's open transaction has made it. Far above its usual length: a file that grows has slower fsyncs.
+        // Without a limit, the file would stay as large as an operator's long transaction once made it. The limit is far above the usual
+        // size, because fsync is slower on a file that has to grow.
         open.Execute(
             FormattableString.Invariant(
                 $"PRAGMA journal_size_limit={4L * options.CheckpointPages * LedgerFiles.PageBytes}"
