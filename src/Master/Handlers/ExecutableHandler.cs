@@ -7,9 +7,12 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Master.Handlers;
 
-/// <summary>A program: started for each incident, its arguments as they are, told by its environment, killed at its deadline.</summary>
-/// <remarks>Exit status 0 is "done", any other "failed". A last line of output that is a whole number is the result.
-/// What it leaves running may hold its output open; without a number by then, only a power-off is not "done".</remarks>
+/// <summary>Runs a program for each incident, with the details in its environment, and kills it at its deadline.</summary>
+/// <remarks>
+/// The arguments are passed unchanged. Exit status 0 means done, and any other means failed. If the last line of output is an integer, it
+/// is the result. If a child process keeps the output open and no result has been printed, a power-off call fails, but other calls count as
+/// done.
+/// </remarks>
 public sealed class ExecutableHandler(
     HandlerDeclaration declaration,
     ImmutableArray<string> command,
@@ -23,7 +26,7 @@ public sealed class ExecutableHandler(
     // The roster cancels a call at its deadline, which must come before the runner's timeout.
     private static readonly TimeSpan TimeoutMargin = TimeSpan.FromSeconds(5);
 
-    // One item for each running call that no master has queued: those for tasks that wait for memory on this node.
+    // Limits concurrent local calls, which no master has queued. They are for tasks that wait for memory on this node.
     private readonly Channel<bool> localCalls = Channel.CreateBounded<bool>(LocalCallsMax);
 
     /// <inheritdoc />
@@ -65,7 +68,7 @@ public sealed class ExecutableHandler(
         var isNumber = ulong.TryParse(lastLine, NumberStyles.None, CultureInfo.InvariantCulture, out var result);
         if (call.Kind == EventKind.PowerOff && run.ExitCode == 0 && run.IsOutputOpen && !isNumber)
         {
-            // A veto may be still to come, by way of a tee, say: as from one who is silent, this is no leave to go.
+            // A veto may still be on its way, for example through tee. As with a handler that does not answer, do not allow the power-off.
             return new HandlerResult(
                 declaration.Name,
                 HandlerOutcome.Failed,

@@ -4,14 +4,17 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Master.Handlers;
 
 /// <summary>The handlers that are connected to this node, and their running calls. Safe from any thread.</summary>
-/// <param name="into">Receives who is here, and what they answer.</param>
+/// <param name="into">Receives the list of connected handlers, and their results.</param>
 /// <param name="time">Measures the deadlines of calls.</param>
 public sealed class HandlerRoster(Action<Input> into, TimeProvider time)
 {
-    /// <summary>A program that has lost its connection is back in less, and its master asks nobody else while it takes it for connected here.</summary>
+    /// <summary>
+    /// How long a call waits for a disconnected handler. It normally reconnects sooner, and the master tries no other node while it
+    /// believes that the handler is connected here.
+    /// </summary>
     private static readonly TimeSpan BackWithin = TimeSpan.FromSeconds(1);
 
-    /// <summary>A signal to all of a service may end a program before this process has heard it.</summary>
+    /// <summary>A signal to the whole service can kill a handler's program before rasd has processed the same signal.</summary>
     private static readonly TimeSpan SignalHeardWithin = TimeSpan.FromMilliseconds(250);
 
     private readonly Lock gate = new();
@@ -19,11 +22,13 @@ public sealed class HandlerRoster(Action<Input> into, TimeProvider time)
     private readonly HashSet<Task> running = [];
     private TaskCompletionSource added = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Ends when this process is told to end, which may be seconds before it does. Null: no signal comes.</summary>
+    /// <summary>
+    /// Completes when this process gets a stop signal, which may be seconds before it exits. Null if there are no signals.
+    /// </summary>
     public Task? Signalled { get; init; }
 
-    /// <summary>A handler is here now. Disposing the result takes it away.</summary>
-    /// <remarks>Two connections of one name are one handler: the newest gets the calls.</remarks>
+    /// <summary>Registers a handler until the result is disposed.</summary>
+    /// <remarks>If two connections have the same name, the newest gets the calls.</remarks>
     public IDisposable Add(IHandler handler)
     {
         lock (gate)
@@ -43,8 +48,8 @@ public sealed class HandlerRoster(Action<Input> into, TimeProvider time)
         return new Leave(this, handler);
     }
 
-    /// <summary>Starts a call; its one result comes as <see cref="Input.HandlerAnswered"/>, whatever the handler does.</summary>
-    /// <param name="stop">This process ends: only what is done by then is still answered.</param>
+    /// <summary>Starts a call, which yields one <see cref="Input.HandlerAnswered"/> whatever the handler does.</summary>
+    /// <param name="stop">Signals shutdown, after which only successful calls are answered.</param>
     public void Start(HandlerCall call, CancellationToken stop)
     {
         var task = RunAsync(call, stop);
@@ -67,7 +72,7 @@ public sealed class HandlerRoster(Action<Input> into, TimeProvider time)
         );
     }
 
-    /// <summary>Ends when no call runs, also none that has begun meanwhile.</summary>
+    /// <summary>Waits until no call is running, including calls that start meanwhile.</summary>
     public async Task DrainAsync()
     {
         while (true)
@@ -75,7 +80,7 @@ public sealed class HandlerRoster(Action<Input> into, TimeProvider time)
             Task[] calls;
             lock (gate)
             {
-                // One that has ended may still be listed, until those who wait for it have been told.
+                // A completed call stays in the set until its continuation has run.
                 calls = [.. running.Where(call => !call.IsCompleted)];
             }
 
@@ -88,7 +93,7 @@ public sealed class HandlerRoster(Action<Input> into, TimeProvider time)
         }
     }
 
-    /// <summary>Null: it has left, and is not back in time.</summary>
+    /// <summary>Returns null if the handler has disconnected and does not return in time.</summary>
     private async Task<IHandler?> ConnectedAsync(string name, CancellationToken stop)
     {
         using var late = new CancellationTokenSource(BackWithin, time);
@@ -123,7 +128,7 @@ public sealed class HandlerRoster(Action<Input> into, TimeProvider time)
         HandlerResult result;
         try
         {
-            // A handler that ignores its token is left to itself at its deadline.
+            // WaitAsync abandons a handler that ignores its token at the deadline.
             handler = await ConnectedAsync(call.Handler, deadline.Token);
             result = handler is not null
                 ? await handler.RunAsync(call, deadline.Token).WaitAsync(deadline.Token)
@@ -141,14 +146,16 @@ public sealed class HandlerRoster(Action<Input> into, TimeProvider time)
             result = Result(call, HandlerOutcome.Failed, error.Message);
         }
 
-        // Whatever its status: one that catches the signal to tidy up ends as it likes.
+        // The failure may be due to a stop signal that rasd has not seen yet. Wait for it whatever the exit status, because a program that
+        // catches the signal can exit with any status.
         var sharesSignals = handler is { SharesSignals: true };
         if (result.Outcome == HandlerOutcome.Failed && sharesSignals)
         {
             await AwaitSignalAsync(call.Deadline - time.GetElapsedTime(started), stop);
         }
 
-        // Whatever ends because this process does has said nothing of its work: the next process is asked anew.
+        // A call that was cut short by the shutdown says nothing about the handler's work. Send no result, so that the next process is
+        // asked again.
         var isEnding = stop.IsCancellationRequested || (sharesSignals && Signalled is { IsCompleted: true });
         if (result.Outcome == HandlerOutcome.Done || !isEnding)
         {
@@ -156,7 +163,7 @@ public sealed class HandlerRoster(Action<Input> into, TimeProvider time)
         }
     }
 
-    /// <summary>For no more than half of what is left until the deadline: a failure is still heard in time.</summary>
+    /// <summary>Waits for at most half of the remaining time, so that a real failure is still reported before the deadline.</summary>
     private async Task AwaitSignalAsync(TimeSpan left, CancellationToken stop)
     {
         if (Signalled is not null && left > TimeSpan.Zero)
@@ -169,8 +176,10 @@ public sealed class HandlerRoster(Action<Input> into, TimeProvider time)
     private void Answer(HandlerCall call, HandlerResult result) =>
         into(new Input.HandlerAnswered(call.Incident, result) { Term = call.Term });
 
-    /// <summary>The runtime's timers count in coarse ticks and fire up to some milliseconds early; told by then, a handler that has until the
-    /// instant at which its master answers would be called failed, and not "not heard in time".</summary>
+    /// <summary>
+    /// Waits until the deadline has really passed, because .NET timers can fire a few milliseconds early. If the deadline is the instant at
+    /// which the master answers, an early timeout would record the handler as failed instead of as not heard in time.
+    /// </summary>
     private async Task AwaitAsync(TimeSpan deadline, long started, CancellationToken stop)
     {
         while (!stop.IsCancellationRequested && time.GetElapsedTime(started) < deadline)

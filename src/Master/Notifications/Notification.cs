@@ -5,58 +5,52 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Master.Notifications;
 
-/// <summary>What people are told: one moment of one incident, for one channel.</summary>
+/// <summary>A message about one change of an incident, for one channel.</summary>
 public sealed record Notification
 {
-    /// <summary>The channel's name.</summary>
     public required string Channel { get; init; }
 
-    /// <summary>Which turn of the incident.</summary>
     public required NotificationMoment Moment { get; init; }
 
-    /// <summary>1 for the first try; 2 and more may be repeats of what the receiver has: it knows them by <see cref="Key"/>.</summary>
+    /// <summary>Counts from 1. A later attempt may be a duplicate, which the receiver can recognize by <see cref="Key"/>.</summary>
     public int Attempt { get; init; } = 1;
 
-    /// <summary>The cluster's own id: names repeat, it does not.</summary>
+    /// <summary>Unique, unlike the cluster's name.</summary>
     public required ClusterId ClusterId { get; init; }
 
-    /// <summary>The cluster's name.</summary>
     public required string Cluster { get; init; }
 
-    /// <summary>The incident.</summary>
     public required IncidentId Incident { get; init; }
 
     /// <summary>The victim's name.</summary>
     public required string Node { get; init; }
 
-    /// <summary>What is claimed.</summary>
     public required EventKind Kind { get; init; }
 
     /// <summary>Set if the kind is <see cref="EventKind.Condition"/>.</summary>
     public Condition? Condition { get; init; }
 
-    /// <summary>Somebody only tried whether words arrive.</summary>
     public bool IsDrill { get; init; }
 
-    /// <summary>The victim is silent on the cluster's own links.</summary>
+    /// <summary>The victim's heartbeats have stopped.</summary>
     public bool IsSilent { get; init; }
 
     /// <summary>The outage was recorded only after the node had booted again.</summary>
     public bool IsFoundAtBoot { get; init; }
 
-    /// <summary>Who reported it, by name; empty: the master found it.</summary>
+    /// <summary>The witnesses' names; empty if the master detected the failure itself.</summary>
     public IReadOnlyList<string> Witnesses { get; init; } = [];
 
-    /// <summary>What the victim said of itself; empty: nothing.</summary>
+    /// <summary>The text in the victim's report, if any.</summary>
     public string VictimMessage { get; init; } = "";
 
-    /// <summary>When it was claimed, by the sender's wall clock.</summary>
+    /// <summary>When the event was reported, by the sender's wall clock.</summary>
     public required DateTimeOffset At { get; init; }
 
-    /// <summary>Why it is over; null: it is not.</summary>
+    /// <summary>Null while the incident is open.</summary>
     public CloseReason? Ended { get; init; }
 
-    /// <summary>The master of now, by name.</summary>
+    /// <summary>The current master's name.</summary>
     public required string Master { get; init; }
 
     /// <summary>Identifies a test message, which has no incident; otherwise null.</summary>
@@ -86,7 +80,7 @@ public sealed record Notification
     /// <summary>A known issue makes it at most a warning.</summary>
     public bool IsLowered { get; init; }
 
-    /// <summary>Tells one <see cref="NotificationMoment.Annotated"/> message of an incident from the next.</summary>
+    /// <summary>Distinguishes one <see cref="NotificationMoment.Annotated"/> message of an incident from the next.</summary>
     public int NoteCount { get; init; }
 
     /// <summary>The restore or recovery between the incident and the change that this reports; zero: there was none.</summary>
@@ -98,7 +92,7 @@ public sealed record Notification
 
     internal AlertLabels Labels { get; init; } = AlertLabels.Current;
 
-    /// <summary>The same for each attempt, and for nothing else in the world.</summary>
+    /// <summary>The deduplication key: globally unique, and the same for every attempt.</summary>
     public string Key =>
         string.Create(
             CultureInfo.InvariantCulture,
@@ -129,7 +123,7 @@ public sealed record Notification
     public string KindWord =>
         Audit is not null ? "audit" : Fabric.IncidentNames.Kind((int)Kind)?.Word ?? Kind.ToString();
 
-    /// <summary>How grave: <c>critical</c> where a node is lost, <c>warning</c> where it may be, <c>info</c> else.</summary>
+    /// <summary><c>critical</c> if a node is lost, <c>warning</c> if it may be, and otherwise <c>info</c>.</summary>
     public string Severity =>
         (Moment == NotificationMoment.Overdue ? ConditionSeverity.Critical : SeverityOf(Kind, Condition)) switch
         {

@@ -3,11 +3,11 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Master.Notifications;
 
-/// <summary>Where people are told, and of what.</summary>
-/// <param name="Name">Unique; a DNS label. The same on every node that can be master.</param>
-/// <param name="Kinds">Incidents of these kinds.</param>
-/// <param name="TellsEnd">Also when they are over.</param>
-/// <param name="Delivery">How.</param>
+/// <summary>A destination for notifications.</summary>
+/// <param name="Name">A unique DNS label, the same on every node that can be master.</param>
+/// <param name="Kinds">The incident kinds to notify.</param>
+/// <param name="TellsEnd">Also notify when an incident closes.</param>
+/// <param name="Delivery">The webhook or program that sends the messages.</param>
 public sealed record NotificationChannel(
     string Name,
     ImmutableHashSet<EventKind> Kinds,
@@ -15,17 +15,15 @@ public sealed record NotificationChannel(
     INotificationDelivery Delivery
 )
 {
-    /// <summary>The optional behaviour.</summary>
     public ChannelPolicy Policy { get; init; } = new();
 
     /// <summary>Alertmanager learns of escalations and diagnoses from the <see cref="AlertTracker"/>.</summary>
     internal bool IsAlertmanager => Delivery is Webhook { Alerts: not null };
 }
 
-/// <summary>Takes one notification to where people look.</summary>
 public interface INotificationDelivery
 {
-    /// <summary>No attempt of another node lasts longer than this once that node is not master any more.</summary>
+    /// <summary>The longest that an attempt can continue on a node that is no longer master.</summary>
     TimeSpan Patience { get; }
 
     /// <summary>How much longer the receiver has asked to be left alone. It holds for every notification of the channel.</summary>
@@ -35,18 +33,18 @@ public interface INotificationDelivery
     Task<DeliveryOutcome> AttemptAsync(Notification notification, CancellationToken stop);
 }
 
-/// <summary>What came of a notification.</summary>
-/// <param name="IsTaken">The receiver has it.</param>
-/// <param name="Detail">For people: an HTTP status, an exit status, how many tries.</param>
+/// <summary>The result of a delivery.</summary>
+/// <param name="IsTaken">The receiver accepted the notification.</param>
+/// <param name="Detail">Text for operators, such as an HTTP status, an exit status or the number of attempts.</param>
 public sealed record DeliveryOutcome(bool IsTaken, string Detail)
 {
     /// <summary>What the receiver said about a failed test. Untrusted, and never stored or logged.</summary>
     public string Response { get; init; } = "";
 }
 
-/// <summary>A try that failed.</summary>
-/// <param name="Attempt">Its number.</param>
-/// <param name="Next">Until the next one.</param>
+/// <summary>A failed delivery attempt.</summary>
+/// <param name="Attempt">The attempt's number.</param>
+/// <param name="Next">The delay before the next attempt.</param>
 public sealed record FailedTry(Notification Notification, int Attempt, TimeSpan Next, string Why)
 {
     /// <summary>It was a periodic resend to Alertmanager, which the ledger does not show.</summary>

@@ -2,16 +2,15 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Master.Notifications;
 
-/// <summary>What the desk needs of its process.</summary>
+/// <summary>What the notification dispatcher needs from its host.</summary>
 public sealed record NotificationDependencies
 {
-    /// <summary>The state now.</summary>
     public required Func<Task<NodeStatus>> ReadAsync { get; init; }
 
-    /// <summary>Has an entry committed; the refusal, empty if it is.</summary>
+    /// <summary>Commits an entry. Returns the reason for a refusal, or an empty string on success.</summary>
     public required Func<EntryPayload, CancellationToken, Task<string>> RecordAsync { get; init; }
 
-    /// <summary>Told of tries that failed.</summary>
+    /// <summary>Called after each failed attempt.</summary>
     public Action<FailedTry> Failed { get; init; } = static _ => { };
 
     /// <summary>Gets, once in a term, each channel of the cluster that this master lacks.</summary>
@@ -23,7 +22,9 @@ public sealed record NotificationDependencies
     /// <summary>Gets a channel, how many notifications wait for its slots, and how long the oldest has.</summary>
     public Action<string, int, TimeSpan> Backlog { get; init; } = static (_, _, _) => { };
 
-    /// <summary>Told of an incident that has waited for a place of that channel until the book kept it no more.</summary>
+    /// <summary>
+    /// Called when an incident is evicted from the cluster state while it still waits for a delivery slot of the channel.
+    /// </summary>
     public Action<IncidentId, string> Forgotten { get; init; } = static (_, _) => { };
 
     /// <summary>The top functions of the stack trace with this digest; null: its text is unavailable.</summary>

@@ -6,8 +6,10 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Master.Notifications;
 
-/// <summary>Tells people, on the master: each notification is started by an entry of the log before it is sent, so that the
-/// next master knows what may have been sent already (docs/internals/adr/0033-notifications.md).</summary>
+/// <summary>
+/// Sends notifications while this node is master. Each one is recorded as started in the log before it is sent, so that the next master
+/// knows what may have been sent already (docs/internals/adr/0033-notifications.md).
+/// </summary>
 [SuppressMessage("Reliability", "CA1001", Justification = "The semaphore holds no handle: nobody asks it for one.")]
 public sealed class NotificationDispatcher(
     IReadOnlyList<NotificationChannel> channels,
@@ -17,13 +19,13 @@ public sealed class NotificationDispatcher(
 {
     private const int ManyPending = 100;
 
-    // Of a burst of entries one look takes all.
+    // Wait briefly after a wake-up, so that one round handles a whole burst of entries.
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(5);
 
-    // A mute may last longer than a timer can; then it is looked at in between.
+    // A mute can outlast the longest timer, so long waits are split.
     private static readonly TimeSpan WaitMax = TimeSpan.FromHours(1);
 
-    // Whoever restarts must not take what the process before it began for its own: that may have been sent.
+    // Distinguishes this process's attempts from those of the process before a restart, which may already have been delivered.
     private readonly ulong process = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
 
     private readonly ConcurrentQueue<IncidentId> opened = new();
@@ -44,7 +46,7 @@ public sealed class NotificationDispatcher(
     );
     private readonly Dictionary<string, AlertTracker> trackers = [];
 
-    // Of channels that a reload has removed. Their last attempts may still run when one is added again.
+    // The queues of channels that a reload removed. Their last attempts may still be running when a channel is added again.
     private readonly Dictionary<string, ChannelQueue> retiredQueues = [];
     private IReadOnlyList<NotificationChannel>? reloaded;
     private bool isLeader;
@@ -53,13 +55,13 @@ public sealed class NotificationDispatcher(
     private volatile bool isMaster;
     private volatile ClusterState state = ClusterState.Empty;
 
-    // The first incident or audit entry of the latest term that this desk has seen. New topics of a channel begin with it.
+    // The first incident or audit entry seen in the latest term. A channel's newly added topics apply from this entry on.
     private volatile Entry? firstOwed;
 
     /// <summary>See <see cref="NotificationPlan.AwaitsCasualties"/>.</summary>
     public bool AwaitsCasualties { get; init; }
 
-    /// <summary>A fact of the core; on its thread.</summary>
+    /// <summary>Called on the core's thread.</summary>
     public void Note(DiagnosticEvent diagnostic)
     {
         if (
@@ -79,14 +81,14 @@ public sealed class NotificationDispatcher(
                 Wake();
                 break;
             case not null when !isLeader:
-                // All there is will be looked at once this node is master.
+                // Followers ignore entries, because a new master scans all incidents.
                 break;
             case DiagnosticEvent.EntryCommitted { Entry: { Payload: EntryPayload.Opened } entry }:
                 opened.Enqueue(new IncidentId(entry.Index));
                 Wake();
                 break;
             case DiagnosticEvent.EntryCommitted { Entry.Payload: EntryPayload.Reported reported }:
-                // It can escalate an incident that was closed from the start.
+                // A report can escalate even an incident that was closed when it was opened.
                 opened.Enqueue(reported.Incident);
                 Wake();
                 break;
@@ -133,7 +135,7 @@ public sealed class NotificationDispatcher(
         Wake();
     }
 
-    /// <summary>Until it is stopped. What is being sent then is cut off, and begun again by the next master.</summary>
+    /// <summary>Runs until stopped. Deliveries in progress are then cancelled, and the next master restarts them.</summary>
     /// <remarks>The declaration of every channel is requested before this returns its task.</remarks>
     public async Task RunAsync(CancellationToken stop)
     {
@@ -159,14 +161,15 @@ public sealed class NotificationDispatcher(
                 await Task.Delay(Pace, time, stop);
                 while (news.Wait(0, stop)) { }
 
-                // Before the book is read, so that it has their outcomes.
+                // Do this before reading the state, so that the state includes these batches' outcomes.
                 while (ended.TryDequeue(out var batch))
                 {
                     running.Remove(batch);
                     (queues.GetValueOrDefault(batch.Channel.Name) ?? retiredQueues[batch.Channel.Name]).End(batch);
                 }
 
-                // Before that, too: what is opened after that is not in it, and would be taken for forgotten.
+                // This too must precede the read. An incident opened after it would be missing from the state, and be mistaken for an
+                // evicted one.
                 while (opened.TryDequeue(out var id))
                 {
                     pending.TryAdd(id, time.GetTimestamp());
@@ -209,7 +212,7 @@ public sealed class NotificationDispatcher(
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            // The end of the process.
+            // The process is stopping.
         }
 
         await Task.WhenAll([
@@ -264,7 +267,8 @@ public sealed class NotificationDispatcher(
         return declaring;
     }
 
-    /// <returns>When to look again without news.</returns>
+    /// <summary>Plans and starts the notifications that are due.</summary>
+    /// <returns>When to run again if nothing changes.</returns>
     private TimeSpan Look(
         NodeStatus status,
         NotificationText text,
@@ -334,7 +338,7 @@ public sealed class NotificationDispatcher(
         };
         foreach (var (id, since) in pending.ToArray())
         {
-            // Not there: it was so long ago that it is not kept.
+            // An incident that is missing has been evicted from the state.
             if (
                 !status.State.Incidents.TryGetValue(id, out var incident)
                 || IsSettled(status, plan, incident, time.GetElapsedTime(since), ref soonest)
@@ -346,7 +350,7 @@ public sealed class NotificationDispatcher(
 
         foreach (var queue in queues.Values)
         {
-            // What has to wait is planned again in the next round: by then it may be muted, or another master's.
+            // Notifications that cannot start now are planned again in the next round, because a mute or the master may change by then.
             var (batches, next) = queue.Take();
             batches.ForEach(batch => Begin(status, text, batch, stop));
             dependencies.Backlog(queue.Channel.Name, queue.Backlog.Count, queue.Backlog.Waited);
@@ -467,7 +471,7 @@ public sealed class NotificationDispatcher(
             };
     }
 
-    /// <summary>It is looked at again when it has ended.</summary>
+    /// <summary>Runs a batch in the background, and triggers another round when it ends.</summary>
     private void Run(NotificationBatch batch, Func<Task> work, CancellationToken stop)
     {
         dependencies.Observe(running[batch] = Task.Run(WorkAsync, CancellationToken.None));
@@ -480,7 +484,7 @@ public sealed class NotificationDispatcher(
             }
             catch (OperationCanceledException) when (stop.IsCancellationRequested)
             {
-                // The next master goes on.
+                // The next master resumes the delivery.
             }
             finally
             {

@@ -9,17 +9,17 @@ public abstract record NotificationStep
 {
     private NotificationStep() { }
 
-    /// <summary>Nothing, and nothing later.</summary>
+    /// <summary>There is nothing to do.</summary>
     public sealed record Over : NotificationStep;
 
-    /// <summary>Nothing yet.</summary>
-    /// <param name="For">Then look again; null: when something has changed.</param>
+    /// <summary>The notification is not due yet.</summary>
+    /// <param name="For">When to check again; null waits for a change.</param>
     public sealed record Wait(TimeSpan? For) : NotificationStep;
 
-    /// <summary>Tell nobody, and say so in the ledger.</summary>
+    /// <summary>Send nothing, but record the reason in the ledger.</summary>
     public sealed record Record(NotificationStage Stage, string Detail) : NotificationStep;
 
-    /// <summary>Tell, as this attempt.</summary>
+    /// <summary>Send the notification with this attempt number.</summary>
     public sealed record Send(int Attempt) : NotificationStep
     {
         /// <summary>How long to wait, from when it first became due, for evidence that is on its way.</summary>
@@ -33,13 +33,16 @@ public abstract record NotificationStep
     }
 }
 
-/// <summary>Decides by the ledger alone, and by two clocks that are given to it.</summary>
-/// <param name="status">Of the ready master.</param>
-/// <param name="nowUnixMs">By the wall clock: mutes end by it.</param>
-/// <param name="masterFor">Since this node is the ready master.</param>
+/// <summary>Decides each notification's next step from the replicated state and two given times.</summary>
+/// <param name="status">The status of the ready master.</param>
+/// <param name="nowUnixMs">Wall-clock time, by which mutes expire.</param>
+/// <param name="masterFor">How long this node has been the ready master.</param>
 public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan masterFor)
 {
-    /// <summary>A port's alarm waits so long for the word, or the silence, of its node: longer than a silent death stays unknown.</summary>
+    /// <summary>
+    /// A link change waits this long in case its node has failed, whose incident then inhibits it. This is longer than it takes to detect a
+    /// failure without a report.
+    /// </summary>
     public static readonly TimeSpan LinkWaits = TimeSpan.FromSeconds(3);
 
     /// <summary>The order in which the notifications of one incident are sent.</summary>
@@ -77,7 +80,7 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
 
     /// <summary>The next step of one notification.</summary>
     /// <remarks>An update is <see cref="NotificationStep.Over"/> while it is not due: ask again after a report or an attachment.</remarks>
-    /// <param name="age">Since the incident was seen here.</param>
+    /// <param name="age">The time since this node first saw the incident.</param>
     public NotificationStep Of(Incident incident, NotificationChannel channel, NotificationMoment moment, TimeSpan age)
     {
         var step = Next(incident, channel, moment, age);
@@ -112,7 +115,7 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
 
         var step = moment switch
         {
-            // What began as a silence may turn out to be a panic.
+            // An open incident may still escalate to a kind that the channel covers, such as from silent to panic.
             NotificationMoment.Opened when !Coverage[channel.Name].Covers(incident) => incident.IsOpen
                 ? UntilChanged
                 : Over,
@@ -136,7 +139,7 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
 
     private NotificationStep? Muted(Incident incident) =>
         status.State.NotificationRules.Find(incident, nowUnixMs) is not { } mute ? null
-        // While it is open its end may be later than the mute's: then there is something to tell.
+        // An ongoing incident may outlast the mute, and must be notified then.
         : incident.IsOngoing ? new NotificationStep.Wait(TimeSpan.FromMilliseconds(mute.Mute.UntilUnixMs - nowUnixMs))
         : new NotificationStep.Record(NotificationStage.Muted, $"mute {mute.Index}, by {mute.Mute.Audit.By}");
 
@@ -264,7 +267,7 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
 
     private NotificationStep OfEnd(Incident incident, NotificationChannel channel)
     {
-        // What was over at once has no end to tell; a power-off that a handler has refused does.
+        // An event that was closed at once has no end to notify. The exception is a power-off that a handler vetoed.
         var hasEnd =
             incident.Kind == EventKind.Condition
                 ? channel.Kinds.Contains(EventKind.Condition)
@@ -285,7 +288,8 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
             return Over;
         }
 
-        // Who was not told that it began is not told that it is over. A resend may have delivered an alert after all.
+        // Notify the end only if the channel got an earlier message. For Alertmanager a failed one counts, because a resend may have
+        // delivered it.
         return incident.Notifications.Any(notification =>
             notification.Channel == channel.Name
             && (
@@ -297,7 +301,9 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
             : Over;
     }
 
-    /// <summary>Somebody has started it: an earlier master, or this node's process before this one.</summary>
+    /// <summary>
+    /// Handles an attempt that an earlier master or process started. Waits while that attempt may still be running, and then retries.
+    /// </summary>
     private NotificationStep AfterStart(NotificationRecord started, NotificationChannel channel)
     {
         var patience = channel.Delivery.Patience + TimeSpan.FromSeconds(1);

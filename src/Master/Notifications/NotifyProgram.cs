@@ -3,7 +3,7 @@ using ClusterRas.Processes;
 
 namespace ClusterRas.Master.Notifications;
 
-/// <summary>A program on the master's machine: started for each attempt, its arguments as they are, told by its environment, killed at its limit.</summary>
+/// <summary>Runs a program on the master for each attempt, with the details in its environment, and kills it at the timeout.</summary>
 public sealed class NotifyProgram(ImmutableArray<string> command, TimeSpan timeout, TimeProvider time)
     : INotificationDelivery
 {
@@ -58,7 +58,7 @@ public sealed class NotifyProgram(ImmutableArray<string> command, TimeSpan timeo
             ])
         )
         {
-            // What a node says of itself may hold anything, and an environment cannot.
+            // Text from a node may contain NUL, which an environment variable cannot hold.
             yield return ($"CLUSTERRAS_{name.ToUpperInvariant()}", value.Replace('\0', ' '));
         }
     }

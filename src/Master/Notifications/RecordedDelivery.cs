@@ -23,7 +23,7 @@ internal sealed class RecordedDelivery(NotificationDependencies dependencies, Ti
         var lead = Notification.Of(members.ConvertAll(static member => member.What));
         var details = (await frames.AddAsync([lead], stop))[0].Details;
 
-        // First the word that it may be sent, then the sending: who comes after this node knows of it.
+        // Commit the start before sending, so that the next master knows that the message may have been delivered.
         var started = new List<(Notification What, EntryPayload.Notified Start)>();
         foreach (var chunk in members.Chunk(EntriesAtOnce))
         {
@@ -73,12 +73,12 @@ internal sealed class RecordedDelivery(NotificationDependencies dependencies, Ti
             return true;
         }
 
-        // Another node was first, or the master takes nothing now: not at once again.
+        // Another node recorded it first, or the master accepts no entries now. Pause, so that the caller does not retry in a tight loop.
         await Task.Delay(RefusedAgain, time, stop);
         return false;
     }
 
-    /// <summary>From when on it is told, however long it takes until there is a master.</summary>
+    /// <summary>Records the channel in the log, which marks where its notifications begin. Retries until a master accepts it.</summary>
     public async Task DeclareAsync(string name, CancellationToken stop)
     {
         try
@@ -87,7 +87,7 @@ internal sealed class RecordedDelivery(NotificationDependencies dependencies, Ti
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            // This process ends; there is nothing to declare any more.
+            // The process is stopping.
         }
     }
 }

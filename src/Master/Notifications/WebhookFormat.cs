@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace ClusterRas.Master.Notifications;
 
-/// <summary>In which words a webhook is told.</summary>
+/// <summary>The format of a webhook's request body.</summary>
 public enum WebhookFormat
 {
     /// <summary>One JSON object with all fields.</summary>
@@ -129,7 +129,7 @@ public static class WebhookBody
     {
         var text = string.Join('\n', MessageLines.Of(one).Prepend(one.Summary));
 
-        // Those who read this form give these three a meaning.
+        // Slack treats these three characters as markup.
         text = text.Replace("&", "&amp;", StringComparison.Ordinal)
             .Replace("<", "&lt;", StringComparison.Ordinal)
             .Replace(">", "&gt;", StringComparison.Ordinal);
