@@ -3,7 +3,7 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Codec;
 
-/// <summary>What no frame may exceed. A receiver refuses more; a sender's free text is cut to fit.</summary>
+/// <summary>Size limits for frames. A receiver rejects a frame that exceeds them, and a sender truncates free text to fit.</summary>
 public static class CodecLimits
 {
     /// <summary>Largest encoded frame: 4 MiB.</summary>
@@ -27,16 +27,16 @@ public static class CodecLimits
     /// <summary>Most entries of one AppendEntries: 1,024.</summary>
     public const int EntriesPerAppendMax = 1024;
 
-    /// <summary>Most hops that a relayed message may have before it.</summary>
+    /// <summary>The most hops that a relayed message may have left.</summary>
     public const int HopsMax = 2;
 
     /// <summary>Hex digits of a topology digest.</summary>
     public const int DigestLength = 64;
 
-    /// <summary>Most ancestors of a map that are told: 65, one more than are kept.</summary>
+    /// <summary>The most ancestor digests sent with a topology: 65, one more than are stored.</summary>
     public const int TopologyAncestorsMax = TopologyRecord.AncestorsMax + 1;
 
-    /// <summary>Longest duration that can be said: 100 years, in ms. Longer ones are said as this.</summary>
+    /// <summary>The longest encodable duration: 100 years, in ms. Longer ones are clamped to it.</summary>
     public const long DurationMsMax = 36_525L * 24 * 3_600_000;
 
     /// <summary>The end of the year 9999, in ms since 1970.</summary>

@@ -7,14 +7,16 @@ using Frame = ClusterRas.Protocol.Frame;
 
 namespace ClusterRas.Transport.Grpc;
 
-/// <summary>Beats of one link as datagrams, beside its connection: one call of the kernel each, where the stream wakes four threads.</summary>
+/// <summary>
+/// Sends a link's beats and heartbeats as UDP datagrams. Each costs one system call, whereas the gRPC stream wakes four threads.
+/// </summary>
 /// <remarks>
-/// Both ends tell each other a key on the stream. A beat leaves as a datagram while the peer says that it gets ours; until then it
-/// takes the stream, and an empty datagram asks. So where datagrams do not pass, all is as without them.
+/// The two ends exchange keys on the stream. Datagrams are used only while the peer confirms that it receives ours. Until then, messages
+/// take the stream and empty datagrams probe the path, so the link still works where UDP is blocked.
 /// </remarks>
 internal sealed class BeatLane(GrpcTransportOptions options, Fabric.NodeId node)
 {
-    /// <summary>What was written to a stream so long ago has arrived, or the link is doubted.</summary>
+    /// <summary>After this time, a frame written to the stream has either arrived or made the link suspect.</summary>
     private static readonly TimeSpan QuietAfter = TimeSpan.FromMilliseconds(50);
 
     private readonly Lock gate = new();
@@ -26,10 +28,10 @@ internal sealed class BeatLane(GrpcTransportOptions options, Fabric.NodeId node)
     private Instant? provenAt;
     private Instant? doubtedAt;
 
-    /// <summary>What the peer's datagrams begin with; never 0.</summary>
+    /// <summary>The key that the peer must put in its datagrams. It is never 0.</summary>
     public ulong Key { get; } = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))) | 1;
 
-    /// <summary>The peer gets our datagrams.</summary>
+    /// <summary>Whether the peer has recently confirmed that it receives our datagrams.</summary>
     public bool IsProven
     {
         get
@@ -41,9 +43,9 @@ internal sealed class BeatLane(GrpcTransportOptions options, Fabric.NodeId node)
         }
     }
 
-    /// <summary>The peer has told its key, on a connection that is the newest now.</summary>
-    /// <param name="key">0: it takes no datagrams.</param>
-    /// <param name="at">Where it listens; null: not known as a number.</param>
+    /// <summary>Resets the lane when the peer sends its key on the link's newest connection.</summary>
+    /// <param name="key">0 if the peer accepts no datagrams.</param>
+    /// <param name="at">The peer's address; null if it is not resolved.</param>
     public void Begin(HeartbeatSocket? through, IPEndPoint? at, ulong key)
     {
         lock (gate)
@@ -53,8 +55,10 @@ internal sealed class BeatLane(GrpcTransportOptions options, Fabric.NodeId node)
         }
     }
 
-    /// <summary>The link is doubted: beats take the stream for so long that whatever the peer says then of our datagrams is of later ones.
-    /// Nor does a datagram ask meanwhile, since the rail may have too much to carry.</summary>
+    /// <summary>
+    /// Falls back to the stream because the link is suspect, for long enough that any earlier confirmation from the peer has expired. No
+    /// probes are sent meanwhile, because the rail may be overloaded.
+    /// </summary>
     public void Doubt()
     {
         lock (gate)
@@ -63,7 +67,9 @@ internal sealed class BeatLane(GrpcTransportOptions options, Fabric.NodeId node)
         }
     }
 
-    /// <summary>Sends it as a datagram, if it is a beat and datagrams pass. To be asked for each frame of the link, in order.</summary>
+    /// <summary>
+    /// Sends the frame as a datagram if it is eligible and the path is confirmed. Call this for every frame of the link, in order.
+    /// </summary>
     public bool TrySend(Frame frame)
     {
         var now = options.Clock();
@@ -102,8 +108,8 @@ internal sealed class BeatLane(GrpcTransportOptions options, Fabric.NodeId node)
         return through.TrySend(node, to, beat) && isProven;
     }
 
-    /// <summary>A datagram with this lane's key has come.</summary>
-    /// <returns>False: it is not of the process that speaks on the stream.</returns>
+    /// <summary>Records a datagram that carries this lane's key.</summary>
+    /// <returns>False if it is not from the process at the other end of the stream.</returns>
     public bool TryNote(Beat beat)
     {
         var now = options.Clock();

@@ -9,12 +9,12 @@ using Frame = ClusterRas.Protocol.Frame;
 
 namespace ClusterRas.Transport.Grpc;
 
-/// <summary>One link for the life of the transport; it is closed, or it is in a session.</summary>
-/// <param name="first">Where to dial it; null: nobody does, the peer has come by itself.</param>
+/// <summary>One link, which outlives its connections. It is either closed or has a session.</summary>
+/// <param name="first">The address to dial; null for a peer that connected to us without being in our topology.</param>
 [SuppressMessage("Reliability", "CA1001", Justification = "The semaphores hold no handle: nobody asks them for one.")]
 internal sealed class GrpcLink(GrpcTransport transport, LinkId id, GrpcLinkAddress? first)
 {
-    // Held while the sink is told, so that "opened" and "closed" cannot overtake each other.
+    // Held during calls to the sink, so that Opened and Closed cannot be reordered.
     private readonly Lock gate = new();
     private readonly SemaphoreSlim arriving = new(1);
     private readonly SemaphoreSlim bulkArriving = new(1);
@@ -33,13 +33,13 @@ internal sealed class GrpcLink(GrpcTransport transport, LinkId id, GrpcLinkAddre
     /// <summary>Where the next attempt dials.</summary>
     public GrpcLinkAddress Address => address ?? throw new InvalidOperationException($"nobody dials {Id}");
 
-    /// <summary>Asked for when this link, or the whole transport, ends.</summary>
+    /// <summary>Cancelled when this link or the whole transport ends.</summary>
     public CancellationToken Ending => ending.Token;
 
-    /// <summary>One side dials, or there would be two connections; the other does where this one cannot.</summary>
+    /// <summary>The lower node dials, which avoids duplicate connections. The other node dials only as a fallback.</summary>
     public bool IsFirstDialler => transport.Self.CompareTo(Id.Peer) <= 0;
 
-    /// <summary>It leads back here: both ends of each connection are its own.</summary>
+    /// <summary>Whether the link leads to this node, so that both ends of each connection belong to it.</summary>
     public bool IsSelf => transport.Self == Id.Peer;
 
     public Instant Now => transport.Options.Clock();
@@ -55,7 +55,6 @@ internal sealed class GrpcLink(GrpcTransport transport, LinkId id, GrpcLinkAddre
 
     public ulong NextNumber() => Interlocked.Increment(ref numbers);
 
-    /// <summary>Beats as datagrams, where they pass.</summary>
     public BeatLane Beats { get; } = new(transport.Options, id.Peer);
 
     public SendOutcome Send(Frame frame) =>
@@ -63,7 +62,7 @@ internal sealed class GrpcLink(GrpcTransport transport, LinkId id, GrpcLinkAddre
         : Beats.TrySend(frame) ? SendOutcome.Queued
         : open.Queue.Enqueue(frame);
 
-    /// <summary>A process of the peer has said what its datagrams are to carry.</summary>
+    /// <summary>Called when the peer has sent the key to put in datagrams for it.</summary>
     public void BeginBeats(ulong key)
     {
         // Also on the accepting side, which needs the last address if DNS is away when it has to dial.
@@ -75,7 +74,7 @@ internal sealed class GrpcLink(GrpcTransport transport, LinkId id, GrpcLinkAddre
         Beats.Begin(transport.Beats.Of(Id.Die), at, key);
     }
 
-    /// <summary>A datagram with this link's key has come.</summary>
+    /// <summary>Handles a datagram that carries this link's key.</summary>
     public ValueTask TakeBeat(Beat beat)
     {
         if (!Beats.TryNote(beat) || beat.Frame is null)
@@ -101,8 +100,8 @@ internal sealed class GrpcLink(GrpcTransport transport, LinkId id, GrpcLinkAddre
 
     public Task WhenUpAsync(CancellationToken stop) => Volatile.Read(ref up).Task.WaitAsync(stop);
 
-    /// <summary>Takes a connection on which both sides have said which link it is: the newest from now on.</summary>
-    /// <returns>False: the link is being closed.</returns>
+    /// <summary>Adds a connection that has completed its opening handshake, as the newest.</summary>
+    /// <returns>False if the link is closing.</returns>
     public bool TryAdd(LinkConnection connection)
     {
         lock (gate)
@@ -152,7 +151,7 @@ internal sealed class GrpcLink(GrpcTransport transport, LinkId id, GrpcLinkAddre
         }
     }
 
-    /// <summary>Answers the peer, and takes its connection.</summary>
+    /// <summary>Answers the peer's opening message and adds its connection.</summary>
     /// <returns>False: the link is being closed.</returns>
     public async Task<bool> TryAdmitAsync(AcceptedConnection connection, Func<Task> answer)
     {
@@ -160,7 +159,7 @@ internal sealed class GrpcLink(GrpcTransport transport, LinkId id, GrpcLinkAddre
         var isIn = false;
         try
         {
-            // Before it is taken: from then on frames may leave on it.
+            // Answer before adding the connection, because frames may be sent on it from then on.
             await answer();
             isIn = TryAdd(connection);
         }
@@ -173,13 +172,13 @@ internal sealed class GrpcLink(GrpcTransport transport, LinkId id, GrpcLinkAddre
         return isIn;
     }
 
-    /// <summary>The newest connection that the peer calls so; it may not be taken yet.</summary>
+    /// <summary>Finds the newest connection to which the peer gave this number, including one that is still being admitted.</summary>
     public AcceptedConnection? FindAccepted(ulong number) =>
         arrivals
             .Keys.Concat(Volatile.Read(ref session)?.Connections.OfType<AcceptedConnection>() ?? [])
             .FirstOrDefault(connection => connection.Number == number);
 
-    /// <summary>Notes that an attempt has failed; says so where that is news.</summary>
+    /// <summary>Reports a failed dial, unless the last one failed in the same way.</summary>
     public void NoteFailed(LinkLoss loss, string reason)
     {
         lock (gate)
@@ -204,8 +203,8 @@ internal sealed class GrpcLink(GrpcTransport transport, LinkId id, GrpcLinkAddre
         }
     }
 
-    /// <summary>The peer listens elsewhere from now on. What is connected stays as it is.</summary>
-    /// <returns>False: it is the same place.</returns>
+    /// <summary>Changes the address to dial. Existing connections stay open.</summary>
+    /// <returns>False if the address is unchanged.</returns>
     public bool Move(GrpcLinkAddress next)
     {
         if (address == next)
@@ -217,8 +216,8 @@ internal sealed class GrpcLink(GrpcTransport transport, LinkId id, GrpcLinkAddre
         return true;
     }
 
-    /// <summary>Aborts what is there, and takes nothing more.</summary>
-    /// <remarks>The sink hears of it before this returns: another link of the same name may come right after.</remarks>
+    /// <summary>Aborts the link's connections and refuses new ones.</summary>
+    /// <remarks>The sink is notified before this returns, because a new link with the same id may open right afterwards.</remarks>
     public void End(string reason)
     {
         lock (gate)

@@ -10,11 +10,11 @@ using LinkOpening = ClusterRas.Wire.V1.LinkOpening;
 
 namespace ClusterRas.Transport.Grpc;
 
-/// <summary>Links over gRPC: one TCP connection for each, with one stream for frames and one for bulk.</summary>
+/// <summary>Links over gRPC. Each has one TCP connection, with one stream for frames and one for bulk data.</summary>
 /// <remarks>
-/// It listens through <see cref="LinkService"/>, which the host maps; the host must be listening before
-/// <see cref="StartAsync"/>, and ends it before the host. Frames may arrive on any connection of a link and leave on
-/// the newest. Why there is mostly one, and who closes which: docs/internals/adr/0009-one-connection-per-link.md.
+/// The host maps <see cref="LinkService"/>. It must be listening before <see cref="StartAsync"/>, and must stop after this transport.
+/// Frames may arrive on any connection of a link, and are sent on the newest. See docs/internals/adr/0009-one-connection-per-link.md for
+/// which side closes a duplicate.
 /// </remarks>
 [SuppressMessage(
     "Reliability",
@@ -36,10 +36,10 @@ public sealed class GrpcTransport : ITransport
     private ITransportSink? sink;
     private long staleDropped;
 
-    /// <summary>A transport that is not started yet.</summary>
+    /// <summary>Creates the transport without starting it.</summary>
     /// <param name="self">This node.</param>
     /// <param name="links">Every link of this node, see <see cref="GrpcLinkAddress.AllOf"/>.</param>
-    /// <param name="log">For connections; what becomes of links is told to the sink.</param>
+    /// <param name="log">Logs connections. Link state changes go to the sink.</param>
     public GrpcTransport(
         NodeId self,
         IEnumerable<GrpcLinkAddress> links,
@@ -61,10 +61,10 @@ public sealed class GrpcTransport : ITransport
     /// <inheritdoc />
     public TransportKind Kind => TransportKind.Grpc;
 
-    /// <summary>What the host maps; refuses everybody until the transport is started.</summary>
+    /// <summary>The gRPC service for the host to map. It refuses all peers until the transport has started.</summary>
     public LinkService LinkService { get; }
 
-    /// <summary>Answers and starts of handlers that were too old when it was their turn.</summary>
+    /// <summary>Counts answers and handler starts that were dropped because they were too old by the time they could be sent.</summary>
     public long StaleDropped => Interlocked.Read(ref staleDropped);
 
     internal NodeId Self { get; }
@@ -81,7 +81,6 @@ public sealed class GrpcTransport : ITransport
 
     internal CancellationToken Ending => ending.Token;
 
-    /// <summary>It lets peers in.</summary>
     internal bool IsRunning => sink is not null && !ending.IsCancellationRequested;
 
     internal ITransportSink Sink => sink ?? throw new InvalidOperationException("not started");
@@ -92,7 +91,7 @@ public sealed class GrpcTransport : ITransport
     {
         lock (following)
         {
-            // Before anybody is let in: whoever comes is told whether datagrams are taken.
+            // Open the sockets before admitting peers, because the handshake says whether this node accepts datagrams.
             Beats.Open();
             this.sink = sink;
             selfLane.Begin();
@@ -107,10 +106,12 @@ public sealed class GrpcTransport : ITransport
         return Task.CompletedTask;
     }
 
-    /// <summary>Another map: links that are new are dialled, those that have moved are dialled at their new place beside what is
-    /// connected, and those that are not kept end. All others are not touched. Never waits; from any thread.</summary>
-    /// <param name="addresses">Every link of the map.</param>
-    /// <param name="kept">Links that stay or come; those without an address keep the one that they had.</param>
+    /// <summary>
+    /// Applies a new topology: dials new links, dials moved ones at their new address while the old connection stays up, and ends those
+    /// that are not kept. Thread-safe and non-blocking.
+    /// </summary>
+    /// <param name="addresses">Every link of the topology.</param>
+    /// <param name="kept">The links to have from now on. One that is not in the topology keeps its old address.</param>
     public void Follow(IReadOnlyList<GrpcLinkAddress> addresses, IReadOnlyCollection<LinkId> kept)
     {
         lock (following)
@@ -238,7 +239,6 @@ public sealed class GrpcTransport : ITransport
         return true;
     }
 
-    /// <summary>How many connections a link has.</summary>
     internal int ConnectionCount(LinkId link) => links[link].Link.ConnectionCount;
 
     internal LinkConnection? NewestConnection(LinkId link) => links[link].Link.Newest;
@@ -247,7 +247,10 @@ public sealed class GrpcTransport : ITransport
 
     internal void NoteStale() => Interlocked.Increment(ref staleDropped);
 
-    /// <summary>As the peers' beats come: by the door where that is true of all of them, else past the streams' threads.</summary>
+    /// <summary>
+    /// A heartbeat to this node must queue where the peers' heartbeats do, so that it reveals local delays. It uses the UDP socket if every
+    /// open link does, and otherwise the thread pool, like the streams.
+    /// </summary>
     private SendOutcome SendToSelf(LinkId link, Frame frame) =>
         links.Values.All(known => !known.Link.IsOpen || known.Link.Beats.IsProven) && selfLane.TrySend(frame)
             ? SendOutcome.Queued
@@ -265,10 +268,12 @@ public sealed class GrpcTransport : ITransport
         return (guest, new LinkDialler(guest, this));
     }
 
-    /// <summary>Whom the map has not may have a newer one. The sink hears what it says, and closes it or has it followed.</summary>
+    /// <summary>
+    /// Admits a peer that is not in our topology, because it may have a newer one. After its hello, the core closes or keeps the link.
+    /// </summary>
     private GrpcLink FindOrWelcome(LinkId id)
     {
-        // One at a time with Follow, which may be listing this very link, or letting it go.
+        // Serialize with Follow, which may be adding or removing this very link.
         lock (following)
         {
             return Find(id) ?? guests.GetOrAdd(id, static (id, self) => new GrpcLink(self, id, null), this);

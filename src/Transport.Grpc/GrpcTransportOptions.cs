@@ -5,16 +5,16 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Transport.Grpc;
 
-/// <summary>Rhythms and limits of the gRPC transport. The defaults are right for a cluster in one room.</summary>
+/// <summary>Timeouts and limits of the gRPC transport. The defaults suit a cluster in one data center.</summary>
 public sealed record GrpcTransportOptions
 {
     /// <summary>Answers and handler starts that were decided longer ago are not sent. Default 500 ms.</summary>
     public TimeSpan FreshFor { get; init; } = new ProtocolOptions().ElectionTimeoutMin;
 
-    /// <summary>For the TCP connection of one attempt. Default 1 s, when the kernel would try again.</summary>
+    /// <summary>The TCP connect timeout. Default 1 s, which is when the kernel would resend the SYN.</summary>
     public TimeSpan ConnectWithin { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>For one whole attempt, with the peer's answer. Default 2 s.</summary>
+    /// <summary>The timeout for a whole attempt, including the peer's answer. Default 2 s.</summary>
     public TimeSpan OpenWithin { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>Pause after a first failed attempt; the next ones are longer, with jitter. Default 50 ms.</summary>
@@ -23,19 +23,26 @@ public sealed record GrpcTransportOptions
     /// <summary>Longest pause between two attempts. Default 1 s.</summary>
     public TimeSpan RedialMax { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>A connection lost sooner counts as a failed attempt: its peer may refuse us. The pause behind it is <see cref="StandInAfter"/> at most. Default 1 s.</summary>
+    /// <summary>
+    /// A connection that ends sooner counts as a failed attempt, because the peer may be rejecting us. The pause after it is at most
+    /// <see cref="StandInAfter"/>. Default 1 s.
+    /// </summary>
     public TimeSpan Lifetime { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>After so long without a connection the higher of two nodes dials too: so late it is told that nobody listens any more. Default 0.5 s.</summary>
+    /// <summary>
+    /// After this long without a connection, the higher node dials too. Only then can it learn that the peer's rasd is down. Default 0.5 s.
+    /// </summary>
     public TimeSpan StandInAfter { get; init; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>An older connection ends after so long, even if the newer has carried nothing. Default 2 s.</summary>
+    /// <summary>An older connection is closed after this time, even if the newer one has carried nothing. Default 2 s.</summary>
     public TimeSpan ReplaceAfter { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>An older connection stays while bulk moves on it: until no piece or receipt has come for so long. Default 1 s.</summary>
+    /// <summary>An older connection stays open for its bulk transfer until that has made no progress for this long. Default 1 s.</summary>
     public TimeSpan BulkStallsAfter { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Where beats come in as datagrams, die0 first: the same addresses and port numbers as the streams'. Default: nowhere, they take the streams.</summary>
+    /// <summary>
+    /// The UDP addresses for heartbeats, die0 first. They match the streams' addresses and ports. By default only streams are used.
+    /// </summary>
     public ImmutableArray<IPEndPoint> HeartbeatSockets { get; init; } = [];
 
     /// <summary>The owner of those sockets. Default: the transport, which closes them when it ends.</summary>
@@ -44,10 +51,14 @@ public sealed record GrpcTransportOptions
     /// <summary>Takes the datagrams that kernels send to the same ports. Default: they are dropped.</summary>
     public KernelDatagramReceiver? KernelDatagrams { get; init; }
 
-    /// <summary>Where one datagram comes others follow, since all nodes beat at one moment: they are taken together after so long. Default 8 ms.</summary>
+    /// <summary>
+    /// How long to collect datagrams into one batch. All nodes send heartbeats in step, so this saves wake-ups. Default 8 ms.
+    /// </summary>
     public TimeSpan BeatsGather { get; init; } = new ProtocolOptions().BeatsGather;
 
-    /// <summary>Datagrams of a peer that are missing for so long do not pass. Default 1.5 s, more than two beats of one rail.</summary>
+    /// <summary>
+    /// After this long without a datagram from a peer, UDP counts as blocked. Default 1.5 s, more than two heartbeats on one rail.
+    /// </summary>
     public TimeSpan BeatHeardFor { get; init; } = TimeSpan.FromMilliseconds(1500);
 
     /// <summary>Frames that wait for one link; see <see cref="LinkQueue"/>.</summary>

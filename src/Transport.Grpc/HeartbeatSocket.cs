@@ -8,20 +8,20 @@ using Google.Protobuf;
 
 namespace ClusterRas.Transport.Grpc;
 
-/// <summary>Where beats of one DIE come in and go out as datagrams. Nobody depends on it: without it they travel on the streams.</summary>
+/// <summary>The UDP sockets for one rail's heartbeats. They are optional, because heartbeats fall back to the gRPC streams.</summary>
 internal sealed partial class HeartbeatSocket : IDisposable
 {
-    /// <summary>Fits a packet of the smallest IPv6 network, so that none is cut into pieces.</summary>
+    /// <summary>Fits the minimum IPv6 MTU, so that no datagram is fragmented.</summary>
     public const int BytesMax = 1200;
 
-    // Under a flood there is always another: the beats that were read, and the other door, would wait for its end.
+    // In a flood the socket never runs empty. Without a limit, the heartbeats already read and the other rail's socket would starve.
     private const int TakenAtOnceMax = 1024;
 
     private const int DontWait = 0x40;
 
     private static readonly MessageParser<Beat> Parser = Beat.Parser.WithDiscardUnknownFields(true);
 
-    // Apart, since a full buffer must hold up nobody who sends, and reading waits.
+    // A separate socket, so that senders are never held up by the reader or by a full buffer.
     private readonly Socket outgoing;
 
     private readonly SocketAddress sender;
@@ -29,13 +29,12 @@ internal sealed partial class HeartbeatSocket : IDisposable
     private HeartbeatSocket(Socket incoming, Socket outgoing) =>
         (Incoming, this.outgoing, sender) = (incoming, outgoing, new SocketAddress(incoming.AddressFamily));
 
-    /// <summary>Becomes readable when a datagram has come.</summary>
     public Socket Incoming { get; }
 
     /// <summary>Null: heartbeats are not authenticated.</summary>
     public HeartbeatAuthenticator? Authenticator { get; set; }
 
-    /// <summary>Opens it: from now on what comes waits to be taken.</summary>
+    /// <summary>Binds the sockets. The kernel queues incoming datagrams from then on.</summary>
     public static bool TryOpen(
         IPEndPoint at,
         [NotNullWhen(true)] out HeartbeatSocket? socket,
@@ -63,8 +62,8 @@ internal sealed partial class HeartbeatSocket : IDisposable
         }
     }
 
-    /// <summary>Sends one; never waits, never throws, from any thread.</summary>
-    /// <returns>False: it did not leave, for it is too long or this machine has no way there now.</returns>
+    /// <summary>Sends a datagram. Thread-safe, and neither blocks nor throws.</summary>
+    /// <returns>False if it is too long or could not be sent.</returns>
     public bool TrySend(Fabric.NodeId node, SocketAddress to, Beat beat)
     {
         var length = beat.CalculateSize() + (Authenticator is null ? 0 : HeartbeatAuthenticator.OverheadBytes);
@@ -86,9 +85,9 @@ internal sealed partial class HeartbeatSocket : IDisposable
         }
     }
 
-    /// <summary>Takes what is there, without waiting. What is longer than any beat, or none, is dropped.</summary>
+    /// <summary>Reads the queued datagrams without blocking, and drops invalid ones.</summary>
     /// <param name="buffer">Room for <see cref="BytesMax"/>.</param>
-    /// <exception cref="ObjectDisposedException">The door is closed.</exception>
+    /// <exception cref="ObjectDisposedException">The socket is closed.</exception>
     public void TakeAll(byte[] buffer, List<Beat> beats, KernelDatagramReceiver? kernels)
     {
         for (var count = 0; count < TakenAtOnceMax; count++)
@@ -96,7 +95,7 @@ internal sealed partial class HeartbeatSocket : IDisposable
             var length = Receive(buffer);
             if (length < 0)
             {
-                // Nothing more, or a fault of this door: it is asked again with the next batch.
+                // The socket is empty or has an error. Either way it is read again for the next batch.
                 return;
             }
 

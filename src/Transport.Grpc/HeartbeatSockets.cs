@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace ClusterRas.Transport.Grpc;
 
-/// <summary>The doors of all DIEs, and whose key is whose.</summary>
+/// <summary>Reads the heartbeat sockets of all rails, and dispatches each datagram to a link by its key.</summary>
 internal sealed class HeartbeatSockets(GrpcTransportOptions options, ILogger log) : IDisposable
 {
     private readonly ConcurrentDictionary<ulong, Func<Beat, ValueTask>> takers = [];
@@ -18,7 +18,7 @@ internal sealed class HeartbeatSockets(GrpcTransportOptions options, ILogger log
     /// <summary>How long heartbeats are collected into one batch.</summary>
     public TimeSpan Gather { get; set; } = options.BeatsGather;
 
-    /// <summary>Opens those that can be opened, and begins to read.</summary>
+    /// <summary>Opens the sockets that can be bound, and starts the reader thread.</summary>
     public void Open()
     {
         if (reading is not null)
@@ -34,14 +34,14 @@ internal sealed class HeartbeatSockets(GrpcTransportOptions options, ILogger log
         }
     }
 
-    /// <summary>The door of a DIE; null: its beats take the streams.</summary>
+    /// <summary>Returns null if the rail has no socket, so that its heartbeats use the streams.</summary>
     public HeartbeatSocket? Of(Die die) => die.Value < sockets.Length ? sockets[die.Value] : null;
 
-    /// <summary>What a link's peer is to put into its datagrams; 0: none are taken.</summary>
+    /// <summary>Registers the link and returns the key for its peer's datagrams, or 0 if the rail has no socket.</summary>
     public ulong KeyFor(GrpcLink link) => KeyFor(link.Id.Die, link.Beats, link.TakeBeat);
 
-    /// <summary>What datagrams of a lane are to have in them; 0: none are taken.</summary>
-    /// <param name="taker">Told of each that has it, one after the other, and waited for.</param>
+    /// <summary>Registers the lane and returns its key, or 0 if the rail has no socket.</summary>
+    /// <param name="taker">Called and awaited for each datagram with that key, one at a time.</param>
     public ulong KeyFor(Die die, BeatLane lane, Func<Beat, ValueTask> taker)
     {
         if (Of(die) is null)
@@ -53,7 +53,6 @@ internal sealed class HeartbeatSockets(GrpcTransportOptions options, ILogger log
         return lane.Key;
     }
 
-    /// <summary>The link has ended; its key means nothing any more.</summary>
     public void Forget(GrpcLink link) => takers.TryRemove(link.Beats.Key, out _);
 
     /// <summary>The transport has ended; the sockets stay open for the next one.</summary>
@@ -97,14 +96,14 @@ internal sealed class HeartbeatSockets(GrpcTransportOptions options, ILogger log
                 ready.AddRange(open.Select(socket => socket.Incoming));
                 Socket.Select(ready, null, null, Timeout.Infinite);
 
-                // Also before the pause, which a waiting kernel should not pay for.
+                // Read before the pause too, so that it does not delay a panicked kernel that waits for its ack.
                 TakeAll();
                 Thread.Sleep(Gather);
                 TakeAll();
             }
             catch (SocketException)
             {
-                // A door has a fault: they are asked again, and not at full speed.
+                // Retry after a socket error, but not in a tight loop.
                 Thread.Sleep(Gather);
             }
             catch (ObjectDisposedException)
@@ -112,7 +111,7 @@ internal sealed class HeartbeatSockets(GrpcTransportOptions options, ILogger log
                 return;
             }
 
-            // Only now, one right after the other: the first one wakes whoever takes them, and finds the others there.
+            // Deliver the batch all at once, so that the consumer wakes only once for it.
             foreach (var beat in beats)
             {
                 HandUp(beat);
@@ -130,7 +129,7 @@ internal sealed class HeartbeatSockets(GrpcTransportOptions options, ILogger log
         }
     }
 
-    /// <summary>Waits while the one who takes it does.</summary>
+    /// <summary>Blocks while the consumer does.</summary>
     private void HandUp(Beat beat)
     {
         if (takers.TryGetValue(beat.Key, out var taker))

@@ -5,14 +5,14 @@ using Polly.Retry;
 
 namespace ClusterRas.Transport.Grpc;
 
-/// <summary>Makes connections for one link: when it has none, and beside the one it has when asked to.</summary>
+/// <summary>Dials a link whenever it has no connection, and dials a second connection on request.</summary>
 [SuppressMessage("Reliability", "CA1001", Justification = "The semaphore holds no handle: nobody asks it for one.")]
 internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
 {
-    // The wish is repeated each second while there is reason for it.
+    // A request for a second connection expires after this time. The core repeats it every second while the link is suspect.
     private static readonly TimeSpan RequestDial = TimeSpan.FromMilliseconds(2500);
 
-    // One attempt at a time, so that a later one is a newer one at the peer too.
+    // Only one attempt runs at a time, so that both ends agree on which connection is newer.
     private readonly SemaphoreSlim dialling = new(1);
     private readonly ResiliencePipeline<Attempt> redial = Redial(transport.Options);
     private readonly Lock gate = new();
@@ -39,7 +39,7 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            // The end of the link.
+            // The link has ended.
         }
     }
 
@@ -49,7 +49,7 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
         lock (gate)
         {
             requestedAt = link.Now;
-            // Also while dialling: the connection that has come meanwhile may be the one that is doubted now.
+            // Update this even while dialling, because the suspect connection may now be one that opened meanwhile.
             requestedBeside = link.Newest;
             isProposalUnread = true;
             BeginDialBeside();
@@ -77,7 +77,8 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
             )
             .Build();
 
-    // That peer was heard a moment ago, and its silence is being counted: if its agent has ended, the refusal has to come first.
+    // The peer was just heard, so its heartbeat timeout is running. If its rasd has exited, we must redial and see the refusal before it is
+    // declared unresponsive.
     private static TimeSpan PauseAfterALoss(GrpcTransportOptions options, int attemptNumber) =>
         TimeSpan.FromSeconds(
             Math.Min(
@@ -86,7 +87,7 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
             )
         );
 
-    /// <summary>True: the peer, whose turn it is, does not reach us.</summary>
+    /// <summary>Waits for the peer to dial first. Returns true if it has not connected in time, so that this node must dial.</summary>
     private async Task<bool> StandsInAsync(CancellationToken stop)
     {
         var up = link.WhenUpAsync(stop);
@@ -107,7 +108,7 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
             return link.IsOpen ? Attempt.Done : Attempt.Failed;
         }
 
-        // A peer that lets us in and throws us out again is not dialled at full speed.
+        // Back off from a peer that accepts the connection and then drops it.
         await Task.WhenAny(connection.Ended, Task.Delay(transport.Options.Lifetime, stop));
         return connection.Ended.IsCompleted ? Attempt.ShortLived : Attempt.Done;
     }
@@ -129,14 +130,14 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
         }
         catch (OperationCanceledException) when (link.Ending.IsCancellationRequested)
         {
-            // The end of the link.
+            // The link has ended.
         }
         finally
         {
             lock (gate)
             {
                 isDiallingBeside = false;
-                // A wish that came after the last attempt began has been left to this task.
+                // A request that came after the last attempt began did not start a task, because this one was still running.
                 if (isProposalUnread && !link.Ending.IsCancellationRequested)
                 {
                     BeginDialBeside();
@@ -191,7 +192,7 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
         }
     }
 
-    // No enum: Polly keeps all members of its result type, and those of an enum cannot be compiled ahead.
+    // This is not an enum, because Polly preserves all members of its result type, and an enum's cannot be compiled ahead of time.
     private readonly record struct Attempt(bool IsDone, bool WasShortLived)
     {
         public static Attempt Done => new(true, false);

@@ -7,21 +7,21 @@ using Microsoft.Extensions.Logging;
 
 namespace ClusterRas.Transport.Grpc;
 
-/// <summary>What a host of <see cref="LinkService"/> sets on Kestrel, which is not this room's own.</summary>
+/// <summary>The Kestrel settings that a host of <see cref="LinkService"/> must apply.</summary>
 public static class LinkHosting
 {
-    /// <summary>Lifts the rates that idle or slow streams would break.</summary>
+    /// <summary>Removes the minimum data rates, which idle or slow streams would violate.</summary>
     public static void SetForLinks(this KestrelServerLimits limits)
     {
         // A peer that stops reading for a while makes its queue full; that is not an attack.
         limits.MinResponseDataRate = null;
         limits.MinRequestBodyDataRate = null;
-        // Bulk that nobody takes must not use up what the events of the same connection need.
+        // A stalled bulk stream must not use up the connection's flow-control window, which reports need too.
         limits.Http2.InitialConnectionWindowSize = 2 * 1024 * 1024;
         limits.Http2.InitialStreamWindowSize = 512 * 1024;
     }
 
-    /// <summary>HTTP/2 only, and no connection that lingers after a silent cut.</summary>
+    /// <summary>Allows only HTTP/2, and makes connections time out when the network is cut without a reset.</summary>
     public static void SetForLinks(this ListenOptions listen)
     {
         listen.Protocols = HttpProtocols.Http2;
@@ -43,8 +43,10 @@ public static class LinkHosting
         );
     }
 
-    /// <summary>Listens also where this machine does not have the address: one dead rail must not keep a node from using the other.</summary>
-    /// <param name="log">Told of such an address, which may as well be a mistyped one.</param>
+    /// <summary>
+    /// Also binds addresses that this machine does not have yet, so that one dead rail does not keep the node from using the other.
+    /// </summary>
+    /// <param name="log">Logs such an address, since it may be a typo.</param>
     public static void SetForLinks(this SocketTransportOptions sockets, ILogger log)
     {
         // Socket completions already run on the thread pool; each further hand-off would wake another thread.

@@ -2,7 +2,7 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Transport.Grpc;
 
-/// <summary>A link from opened to closed: its queue, and its connections, of which there is mostly one.</summary>
+/// <summary>The queue and connections of a link from when it opens until it closes. There is usually one connection.</summary>
 internal sealed class LinkSession(GrpcLink link, int queueFramesMax)
 {
     private static readonly TimeSpan LingerMax = TimeSpan.FromSeconds(1);
@@ -15,16 +15,16 @@ internal sealed class LinkSession(GrpcLink link, int queueFramesMax)
 
     public LinkQueue Queue { get; } = new(queueFramesMax);
 
-    /// <summary>It takes no more frames and no more connections.</summary>
+    /// <summary>Whether the session refuses further frames and connections.</summary>
     public bool IsFinishing { get; private set; }
 
     /// <summary>Newest first.</summary>
     public IReadOnlyList<LinkConnection> Connections => Volatile.Read(ref newestFirst);
 
-    /// <summary>It may be ending already; null: there is none.</summary>
+    /// <summary>The newest connection, if any, even if it is closing.</summary>
     public LinkConnection? Newest => Volatile.Read(ref newestFirst) is [var newest, ..] ? newest : null;
 
-    /// <summary>The one to send on; null: all are ending.</summary>
+    /// <summary>The connection to send on; null if all are closing.</summary>
     public LinkConnection? Current
     {
         get
@@ -75,19 +75,18 @@ internal sealed class LinkSession(GrpcLink link, int queueFramesMax)
         }
     }
 
-    /// <summary>Nothing more comes in.</summary>
     public void BeginFinish()
     {
         IsFinishing = true;
         Queue.Complete();
     }
 
-    /// <summary>Lets go out what is queued, for at most a second, and ends all connections.</summary>
+    /// <summary>Flushes the queue for at most a second, and then closes all connections.</summary>
     public async Task FinishAsync(string reason)
     {
         await pumping.WaitAsync(LingerMax).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-        // Bulk that is not through is given up, and the peer is still told of a good end.
+        // Abort only if ordinary frames are stuck. Unfinished bulk data is abandoned, and the peer still sees a clean close.
         if (!pumpingFrames.IsCompleted)
         {
             Abort(reason);
@@ -98,9 +97,8 @@ internal sealed class LinkSession(GrpcLink link, int queueFramesMax)
     }
 
     /// <summary>
-    /// Ends the connections that are older than this one, when it is known to carry frames or has had its time. Of two
-    /// that this node dialled it ends the older, and of two that each side dialled the lower node ends the older: if
-    /// each side did what it thinks best, both could end.
+    /// Closes older connections once the newer one has carried frames or a timeout has passed. If one node dialled both, that node closes
+    /// the older. If each dialled one, the lower node does. Otherwise each side could close a different connection, leaving none.
     /// </summary>
     public async Task ReplaceAsync(LinkConnection newer, GrpcTransportOptions options, CancellationToken stop)
     {
@@ -109,7 +107,7 @@ internal sealed class LinkSession(GrpcLink link, int queueFramesMax)
         await Task.WhenAny(newer.Ended, Task.Delay(StuckAfter, stop));
         for (var at = 0; at < older.Length && !newer.IsOver; at++)
         {
-            // The pump hangs in the older one, as in a silent cut under load, and would keep the queue from the newer.
+            // A write is stuck on the older connection, as when the network is cut under load. That blocks the queue for the newer one too.
             if (!writes[at].IsCompleted)
             {
                 older[at].Abort("stuck, and there is a newer connection");
@@ -121,7 +119,8 @@ internal sealed class LinkSession(GrpcLink link, int queueFramesMax)
 
         async Task EndAsync(LinkConnection one)
         {
-            // A transfer would begin anew, and on a thin rail it may itself be why the newer one was dialled.
+            // Let a bulk transfer finish. It would otherwise start over, and on a slow rail it may be what made the link suspect in the
+            // first place.
             await one.Bulk.WhenAtRestAsync(options.BulkStallsAfter, stop);
             if (stop.IsCancellationRequested || newer.IsOver || one.IsOver)
             {
@@ -134,7 +133,7 @@ internal sealed class LinkSession(GrpcLink link, int queueFramesMax)
             }
             else if (one.Bulk.IsSending && newer.Proven.IsCompleted)
             {
-                // That the peer ends it may never be heard here, and all bulk waits behind this transfer.
+                // The peer's close may never arrive, and all other bulk data waits behind this transfer.
                 one.Abort("its bulk is stuck, and there is a newer connection");
             }
         }

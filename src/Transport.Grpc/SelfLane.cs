@@ -7,13 +7,13 @@ using TransportKind = ClusterRas.Fabric.TransportKind;
 
 namespace ClusterRas.Transport.Grpc;
 
-/// <summary>A node's heartbeats to itself as datagrams: they wait at the door where those of its peers wait.</summary>
+/// <summary>Sends a node's heartbeats to itself over UDP, so that they wait in the same socket buffer as those of its peers.</summary>
 internal sealed class SelfLane(NodeId self, GrpcTransport transport)
 {
     private readonly LinkId id = new(self, new Die(0), TransportKind.Grpc);
     private readonly BeatLane lane = new(transport.Options, self);
 
-    /// <summary>The doors are open now, or are not.</summary>
+    /// <summary>Call this after trying to open the heartbeat sockets.</summary>
     public void Begin()
     {
         var key = transport.Beats.KeyFor(id.Die, lane, Take);
@@ -23,7 +23,7 @@ internal sealed class SelfLane(NodeId self, GrpcTransport transport)
         }
     }
 
-    /// <returns>False: datagrams do not come back; this one has asked.</returns>
+    /// <summary>Returns false if datagrams are not known to loop back yet. A heartbeat then sends a probe instead.</summary>
     public bool TrySend(Frame frame) => lane.TrySend(frame);
 
     private ValueTask Take(Beat beat) =>

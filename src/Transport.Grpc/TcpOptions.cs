@@ -10,19 +10,23 @@ internal static class TcpOptions
     private const int TcpMaxSegment = 2;
     private const int TcpUserTimeout = 18;
 
-    /// <summary>What every IPv6 network carries (1,280 bytes, RFC 8200), less the headers of IPv6 and TCP.</summary>
+    /// <summary>The minimum IPv6 MTU (1,280 bytes, RFC 8200), less the IPv6 and TCP headers.</summary>
     private const int SegmentBytesMax = 1220;
 
-    /// <summary>Bytes that nobody has acknowledged for so long mean that the connection is dead. In ms.</summary>
+    /// <summary>A connection is considered dead once data has gone unacknowledged for this long.</summary>
     private const int UnacknowledgedMsMax = 3000;
 
-    /// <summary>A connection that is silent so long is asked whether it lives: those at rest are, since their beats are datagrams. In s.</summary>
-    /// <remarks>By the kernels, which wakes neither process; pings of HTTP/2 woke four threads each. After the first question without an answer
-    /// it ends as bytes without one do.</remarks>
+    /// <summary>The idle time before a TCP keepalive. Connections are often idle, because heartbeats use UDP.</summary>
+    /// <remarks>
+    /// TCP keepalives wake neither process, whereas each HTTP/2 ping wakes four threads. An unanswered keepalive times out like
+    /// unacknowledged data.
+    /// </remarks>
     private const int SilentSeconds = 10;
 
-    /// <summary>Before it connects: its SYN then binds the other end, too.</summary>
-    /// <remarks>A switch with a smaller MTU than the nodes' drops large packets and tells nobody. Heartbeats would pass it, and no log (ADR 42).</remarks>
+    /// <summary>Limits the segment size. Call this before connecting, so that the SYN announces the limit to the peer.</summary>
+    /// <remarks>
+    /// A switch with a smaller MTU than the nodes' silently drops large packets. Heartbeats would pass, but log entries would not.
+    /// </remarks>
     public static void LimitSegments(Socket socket)
     {
         if (OperatingSystem.IsLinux())

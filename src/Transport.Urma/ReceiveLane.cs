@@ -4,11 +4,12 @@ using ClusterRas.Transport.Urma.Native;
 
 namespace ClusterRas.Transport.Urma;
 
-/// <summary>Messages of one class on their way in: put in order, made whole, handed up one at a time.</summary>
-/// <remarks>A message stays in its slot until its turn; slots of which nothing more is needed are posted again at once.</remarks>
+/// <summary>Orders the incoming messages of one lane, reassembles them into frames, and delivers those one at a time.</summary>
+/// <remarks>A message stays in its receive slot until its turn, and the slot is reposted as soon as it has been read.</remarks>
 internal sealed class ReceiveLane(UrmaSession session, bool isBulk, int window) : IThreadPoolWorkItem
 {
-    // About 5 s: an adapter that sends again has given up by then. Looks, so that a standstill does not count.
+    // About 5 s, by which time the sending adapter has stopped retransmitting. Counting ticks rather than time excludes pauses of this
+    // process.
     private const int GapLooksMax = 50;
 
     private readonly Lock gate = new();
@@ -21,10 +22,10 @@ internal sealed class ReceiveLane(UrmaSession session, bool isBulk, int window) 
     private int gapLooks;
     private bool isRunning;
 
-    /// <summary>How many have been taken.</summary>
+    /// <summary>The number of messages consumed.</summary>
     public uint Taken => Volatile.Read(ref taken);
 
-    /// <summary>Nobody is at work.</summary>
+    /// <summary>Whether no delivery is running.</summary>
     public bool IsIdle
     {
         get
@@ -38,7 +39,7 @@ internal sealed class ReceiveLane(UrmaSession session, bool isBulk, int window) 
 
     private UrmaLink Link => session.Link;
 
-    /// <summary>What the peer knows by now of <see cref="Taken"/>.</summary>
+    /// <summary>Returns <see cref="Taken"/>, and records that the peer is being sent this value.</summary>
     public uint Tell()
     {
         var now = Taken;
@@ -46,8 +47,8 @@ internal sealed class ReceiveLane(UrmaSession session, bool isBulk, int window) 
         return now;
     }
 
-    /// <summary>Keeps a message for its turn; on the port's thread.</summary>
-    /// <returns>False: it is no part of this session, or here already, and the slot is the caller's.</returns>
+    /// <summary>Buffers a message until its turn. Called on the port's thread.</summary>
+    /// <returns>False for a duplicate, a message outside the window or an ending session. The caller then keeps the slot.</returns>
     public bool TryPlace(uint sequence, int slot, int length, Instant at)
     {
         lock (gate)
@@ -63,8 +64,8 @@ internal sealed class ReceiveLane(UrmaSession session, bool isBulk, int window) 
         }
     }
 
-    /// <summary>To be called at each tick of the port.</summary>
-    /// <returns>True, once: messages have waited for long behind one that does not come.</returns>
+    /// <summary>Called on each tick of the port.</summary>
+    /// <returns>True, once, when messages have waited too long behind a missing one.</returns>
     public bool LookForGap()
     {
         lock (gate)
@@ -73,7 +74,7 @@ internal sealed class ReceiveLane(UrmaSession session, bool isBulk, int window) 
         }
     }
 
-    /// <summary>Hands up what is there, on the pool.</summary>
+    /// <summary>Delivers the buffered messages on the thread pool.</summary>
     public void Schedule()
     {
         lock (gate)
@@ -98,7 +99,7 @@ internal sealed class ReceiveLane(UrmaSession session, bool isBulk, int window) 
         }
     }
 
-    /// <summary>When the session has ended: all slots go back.</summary>
+    /// <summary>Returns all slots to the port after the session has ended.</summary>
     public void Free()
     {
         lock (gate)
@@ -178,7 +179,7 @@ internal sealed class ReceiveLane(UrmaSession session, bool isBulk, int window) 
         }
     }
 
-    /// <returns>Null: it is not whole yet, or cannot be read.</returns>
+    /// <summary>Returns null if the frame is still incomplete or cannot be decoded.</summary>
     private Frame? Read(int slot, int length, Instant at, out bool isWhole)
     {
         var bytes = session.Port.Received(slot, length);
@@ -239,7 +240,7 @@ internal sealed class ReceiveLane(UrmaSession session, bool isBulk, int window) 
         return isRead ? frame : null;
     }
 
-    // Told now and then, and with everything that is sent anyway: half a window is always left to the sender.
+    // Progress is piggybacked on other packets. Send it separately once half a window is unreported, so that the sender does not stall.
     private void NoteTaken(bool isWhole)
     {
         Volatile.Write(ref taken, taken + 1);

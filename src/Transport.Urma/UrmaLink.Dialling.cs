@@ -5,10 +5,10 @@ using ClusterRas.Transport.Urma.Native;
 
 namespace ClusterRas.Transport.Urma;
 
-/// <summary>The part that looks for the peer, as long as there is a port.</summary>
+/// <summary>Establishes sessions with the peer for as long as the port is open.</summary>
 internal sealed partial class UrmaLink
 {
-    // One signal is enough, however much has happened.
+    // Holds at most one signal, so that several changes cause one wake-up.
     private readonly Channel<bool> changed = Channel.CreateBounded<bool>(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite }
     );
@@ -19,7 +19,7 @@ internal sealed partial class UrmaLink
     private volatile bool isTargetStale;
     private bool isMoving;
 
-    /// <summary>Says hello until there is a session, and again when it is over; done when stopped and all is closed.</summary>
+    /// <summary>Sends hellos whenever there is no session. Completes once it is stopped and everything is closed.</summary>
     public async Task RunAsync(UrmaPort port, int eventWindow, int bulkWindow, CancellationToken stop)
     {
         (EventWindow, BulkWindow) = (eventWindow, bulkWindow);
@@ -47,7 +47,7 @@ internal sealed partial class UrmaLink
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            // The end of the port, or of the transport.
+            // The port or the transport is closing.
         }
         finally
         {
@@ -55,7 +55,7 @@ internal sealed partial class UrmaLink
         }
     }
 
-    /// <summary>No port: why, in one line.</summary>
+    /// <summary>Reports the link as unreachable because no port could be opened.</summary>
     public void NoteNoPort(string reason)
     {
         if (before.IsCompleted)
@@ -64,17 +64,17 @@ internal sealed partial class UrmaLink
         }
     }
 
-    /// <summary>Makes a second path to the peer at once; what is sent from then on takes it.</summary>
+    /// <summary>Imports the peer's jetty again, and sends over the new path once it exists.</summary>
     public void Relink()
     {
-        // One at a time: the wish comes each second, and an import that does not return keeps its thread.
+        // Allow one import at a time. The core repeats this request every second, and each hung import holds a thread.
         if (session is { IsOpen: true } present && !Interlocked.Exchange(ref isMoving, true))
         {
             Watch(MoveToNewPathAsync(present));
         }
     }
 
-    /// <summary>Says 40 bytes to the peer, in no session: whoever is there may know nothing of sessions.</summary>
+    /// <summary>Sends a 40-byte kernel message outside any session, because a stock kernel knows nothing of sessions.</summary>
     public bool SayAsKernel(NodeMessage message)
     {
         lock (gate)
@@ -95,7 +95,7 @@ internal sealed partial class UrmaLink
         }
     }
 
-    // Says hello, and stays as long as the session that comes of it lasts.
+    // Sends hellos until a session opens, and returns when that session ends.
     private async Task SeekAsync(UrmaPort port, CancellationToken stop)
     {
         UrmaSession made;
@@ -113,7 +113,7 @@ internal sealed partial class UrmaLink
             {
                 if (isTargetStale && !await IsTargetSoundAsync(port, stop))
                 {
-                    // Nothing can be sent; the pause is as long as after a hello without an answer.
+                    // The import failed, so nothing can be sent. Wait as after an unanswered hello.
                 }
                 else
                 {
@@ -148,7 +148,7 @@ internal sealed partial class UrmaLink
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
-            // No answer in this time.
+            // The wait timed out.
         }
     }
 
@@ -176,7 +176,7 @@ internal sealed partial class UrmaLink
         return true;
     }
 
-    // Where the peer is away this may take long, and neither other links nor the port's end shall wait for it.
+    // An import can take long if the peer is down. It must not delay other links or the closing of the port.
     private async Task<(UrmaTargetHandle? Made, int Errno)> ImportAsync(UrmaPort port, CancellationToken stop)
     {
         var errno = 0;
@@ -190,7 +190,7 @@ internal sealed partial class UrmaLink
 
     private async Task MoveToNewPathAsync(UrmaSession present)
     {
-        // Never on the caller's thread, which is the loop's: the gate is held while the sink is told.
+        // Always yield, because the caller is the node loop. It must not wait for the gate, which is held during calls to the sink.
         var (made, _) = await ImportAsync(present.Port, present.Stop)
             .ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         Volatile.Write(ref isMoving, false);
@@ -213,7 +213,7 @@ internal sealed partial class UrmaLink
         }
     }
 
-    // A lane may be about to post to the older path, and a post that fails ends the session: so that goes later.
+    // Dispose of the old path later. A lane may be about to post to it, and a failed post ends the session.
     private void Replace(UrmaTargetHandle made)
     {
         if (retired.Count > 1)

@@ -5,25 +5,27 @@ using ClusterRas.Transport.Urma.Native;
 
 namespace ClusterRas.Transport.Urma;
 
-/// <summary>What the port's thread leaves for the link: that thread tells nobody anything itself.</summary>
+/// <summary>An event that the port's thread queues for the link, so that this thread never calls the sink itself.</summary>
 internal readonly record struct LinkNews(Packet? Packet, SessionOffer Offer, uint Events, uint Bulk)
 {
-    /// <summary>How a message ended that was not delivered.</summary>
+    /// <summary>The completion status of a message that was not delivered.</summary>
     public UrmaStatus Status { get; init; }
 
-    /// <summary>Of which session that message was.</summary>
+    /// <summary>The tag of that message's session.</summary>
     public uint Tag { get; init; }
 }
 
-/// <summary>One link for the life of the transport: it is closed, or it is in a session.</summary>
-/// <param name="before">The end of the link that had this name; the sink hears of it before anything of this one.</param>
+/// <summary>One link, which outlives its sessions.</summary>
+/// <param name="before">
+/// Completes when the previous link with this id has ended. The sink must learn of that before any event of this link.
+/// </param>
 internal sealed partial class UrmaLink(UrmaTransport transport, UrmaLinkAddress address, Task before)
     : IThreadPoolWorkItem,
         INativeLink<UrmaLinkAddress>
 {
     private static readonly TimeSpan LingerMax = TimeSpan.FromSeconds(1);
 
-    // Held while the sink is told, so that "opened" and "closed" cannot overtake each other.
+    // Held during calls to the sink, so that Opened and Closed cannot be reordered.
     private readonly Lock gate = new();
     private readonly ConcurrentQueue<LinkNews> news = [];
     private readonly TaskCompletionSource gone = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -36,16 +38,16 @@ internal sealed partial class UrmaLink(UrmaTransport transport, UrmaLinkAddress 
 
     public UrmaLinkAddress Address { get; } = address;
 
-    /// <summary>How many messages of events the peer may have under way to us.</summary>
+    /// <summary>How many event messages the peer may have in flight to us.</summary>
     public int EventWindow { get; private set; } = 1;
 
-    /// <summary>How many of bulk.</summary>
+    /// <summary>How many bulk messages the peer may have in flight to us.</summary>
     public int BulkWindow { get; private set; } = 1;
 
-    /// <summary>It has ended for ever, and the sink has heard so.</summary>
+    /// <summary>Completes when the link has ended for good and the sink has been notified.</summary>
     public Task Gone => gone.Task;
 
-    /// <summary>Why it is not open; null: it is.</summary>
+    /// <summary>Why the link is not open; null if it is.</summary>
     public string? WhyNot { get; private set; } = "not tried yet";
 
     /// <summary>Null: packets are not authenticated.</summary>
@@ -64,11 +66,11 @@ internal sealed partial class UrmaLink(UrmaTransport transport, UrmaLinkAddress 
 
     public void Dropped(string reason) => transport.Sink.Dropped(Id, reason);
 
-    /// <summary>A task that must end before the transport has.</summary>
+    /// <summary>Makes the transport's shutdown wait for the task.</summary>
     public void Watch(Task task) => transport.Watch(task);
 
-    /// <summary>A message of ours has come; on the port's thread.</summary>
-    /// <returns>False: the slot is not needed any more.</returns>
+    /// <summary>Handles a packet of our own protocol. Called on the port's thread.</summary>
+    /// <returns>False if the slot can be reposted.</returns>
     public bool Take(UrmaPort port, in Packet packet, int slot, int length)
     {
         var present = session;
@@ -77,7 +79,7 @@ internal sealed partial class UrmaLink(UrmaTransport transport, UrmaLinkAddress 
         {
             if (!isOurs || packet.From != present!.PeerTag)
             {
-                // The peer believes in a session that is none: it shall know.
+                // The peer is using a session that does not exist here. Queue the packet, so that the peer can be told.
                 Note(new LinkNews(packet, default, 0, 0));
                 return false;
             }
@@ -113,7 +115,7 @@ internal sealed partial class UrmaLink(UrmaTransport transport, UrmaLinkAddress 
         return false;
     }
 
-    /// <summary>A send of ours has ended; on the port's thread.</summary>
+    /// <summary>Called on the port's thread when a send has completed.</summary>
     public void NoteSent(uint tag, UrmaStatus status)
     {
         if (status is not (UrmaStatus.Success or UrmaStatus.Flushed or UrmaStatus.FlushDone))
@@ -122,11 +124,14 @@ internal sealed partial class UrmaLink(UrmaTransport transport, UrmaLinkAddress 
         }
     }
 
-    /// <summary>A message that may be the peer's cannot be read, and its lane would wait for it for ever; on the port's thread.</summary>
+    /// <summary>
+    /// Fails the session, because an unreadable message may be the peer's and its lane would wait for it forever. Called on the port's
+    /// thread.
+    /// </summary>
     public void NotePoisoned(UrmaStatus status) =>
         Note(default(LinkNews) with { Status = status, Tag = session?.Tag ?? 0 });
 
-    /// <summary>Sees whether the peer is still there, and all that it has sent, where nothing else does; on the port's thread.</summary>
+    /// <summary>Checks for missing messages, and probes the peer if the link is idle. Called on the port's thread.</summary>
     public void Tick()
     {
         if (session is not { CanSend: true } present)
@@ -164,8 +169,8 @@ internal sealed partial class UrmaLink(UrmaTransport transport, UrmaLinkAddress 
         }
     }
 
-    /// <summary>Ends a session: nothing goes on in it, and when all has stopped the sink is told.</summary>
-    /// <param name="isReported">Whether the peer is told, too.</param>
+    /// <summary>Starts to end a session. The sink is notified once all its work has stopped.</summary>
+    /// <param name="isReported">Whether to send the peer a goodbye.</param>
     public void End(UrmaSession which, LinkLoss loss, string reason, bool isReported)
     {
         lock (gate)
@@ -189,7 +194,7 @@ internal sealed partial class UrmaLink(UrmaTransport transport, UrmaLinkAddress 
         TryFinalize(which);
     }
 
-    /// <summary>Closes what is ending, once nobody works in it any more.</summary>
+    /// <summary>Disposes of an ending session once it is idle.</summary>
     public void TryFinalize(UrmaSession which)
     {
         lock (gate)
@@ -275,7 +280,7 @@ internal sealed partial class UrmaLink(UrmaTransport transport, UrmaLinkAddress 
                     Open(present, offer);
                     break;
                 default:
-                    // Late, or said twice.
+                    // A late or duplicate packet.
                     break;
             }
         }
@@ -285,7 +290,7 @@ internal sealed partial class UrmaLink(UrmaTransport transport, UrmaLinkAddress 
     {
         if (present.IsLeftByPeer)
         {
-            // It said goodbye before it began anew, and what it said before that has still to be handed up. When it has, we say hello.
+            // The peer said goodbye before this hello, and its earlier frames are still being delivered. We send our own hello after that.
             return;
         }
 

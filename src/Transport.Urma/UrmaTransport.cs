@@ -8,20 +8,20 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterRas.Transport.Urma;
 
-/// <summary>Links over URMA jetties: on each DIE one port, and on it a session with each peer.</summary>
+/// <summary>Links over URMA jetties, with one port on each DIE and one session per peer on each port.</summary>
 /// <remarks>
-/// Where the library, a device with our eid or the jetty is missing the links of that DIE stay closed, one line says why,
-/// and it is looked for again; nothing else waits for it. Rules of sessions and windows: docs/internals/formats.md.
+/// If the library, the device with our eid or the jetty is missing, that DIE's links stay closed. The reason is logged, and opening is
+/// retried without delaying anything else. See docs/internals/formats.md for sessions and windows.
 /// </remarks>
 public sealed class UrmaTransport : INativeTransport
 {
     private readonly NativeLinks<UrmaLinkAddress, UrmaLink, (Die Die, Eid Local), UrmaRail> links;
     private ITransportSink? sink;
 
-    /// <summary>A transport that is not started yet.</summary>
+    /// <summary>Creates the transport without starting it.</summary>
     /// <param name="self">This node.</param>
     /// <param name="addresses">Every link of this node, see <see cref="UrmaLinkAddress.AllOf"/>.</param>
-    /// <param name="log">For ports and sessions; what becomes of links is told to the sink.</param>
+    /// <param name="log">Logs ports and sessions. Link state changes go to the sink.</param>
     public UrmaTransport(
         NodeId self,
         IEnumerable<UrmaLinkAddress> addresses,
@@ -43,10 +43,12 @@ public sealed class UrmaTransport : INativeTransport
     /// <inheritdoc />
     public TransportKind Kind => TransportKind.Urma;
 
-    /// <summary>Told of what kernels say; null: nobody listens, and only heartbeats are answered. On the pool; set before the start.</summary>
+    /// <summary>
+    /// Receives kernel messages on the thread pool. Set it before starting. If it is null, only kernel heartbeats are answered.
+    /// </summary>
     public Action<HeardMessage>? NodeMessageHeard { get; set; }
 
-    /// <summary>Eids of the map, whose kernels are heard also where it plans no link to them. Default: none.</summary>
+    /// <summary>The eids in the topology. Their kernels' messages are accepted even without a planned link to them.</summary>
     public FrozenSet<Eid> Members
     {
         get => Volatile.Read(ref field);
@@ -83,12 +85,12 @@ public sealed class UrmaTransport : INativeTransport
     /// <inheritdoc />
     public void Close(LinkId link, string reason) => links.Find(link)?.Close(reason);
 
-    /// <summary>Says one message of 40 bytes to a peer's kernel, or to who answers for it.</summary>
-    /// <returns>False: there is no way to it now.</returns>
+    /// <summary>Sends a 40-byte kernel message to a peer.</summary>
+    /// <returns>False if there is no path to it now.</returns>
     public bool Say(LinkId link, NodeMessage message) => links.Find(link)?.SayAsKernel(message) == true;
 
-    /// <summary>Says one message of 40 bytes to the kernel that has this address, where the map has a link to it.</summary>
-    /// <returns>False: there is no way to it now.</returns>
+    /// <summary>Sends a 40-byte kernel message to an eid, if the topology has a link to it.</summary>
+    /// <returns>False if there is no path to it now.</returns>
     public bool Answer(Die die, Eid to, NodeMessage message) =>
         links.All.FirstOrDefault(link => link.Id.Die == die && link.Address.Peer == to)?.SayAsKernel(message) == true;
 

@@ -3,15 +3,14 @@ using ClusterRas.Transport.Uvb.Native;
 
 namespace ClusterRas.Transport.Uvb;
 
-/// <summary>The part that makes calls: the link's own thread, as long as there is a port.</summary>
+/// <summary>The link's own thread, which makes all of its calls for as long as the port is open.</summary>
 internal sealed partial class UvbLink
 {
     private static readonly TimeSpan BusyPause = TimeSpan.FromMilliseconds(1);
 
     private byte[] outgoing = [];
 
-    /// <summary>Says hello until there is a session, serves it, and begins again when it is over; blocks until it is stopped and all is
-    /// closed.</summary>
+    /// <summary>Opens and serves one session after another. Blocks until it is stopped and everything is closed.</summary>
     public void Run(UvbPort port, CancellationToken stop)
     {
         using var woken = stop.UnsafeRegister(static link => ((UvbLink)link!).bell.Ring(), this);
@@ -75,7 +74,8 @@ internal sealed partial class UvbLink
             NoteUnanswered(status);
             if (status != UvbStatus.Again && made.PeerTag != 0)
             {
-                // The peer may have heard this hello, and so believe in a session that is none: another tag tells it so.
+                // The peer may have received this hello and opened the session on its side. Start over with a new tag, so that it drops
+                // that session.
                 return false;
             }
 
@@ -128,7 +128,7 @@ internal sealed partial class UvbLink
         }
     }
 
-    // The peer says hello as soon as it hears ours.
+    // Waits for the peer's hello, which it sends as soon as it receives ours.
     private bool IsHeardToo(UvbSession made, CancellationToken stop)
     {
         var until = Environment.TickCount64 + (long)transport.Options.OpenWithin.TotalMilliseconds;
@@ -143,7 +143,7 @@ internal sealed partial class UvbLink
             bell.Wait(TimeSpan.FromMilliseconds(left));
             if (made.PeerTag != heard && made.PeerTag != made.AnsweredTag)
             {
-                // It has begun anew since it answered: so we ask again.
+                // The peer has started a new session since it answered, so our hello must be repeated.
                 return false;
             }
         }
@@ -151,7 +151,7 @@ internal sealed partial class UvbLink
         return !stop.IsCancellationRequested;
     }
 
-    /// <returns>Why it has ended.</returns>
+    /// <summary>Runs the session, and returns why it ended.</summary>
     private string Serve(UvbPort port, UvbSession present, CancellationToken stop)
     {
         var spokenAt = Environment.TickCount64;
@@ -170,7 +170,7 @@ internal sealed partial class UvbLink
                 return transport.IsEnding ? "this node is stopping" : "the device is gone";
             }
 
-            // Read once: its goodbye may come at any line of these.
+            // Read this once, because the peer's goodbye can arrive between the checks below.
             var isLeftByPeer = present.IsLeftByPeer;
             if (isLeftByPeer || present.IsFinishing)
             {
@@ -202,7 +202,7 @@ internal sealed partial class UvbLink
         }
     }
 
-    /// <returns>False: there was nothing to say.</returns>
+    /// <summary>Returns false if there was nothing to send.</summary>
     private bool SaySomething(UvbPort port, UvbSession present, long quietMs)
     {
         var hasSpoken = false;

@@ -4,18 +4,20 @@ using ClusterRas.Transport.Uvb.Native;
 
 namespace ClusterRas.Transport.Uvb;
 
-/// <summary>One link for the life of the transport: it is closed, or it is in a session.</summary>
+/// <summary>One link, which outlives its sessions.</summary>
 /// <remarks>
-/// It has a thread of its own, which makes one call at a time: a call blocks, and one that nobody answers does so for more than a
-/// second, which is nobody's but this link's. Only that thread tells the sink that the link is open or closed.
+/// UVB calls block, for over a second if they go unanswered. Each link therefore has its own thread, so that a dead peer delays no other
+/// link. Only that thread notifies the sink that the link has opened or closed.
 /// </remarks>
-/// <param name="before">The end of the link that had this name; the sink hears of it before anything of this one.</param>
+/// <param name="before">
+/// Completes when the previous link with this id has ended. The sink must learn of that before any event of this link.
+/// </param>
 internal sealed partial class UvbLink(UvbTransport transport, UvbLinkAddress address, Task before)
     : INativeLink<UvbLinkAddress>
 {
     private static readonly TimeSpan LingerMax = TimeSpan.FromSeconds(1);
 
-    // Of the session and its tags.
+    // Guards the session and its tags.
     private readonly Lock gate = new();
     private readonly Bell bell = new();
     private readonly TaskCompletionSource gone = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -27,10 +29,10 @@ internal sealed partial class UvbLink(UvbTransport transport, UvbLinkAddress add
 
     public UvbLinkAddress Address { get; } = address;
 
-    /// <summary>It has ended for ever, and the sink has heard so.</summary>
+    /// <summary>Completes when the link has ended for good and the sink has been notified.</summary>
     public Task Gone => gone.Task;
 
-    /// <summary>Why it is not open; null: it is.</summary>
+    /// <summary>Why the link is not open; null if it is.</summary>
     public string? WhyNot { get; private set; } = "not tried yet";
 
     /// <summary>Null: packets are not authenticated.</summary>
@@ -62,15 +64,15 @@ internal sealed partial class UvbLink(UvbTransport transport, UvbLinkAddress add
 
     public void Dropped(string reason) => transport.Sink.Dropped(Id, reason);
 
-    /// <summary>A task that must end before the transport has.</summary>
+    /// <summary>Makes the transport's shutdown wait for the task.</summary>
     public void Watch(Task task) => transport.Watch(task);
 
-    /// <summary>The link's thread shall look what there is to do.</summary>
+    /// <summary>Wakes the link's thread.</summary>
     public void Ring() => bell.Ring();
 
     public void NoteGone() => gone.TrySetResult();
 
-    /// <summary>There is one road only, so a doubt is a question at once, and no second connection.</summary>
+    /// <summary>UVB has only one path to a peer, so a suspect link is probed at once instead of getting a second connection.</summary>
     public void Relink()
     {
         isProbeWanted = true;
@@ -89,7 +91,7 @@ internal sealed partial class UvbLink(UvbTransport transport, UvbLinkAddress add
         }
     }
 
-    /// <summary>No port: why, in one line.</summary>
+    /// <summary>Reports the link as unreachable because no port could be opened.</summary>
     public void NoteNoPort(string reason)
     {
         if (before.IsCompleted)
@@ -98,8 +100,8 @@ internal sealed partial class UvbLink(UvbTransport transport, UvbLinkAddress add
         }
     }
 
-    /// <summary>A call of the peer has come; on the port's thread.</summary>
-    /// <param name="answer">Room for <see cref="UvbAnswer"/>, which is written where the result is 0.</param>
+    /// <summary>Handles a call from the peer, on the port's thread.</summary>
+    /// <param name="answer">Receives a <see cref="UvbAnswer"/> if the result is 0.</param>
     /// <returns>The status of the call.</returns>
     public int Answer(in UvbPacket packet, ReadOnlySpan<byte> body, Span<byte> answer)
     {
@@ -169,7 +171,7 @@ internal sealed partial class UvbLink(UvbTransport transport, UvbLinkAddress add
                 present.NoteBye(packet.Kind == PacketKind.ByeOfLink);
                 break;
             default:
-                // What has been taken may be what was waited for.
+                // The packet's counters may have freed send window that the link's thread is waiting for.
                 bell.Ring();
                 break;
         }

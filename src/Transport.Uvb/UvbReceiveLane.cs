@@ -5,7 +5,9 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Transport.Uvb;
 
-/// <summary>Parts of one lane on their way in: kept until their turn, made into frames, handed up one at a time on the pool.</summary>
+/// <summary>
+/// Buffers the incoming parts of one lane, reassembles them into frames, and delivers those one at a time on the thread pool.
+/// </summary>
 internal sealed class UvbReceiveLane(UvbSession session, bool isBulk, int window) : IThreadPoolWorkItem
 {
     private const int LengthBytes = 4;
@@ -22,7 +24,7 @@ internal sealed class UvbReceiveLane(UvbSession session, bool isBulk, int window
     private int readTo;
     private bool isRunning;
 
-    /// <summary>Nobody is at work, and nothing waits.</summary>
+    /// <summary>Whether no delivery is running and no part is buffered.</summary>
     public bool IsEmpty
     {
         get
@@ -34,7 +36,7 @@ internal sealed class UvbReceiveLane(UvbSession session, bool isBulk, int window
         }
     }
 
-    /// <summary>Nobody is at work.</summary>
+    /// <summary>Whether no delivery is running.</summary>
     public bool IsIdle
     {
         get
@@ -46,12 +48,12 @@ internal sealed class UvbReceiveLane(UvbSession session, bool isBulk, int window
         }
     }
 
-    /// <summary>So much has been taken since the peer was told that it shall hear of it now.</summary>
+    /// <summary>Whether half a window has been consumed since the last update to the peer, so that another is due.</summary>
     public bool IsNewsDue => Volatile.Read(ref taken) - Volatile.Read(ref reported) >= Math.Max(1, window / 2);
 
     private int MaxBytes => isBulk ? CodecLimits.BulkBytesMax : CodecLimits.FrameBytesMax;
 
-    /// <summary>How many parts have been taken; what the peer knows from now on.</summary>
+    /// <summary>Returns the number of parts consumed, and records that the peer is being sent this value.</summary>
     public uint Tell()
     {
         var now = Volatile.Read(ref taken);
@@ -59,8 +61,8 @@ internal sealed class UvbReceiveLane(UvbSession session, bool isBulk, int window
         return now;
     }
 
-    /// <summary>Keeps a part for its turn; on the port's thread.</summary>
-    /// <returns>False: it is not the next one, or there is no room, and then the peer does not keep to what it was told.</returns>
+    /// <summary>Buffers a part. Called on the port's thread.</summary>
+    /// <returns>False if the peer has broken the protocol: the part is out of order or exceeds the window.</returns>
     public bool TryPlace(uint sequence, ReadOnlySpan<byte> part, Instant at)
     {
         lock (gate)
@@ -80,7 +82,7 @@ internal sealed class UvbReceiveLane(UvbSession session, bool isBulk, int window
         return true;
     }
 
-    /// <summary>Hands up what is there, on the pool.</summary>
+    /// <summary>Delivers the buffered parts on the thread pool.</summary>
     public void Schedule()
     {
         lock (gate)
@@ -161,7 +163,7 @@ internal sealed class UvbReceiveLane(UvbSession session, bool isBulk, int window
         }
     }
 
-    /// <returns>False: this part has no more of it.</returns>
+    /// <summary>Returns false if the rest of this part does not complete a frame.</summary>
     private bool TryRead(ReadOnlySpan<byte> part, Instant at, out Frame? frame)
     {
         frame = null;

@@ -5,21 +5,21 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterRas.Transport.Uvb;
 
-/// <summary>Links over UVB windows: one call to one peer at a time for each link, and the links beside each other.</summary>
+/// <summary>Links over UVB windows. Each link makes one call at a time, independently of the others.</summary>
 /// <remarks>
-/// No program can make UVB calls today, so what is below is a stand-in in shared memory, and this wire says of itself that it is
-/// simulated. Where the library or its windows are missing the links stay closed, one line says why, and it is looked for again;
-/// nothing else waits for it. Rules and what a driver must offer: native/uvb-shim/README.md.
+/// No driver offers UVB calls to user space, so this runs on a shared-memory shim and reports itself as simulated. If the library or its
+/// windows are missing, the links stay closed. The reason is logged, and opening is retried without delaying anything else. See
+/// native/uvb-shim/README.md for what a driver must offer.
 /// </remarks>
 public sealed class UvbTransport : INativeTransport
 {
     private readonly NativeLinks<UvbLinkAddress, UvbLink, Cna, UvbRail> links;
     private ITransportSink? sink;
 
-    /// <summary>A transport that is not started yet.</summary>
+    /// <summary>Creates the transport without starting it.</summary>
     /// <param name="self">This node.</param>
     /// <param name="addresses">Every link of this node, see <see cref="UvbLinkAddress.AllOf"/>.</param>
-    /// <param name="log">For windows and sessions; what becomes of links is told to the sink.</param>
+    /// <param name="log">Logs windows and sessions. Link state changes go to the sink.</param>
     public UvbTransport(
         NodeId self,
         IEnumerable<UvbLinkAddress> addresses,
@@ -41,7 +41,7 @@ public sealed class UvbTransport : INativeTransport
     /// <inheritdoc />
     public TransportKind Kind => TransportKind.Uvb;
 
-    /// <summary>Always: there is no UVB for programs yet.</summary>
+    /// <summary>Always true, because no driver offers UVB to user space yet.</summary>
     public bool IsSimulated => true;
 
     internal NodeId Self { get; }

@@ -5,23 +5,25 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Transport;
 
-/// <summary>A node's road to itself: through the codec and the pool of threads that read peers' frames, and up to the same sink.</summary>
-/// <remarks>No socket: a machine whose pool, loop or processor is starved holds these frames up as it does those of peers, and that
-/// is what they are for. Over a socket of one rail they would fail with that rail, and nobody would be found silent on the other.</remarks>
+/// <summary>Loops a node's frames back to itself, through the same codec, thread pool and sink as its peers' frames.</summary>
+/// <remarks>
+/// A starved CPU, pool or loop delays these frames as it does the peers', which lets the node tell its own stall from a peer's failure. No
+/// socket is used. One would fail with its rail, and the node could then never declare a peer unresponsive.
+/// </remarks>
 public sealed class SelfRoute(Func<Instant> clock)
 {
-    /// <summary>Frames on their way; of more the oldest is dropped, since the newest says the same.</summary>
+    /// <summary>Beyond this many queued frames the oldest is dropped, since newer ones supersede it.</summary>
     private const int UnderwayMax = 16;
 
     private readonly Channel<(LinkId Link, byte[] Bytes)> underway = Channel.CreateBounded<(LinkId, byte[])>(
         new BoundedChannelOptions(UnderwayMax) { FullMode = BoundedChannelFullMode.DropOldest, SingleReader = true }
     );
 
-    /// <summary>Takes a frame; never waits, never throws.</summary>
+    /// <summary>Queues a frame, and neither blocks nor throws.</summary>
     public SendOutcome Send(LinkId link, Frame frame) =>
         underway.Writer.TryWrite((link, FrameCodec.Encode(frame, clock()))) ? SendOutcome.Queued : SendOutcome.LinkDown;
 
-    /// <summary>Hands up what was sent, until it is stopped.</summary>
+    /// <summary>Delivers the queued frames until stopped.</summary>
     public async Task RunAsync(ITransportSink sink, CancellationToken stop)
     {
         try
@@ -36,7 +38,7 @@ public sealed class SelfRoute(Func<Instant> clock)
         }
         catch (OperationCanceledException)
         {
-            // The transport ends.
+            // The transport is stopping.
         }
     }
 }

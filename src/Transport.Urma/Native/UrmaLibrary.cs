@@ -6,14 +6,13 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Transport.Urma.Native;
 
-/// <summary>A device of the library, and which of its addresses is meant. Borrowed: valid as long as the library is.</summary>
+/// <summary>A liburma device and the index of one of its eids. The library owns the pointer.</summary>
 internal readonly record struct UrmaDevice(nint Pointer, uint EidIndex, string Name, bool IsSimulated);
 
-/// <summary>The one liburma of this process: found, told apart, and initialised once.</summary>
+/// <summary>Loads liburma, checks its version and initialises it, once per process.</summary>
 /// <remarks>
-/// The version macro of the library says the same for layouts that differ, so lines are told apart by what they export.
-/// After an init that failed nothing may list devices: the library would spin for ever, inside a call that cannot be
-/// cancelled. So all that needs an init asks here first.
+/// Releases with different struct layouts have the same version macro, so they are distinguished by their exports. Listing devices after a
+/// failed init would spin forever in a call that cannot be cancelled, so all such calls go through this class.
 /// </remarks>
 internal sealed class UrmaLibrary
 {
@@ -22,10 +21,10 @@ internal sealed class UrmaLibrary
 
     private const string SimulatorMark = "urma_sim_command";
 
-    // What our own provider writes where others have a device node: the library may be the real one, and the device not.
+    // Our simulated provider reports this in place of a device node. The real library can load that provider too.
     private const string SimulatedPath = "/simulated/";
 
-    // One bonds several devices and wants other imports; a plain device is always beside it.
+    // Bonding devices are skipped, because they need a different kind of import. A plain device always exists beside them.
     private const string BondingPrefix = "bonding_dev";
 
     private static readonly Lock Gate = new();
@@ -41,20 +40,19 @@ internal sealed class UrmaLibrary
         IsSimulated = NativeLibrary.TryGetExport(handle, SimulatorMark, out _);
     }
 
-    /// <summary>As it was asked for.</summary>
     public string Path { get; }
 
-    /// <summary>It is our own test double. One that is not may have simulated devices all the same.</summary>
+    /// <summary>Whether the library is our test double. The real one can still have simulated devices.</summary>
     public bool IsSimulated { get; }
 
-    /// <summary>Devices of this line tell which priority has which transport path.</summary>
+    /// <summary>Whether this release reports which transport path each priority uses.</summary>
     public bool HasPriorities { get; }
 
     /// <summary>For logs: the path, and whether it is simulated.</summary>
     public string Name => IsSimulated ? $"simulated {Path}" : Path;
 
-    /// <summary>Finds the library and initialises it; both once for the process.</summary>
-    /// <returns>False, with one line that says why and what would help. May be tried again.</returns>
+    /// <summary>Loads and initialises the library, unless that has already been done.</summary>
+    /// <returns>False with a one-line reason on failure. The call may be retried.</returns>
     public static bool TryOpen(
         string path,
         [NotNullWhen(true)] out UrmaLibrary? library,
@@ -91,7 +89,7 @@ internal sealed class UrmaLibrary
         }
     }
 
-    /// <summary>Loads a library and looks whether it is one that we speak with; calls nothing.</summary>
+    /// <summary>Loads a library and checks that its release is supported, without calling into it.</summary>
     public static bool TryLoad(
         string path,
         [NotNullWhen(true)] out UrmaLibrary? library,
@@ -116,7 +114,7 @@ internal sealed class UrmaLibrary
         return true;
     }
 
-    /// <summary>The device that has this address; of several the first, and as listed before byte for byte reversed.</summary>
+    /// <summary>Finds the first device with this eid. If there is none, tries again with the eid's bytes reversed.</summary>
     public unsafe bool TryFind(Eid eid, out UrmaDevice found, [NotNullWhen(false)] out string? reason)
     {
         lock (Gate)
@@ -213,7 +211,7 @@ internal sealed class UrmaLibrary
         return missing.Count == 0 ? null : $"{path} lacks {string.Join(", ", missing)}";
     }
 
-    /// <summary>The names that are bound.</summary>
+    /// <summary>The functions that the library must export.</summary>
     internal static string[] Imports() =>
         [
             "urma_init",
@@ -254,7 +252,7 @@ internal sealed class UrmaLibrary
     private bool TryInitialise([NotNullWhen(false)] out string? reason)
     {
         var status = isInitialised ? UrmaNative.Success : UrmaNative.Init(0);
-        // Somebody else in this process was first: it is initialised all the same.
+        // Other code in this process may have initialised the library already, which is fine.
         isInitialised = status is UrmaNative.Success or UrmaNative.AlreadyInitialised;
         reason =
             isInitialised ? null

@@ -5,13 +5,13 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Transport.Urma.Native;
 
-/// <summary>Told what happens on a port, on the port's own thread: it may note it, and must not wait.</summary>
+/// <summary>Receives a port's events on the port's own thread, and must not block.</summary>
 internal interface IUrmaPortOwner
 {
-    /// <summary>A message lies in a receive slot until <see cref="UrmaPort.Repost"/>.</summary>
+    /// <summary>A message has arrived. It occupies its receive slot until <see cref="UrmaPort.Repost"/>.</summary>
     void Arrived(UrmaPort port, int slot, int length, Eid from, uint fromJetty);
 
-    /// <summary>A message has come that cannot be read; its sender may take it for delivered.</summary>
+    /// <summary>An unreadable message has arrived. Its sender may believe that it was delivered.</summary>
     void Poisoned(UrmaPort port, Eid from, UrmaStatus status) { }
 
     /// <summary>A send is over; its slot is free again.</summary>
@@ -20,21 +20,21 @@ internal interface IUrmaPortOwner
     /// <summary>Send slots are free after there were none.</summary>
     void SlotsFree(UrmaPort port);
 
-    /// <summary>Several times a second.</summary>
+    /// <summary>Called several times a second.</summary>
     void Tick(UrmaPort port);
 
-    /// <summary>The device is gone, its port is down, or the jetty is in error; nothing more comes of it.</summary>
+    /// <summary>The device is gone, its port is down, or the jetty is in error. The port is unusable from now on.</summary>
     void Lost(UrmaPort port, string reason);
 }
 
 /// <summary>One address of one device: its jetty, its buffers, and the thread that waits for completions.</summary>
 /// <remarks>
-/// All memory that the device reads or writes is native and stays where it is. A receive buffer is posted again by the
-/// slot that its record names, never by who sent: the queue is a FIFO and knows no senders.
+/// All memory that the device accesses is native, so it never moves. A receive buffer is reposted by the slot in its completion record,
+/// never by sender, because all senders share one FIFO queue.
 /// </remarks>
 internal sealed unsafe partial class UrmaPort : IDisposable
 {
-    /// <summary>Bytes of a slot, so of the largest message.</summary>
+    /// <summary>The size of a slot, which is also the largest message.</summary>
     public const int SlotBytes = 4096;
 
     private const int RecordsATurn = 32;
@@ -97,7 +97,6 @@ internal sealed unsafe partial class UrmaPort : IDisposable
                 : new Thread(WatchDevice) { IsBackground = true, Name = $"urma {die} device" };
     }
 
-    /// <summary>This node's address on it.</summary>
     public Eid Eid { get; }
 
     /// <summary>There is no adapter behind it: the library or its device is a test double.</summary>
@@ -106,21 +105,21 @@ internal sealed unsafe partial class UrmaPort : IDisposable
     /// <summary>For logs: the library, and whether it or its device is simulated.</summary>
     public required string Through { get; init; }
 
-    /// <summary>Most messages that may lie here unread.</summary>
+    /// <summary>The most messages that can wait unread.</summary>
     public int ReceiveSlots => receiveSlots;
 
-    /// <summary>When the queue of what was received was last found empty, by <see cref="MonotonicClock"/>; for the port's own thread.</summary>
-    /// <remarks>Records carry no time: all that is known of a message is that it came since.</remarks>
+    /// <summary>When the receive queue was last seen empty, by <see cref="MonotonicClock"/>. Use it only on the port's thread.</summary>
+    /// <remarks>Completion records have no timestamp, so this is the only lower bound on a message's arrival time.</remarks>
     public Instant EmptyAt { get; private set; } = MonotonicClock.Now;
 
-    /// <summary>Since when it receives, by <see cref="MonotonicClock"/>.</summary>
+    /// <summary>When the port began to receive, by <see cref="MonotonicClock"/>.</summary>
     public Instant OpenedAt { get; private set; }
 
     /// <summary>Native memory of all ports of this process.</summary>
     public static long BytesHeld => Interlocked.Read(ref bytesHeld);
 
-    /// <summary>Makes everything that sending and receiving needs, and begins to receive.</summary>
-    /// <returns>Null, with one line that says why.</returns>
+    /// <summary>Creates the queues, jetty and buffers, and starts receiving.</summary>
+    /// <returns>Null with a one-line reason on failure.</returns>
     public static UrmaPort? TryOpen(
         UrmaLibrary library,
         IUrmaPortOwner owner,
@@ -166,8 +165,8 @@ internal sealed unsafe partial class UrmaPort : IDisposable
         return null;
     }
 
-    /// <summary>The path to a peer's jetty; blocks, for long where the peer is away.</summary>
-    /// <returns>Null, with the error number.</returns>
+    /// <summary>Imports a peer's jetty. This can block for a long time if the peer is down.</summary>
+    /// <returns>Null with an errno on failure.</returns>
     public UrmaTargetHandle? TryImport(Eid peer, JettyId jettyId, out int errno)
     {
         var buffer = stackalloc byte[UrmaNative.RemoteJettyBytes];
@@ -181,7 +180,7 @@ internal sealed unsafe partial class UrmaPort : IDisposable
         uint token = 0;
         errno = 0;
 
-        // The port may end meanwhile, and does not wait for this.
+        // Hold a reference to the context, because the port may be disposed without waiting for this call.
         if (isEnding || !context.TryKeep())
         {
             return null;
@@ -199,13 +198,13 @@ internal sealed unsafe partial class UrmaPort : IDisposable
         }
     }
 
-    /// <summary>What lies in a receive slot.</summary>
     public ReadOnlySpan<byte> Received(int slot, int length) => new(memory + ((nuint)slot * SlotBytes), length);
 
-    /// <summary>A send slot to be filled.</summary>
     public Span<byte> Sending(int slot) => new(memory + ((nuint)(receiveSlots + slot) * SlotBytes), SlotBytes);
 
-    /// <summary>A free send slot; below zero: there is none, and <see cref="IUrmaPortOwner.SlotsFree"/> will say when.</summary>
+    /// <summary>
+    /// Returns a free send slot, or -1 if there is none. <see cref="IUrmaPortOwner.SlotsFree"/> then signals when to retry.
+    /// </summary>
     public int TakeSlot()
     {
         lock (sending)
@@ -231,11 +230,11 @@ internal sealed unsafe partial class UrmaPort : IDisposable
         }
     }
 
-    /// <summary>Sends what is in a slot; its record comes to the owner under this tag.</summary>
+    /// <summary>Sends a slot's contents. The owner gets the completion with this tag.</summary>
     /// <returns>False: nothing was posted, and the slot is still the caller's.</returns>
     public bool Post(int slot, int length, UrmaTargetHandle target, object sender, uint tag)
     {
-        // Its link may give the path up at any time, and the device reads it until the send is over.
+        // Hold a reference to the target. The link may release it at any time, but the device uses it until the send completes.
         if (!target.TryKeep())
         {
             return false;
@@ -262,7 +261,7 @@ internal sealed unsafe partial class UrmaPort : IDisposable
         return UrmaNative.PostSend(jetty!.Pointer, &request, &bad) == UrmaNative.Success;
     }
 
-    /// <summary>Has a receive slot filled again.</summary>
+    /// <summary>Returns a receive slot to the device.</summary>
     public void Repost(int slot)
     {
         var element = new UrmaSge
@@ -283,7 +282,7 @@ internal sealed unsafe partial class UrmaPort : IDisposable
         }
     }
 
-    /// <summary>Lets go out what is posted, for half a second at most, and ends the device's use.</summary>
+    /// <summary>Waits up to half a second for posted sends, and then releases the device.</summary>
     public void Dispose()
     {
         if (Interlocked.Exchange(ref isClosed, 1) != 0)

@@ -3,10 +3,10 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Transport.Uvb.Native;
 
-/// <summary>This node's end of UVB under one CNA: calls that block, and calls of others to answer.</summary>
+/// <summary>This node's UVB endpoint for one CNA. It makes blocking calls and answers those of peers.</summary>
 internal sealed unsafe class UvbPort : IDisposable
 {
-    /// <summary>Ours. The kernel's panic messages have 0xC00B2010; the top two bits must be set.</summary>
+    /// <summary>The call id of ClusterRas. The kernel's panic messages use 0xC00B2010; the top two bits must be set.</summary>
     public const uint CallId = 0xC00C_5241;
 
     private readonly UvbHandle handle;
@@ -17,11 +17,11 @@ internal sealed unsafe class UvbPort : IDisposable
         WindowBytes = (int)UvbNative.WindowSize(handle);
     }
 
-    /// <summary>Input and answer of one call together.</summary>
+    /// <summary>The combined size limit of one call's input and answer.</summary>
     public int WindowBytes { get; }
 
     /// <summary>Opens the windows of a CNA.</summary>
-    /// <param name="path">As the library reads it; empty: as the environment says.</param>
+    /// <param name="path">Passed to the library. If it is empty, the library uses the environment.</param>
     public static bool TryOpen(
         UvbLibrary library,
         string path,
@@ -50,9 +50,9 @@ internal sealed unsafe class UvbPort : IDisposable
         return port is not null;
     }
 
-    /// <summary>Calls a peer, and waits.</summary>
-    /// <param name="answer">Room for the answer; its length is what came. Empty: none is wanted.</param>
-    /// <returns>What its handler said, or a <see cref="UvbStatus"/>.</returns>
+    /// <summary>Calls a peer and waits for its answer.</summary>
+    /// <param name="answer">The answer buffer, trimmed to the received length on return. Empty if no answer is wanted.</param>
+    /// <returns>The status from the peer's handler, or a <see cref="UvbStatus"/>.</returns>
     public int Call(Cna peer, ReadOnlySpan<byte> input, ref Span<byte> answer, TimeSpan within)
     {
         var size = (uint)answer.Length;
@@ -77,7 +77,7 @@ internal sealed unsafe class UvbPort : IDisposable
     }
 
     /// <summary>Waits for a call of a peer; one thread at a time.</summary>
-    /// <returns>1, 0 after that time without one, or a <see cref="UvbStatus"/>.</returns>
+    /// <returns>1 for a call, 0 for a timeout, or a <see cref="UvbStatus"/>.</returns>
     public int Receive(byte[] buffer, TimeSpan within, out ulong ticket, out uint sender, out int length)
     {
         var size = (uint)buffer.Length;
@@ -93,7 +93,7 @@ internal sealed unsafe class UvbPort : IDisposable
         return status;
     }
 
-    /// <summary>Answers a call; where the caller has given up, nobody hears it.</summary>
+    /// <summary>Answers a call. The answer is discarded if the caller has given up.</summary>
     public void Reply(ulong ticket, int status, ReadOnlySpan<byte> answer)
     {
         fixed (byte* from = answer)
@@ -102,7 +102,7 @@ internal sealed unsafe class UvbPort : IDisposable
         }
     }
 
-    /// <summary>Whoever waits in it is told so.</summary>
+    /// <summary>Interrupts threads that are blocked in the port.</summary>
     public void Stop() => UvbNative.Stop(handle);
 
     public void Dispose() => handle.Dispose();

@@ -2,20 +2,22 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Transport;
 
-/// <summary>What came lately over any wire of a link, so that of several copies one is handed up.</summary>
+/// <summary>Filters out the duplicates of a frame that was sent over several transports of a link.</summary>
 /// <remarks>
-/// A copy has the process, the number and the words of the first: a peer that was started again counts anew, and says the same words.
-/// One that is remembered no more is handed up twice, which those who get it can bear. Not safe for threads.
+/// A duplicate has the same process, sequence number and content. The process matters because a restarted peer numbers its frames from the
+/// start and may resend the same reports. A frame that has been forgotten is delivered twice, which receivers tolerate. Not thread-safe.
 /// </remarks>
 internal sealed class CopyMemory
 {
-    /// <summary>How many numbers a wire may be behind another. One that stands still keeps a full queue of copies for as long.</summary>
+    /// <summary>
+    /// How many sequence numbers one transport may lag behind another. A stalled one delivers its full queue of duplicates late.
+    /// </summary>
     private const int RememberedMax = 32 * LinkQueue.FramesMaxDefault;
 
-    // By number; of the words a hash is enough. Most links never carry a report.
+    // A hash of each frame, indexed by sequence number. It is allocated lazily, because most links never carry a report.
     private readonly Lazy<int[]> known = new(static () => new int[RememberedMax]);
 
-    /// <summary>What somebody waits for goes over every wire that is open: a report, and the answer to it.</summary>
+    /// <summary>Reports and their answers go over every open transport, because a kernel may be waiting for them.</summary>
     public static bool GoesOverAll(Message message) =>
         message switch
         {
@@ -24,10 +26,9 @@ internal sealed class CopyMemory
             _ => false,
         };
 
-    /// <returns>False: it has come before.</returns>
     public bool IsNew(Frame frame)
     {
-        // Never zero: that is a place where nothing has been.
+        // Set the low bit, because zero marks an unused slot.
         var copy = HashCode.Combine(frame.Process, frame.Sequence, CopyKey.Of(frame.Message)) | 1;
         ref var place = ref known.Value[frame.Sequence % RememberedMax];
         var isNew = place != copy;

@@ -4,28 +4,28 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Transport;
 
-/// <summary>One (peer, DIE) of a choice: which wires are open, which is in use, and what the sink knows.</summary>
+/// <summary>Tracks the transports of one (peer, DIE) link: which are open, which is in use, and what the sink believes.</summary>
 /// <remarks>
-/// The link is open as long as any wire is. A wire that is lost takes nothing with it but what was under way on it, and that is the
-/// core's to miss and send again. A close is of all wires, here and at the peer, though they end one after the other and may be dialled
-/// again meanwhile: it is told, once, when the last of those that were open has ended, and so has delivered what was sent before.
-/// Only the last wire can tell that a living machine has no agent, and it says so once: that may end the link, or is kept until it ends (ADR 60).
+/// The link is open while any transport is. Losing a transport loses only the frames in flight on it, which the core resends. Closing the
+/// link closes all transports at both ends, but they end one by one and may be redialled meanwhile. The sink is notified once, when the
+/// last of those that were open has ended and thus delivered its frames. Only the last transport, gRPC, can detect that the peer's machine
+/// is up but its rasd is not. It reports that once, so the refusal either ends the link or is remembered until the link ends.
 /// </remarks>
-/// <param name="brought">Called with each message that goes over all wires, and the one that brought it first; null: nobody asks.</param>
+/// <param name="brought">If not null, called with each duplicated message and the transport that delivered it first.</param>
 [SuppressMessage("Reliability", "CA1001", Justification = "The semaphores hold no handle: nobody asks them for one.")]
 internal sealed class TransportRoute(LinkId id, int wireCount, Action<LinkId, int, Message>? brought = null)
 {
-    /// <summary>A wire that the peer has closed too has ended by then: each may linger for a second.</summary>
+    /// <summary>A transport that the peer has closed ends within this time, since each side may linger for a second.</summary>
     private static readonly TimeSpan ClosesWithin = TimeSpan.FromSeconds(2);
 
     private readonly Lock gate = new();
     private readonly bool[] open = new bool[wireCount];
     private readonly Instant[] doubtedUntil = new Instant[wireCount];
 
-    // Wires that were open when the link was closed, here or by the peer, and have not ended yet.
+    // Transports that were open when the link was closed, here or by the peer, and have not ended yet.
     private readonly bool[] closing = new bool[wireCount];
 
-    // Wires that count as ended, and have yet to say so.
+    // Transports that already count as closed, but have not reported that yet.
     private readonly bool[] givenUp = new bool[wireCount];
     private readonly SemaphoreSlim arriving = new(1);
     private readonly SemaphoreSlim bulkArriving = new(1);
@@ -36,12 +36,13 @@ internal sealed class TransportRoute(LinkId id, int wireCount, Action<LinkId, in
     private bool isReportedOpen;
     private int inUse = -1;
 
-    // The last wire's last word is that nobody listens there; and it has been open since it said so before.
+    // isRefused and isRejected hold the last transport's latest failure. wasListening says that it has been open since the previous
+    // refusal.
     private bool isRefused;
     private bool isRejected;
     private bool wasListening;
 
-    /// <summary>It is being closed by this node, and takes nothing.</summary>
+    /// <summary>Whether this node is closing the link, so that it accepts no frames.</summary>
     public bool IsClosingHere
     {
         get
@@ -55,7 +56,7 @@ internal sealed class TransportRoute(LinkId id, int wireCount, Action<LinkId, in
 
     private bool IsAnyOpen => Array.Exists(open, isOpen => isOpen);
 
-    /// <summary>The wire to send on; below zero: none.</summary>
+    /// <summary>Returns the index of the transport to send on, or -1 if there is none.</summary>
     public int InUse(Instant now)
     {
         lock (gate)
@@ -64,7 +65,7 @@ internal sealed class TransportRoute(LinkId id, int wireCount, Action<LinkId, in
         }
     }
 
-    /// <summary>It carries frames, as the one in use or beside it.</summary>
+    /// <summary>Whether the transport can carry frames, whether or not it is the one in use.</summary>
     public bool IsOpen(int place)
     {
         lock (gate)
@@ -84,9 +85,14 @@ internal sealed class TransportRoute(LinkId id, int wireCount, Action<LinkId, in
         }
     }
 
-    /// <summary>Ends the link at once where an agent has listened and does no more: a native wire may need longer than silence takes to find out.</summary>
-    /// <remarks>Once only, so that a firewall which refuses the last wire alone does not keep the others closed.</remarks>
-    /// <returns>The wires that were open yet, and are to be closed.</returns>
+    /// <summary>
+    /// Closes the link at once if the peer's rasd has stopped listening. A native transport may take longer than the heartbeat timeout to
+    /// notice, and the node would then look unresponsive.
+    /// </summary>
+    /// <remarks>
+    /// This happens once per refusal, so that a firewall that rejects only gRPC does not keep the other transports closed.
+    /// </remarks>
+    /// <returns>The transports that were still open, which the caller must close.</returns>
     public int[] GiveUpIfRefused(ITransportSink sink)
     {
         lock (gate)
@@ -125,7 +131,7 @@ internal sealed class TransportRoute(LinkId id, int wireCount, Action<LinkId, in
         }
     }
 
-    /// <summary>The peer closes the link; it has said so on this wire, and the others end by themselves.</summary>
+    /// <summary>The peer has announced on one transport that it is closing the link. The others end by themselves.</summary>
     public void ClosedByPeer(Instant now)
     {
         lock (gate)
@@ -175,12 +181,13 @@ internal sealed class TransportRoute(LinkId id, int wireCount, Action<LinkId, in
             {
                 if (IsLast(place))
                 {
-                    // That nobody is there is for the wire to say that every machine has.
+                    // While the link is down, report only the last transport's failures, because only that transport exists on every
+                    // machine.
                     sink.Closed(id, loss);
                 }
                 else if (wasGivenUp && isRefused)
                 {
-                    // Once more: a hello that was being handed up just then has opened the link again for the core.
+                    // Repeat the refusal. A hello that was being delivered when we gave up may have reopened the link in the core.
                     sink.Closed(id, LinkLoss.Refused);
                 }
 
@@ -189,7 +196,7 @@ internal sealed class TransportRoute(LinkId id, int wireCount, Action<LinkId, in
 
             if (isClosedByPeer && now > closedBefore)
             {
-                // It has closed what it had open, and this one was not among them.
+                // The peer's close is too old to explain this loss, so forget it.
                 isClosedByPeer = wasClosing = false;
                 Array.Clear(closing);
             }
@@ -207,10 +214,10 @@ internal sealed class TransportRoute(LinkId id, int wireCount, Action<LinkId, in
         }
     }
 
-    /// <summary>Hands up a frame, but for what another wire has brought before.</summary>
+    /// <summary>Delivers a frame, unless another transport has already delivered it.</summary>
     public async ValueTask ArrivedAsync(int place, Frame frame, ITransportSink sink, CancellationToken stop)
     {
-        // Two wires may both have frames, and the sink takes one at a time.
+        // Two transports may both have frames, and the sink takes one at a time.
         var turn = FrameClasses.Of(frame.Message) == FrameClass.Bulk ? bulkArriving : arriving;
         await turn.WaitAsync(stop);
         try
@@ -254,7 +261,7 @@ internal sealed class TransportRoute(LinkId id, int wireCount, Action<LinkId, in
         isReportedOpen = IsAnyOpen;
         if (isReportedOpen)
         {
-            // Dialled again while the others were still ending.
+            // A transport reconnected while the others were still closing.
             sink.Opened(id);
         }
     }
@@ -266,7 +273,7 @@ internal sealed class TransportRoute(LinkId id, int wireCount, Action<LinkId, in
             return -1;
         }
 
-        // Where all are in doubt they take turns: the best one may be the one that carries nothing.
+        // If all are suspect, use the one that has been suspect longest. They then take turns, since the preferred one may be the dead one.
         var best = -1;
         for (var place = 0; place < open.Length; place++)
         {

@@ -4,13 +4,13 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Transport;
 
-/// <summary>Several wires as one: each link is carried by the best that is open, for each peer and DIE by itself.</summary>
+/// <summary>Combines several transports. Each (peer, DIE) link uses the most preferred one that is open.</summary>
 /// <remarks>
-/// All wires dial all the time, and the link is open as long as one of them is (but see <see cref="TransportRoute.GiveUpIfRefused"/>). Beats, elections and the log go
-/// by the best that is open, so a better one that opens takes over, and one that is lost gives over, and nothing is closed. Reports and
-/// their answers go over all that are open; the other end hands up the first copy, which may overtake what waits on the wire in use.
-/// A link that is doubted (<see cref="Relink"/>) is carried by the next wire for a while. Links are named as the last wire names them,
-/// which all have; a link that only that one has, as a node's road to itself, is left to it.
+/// All transports keep dialling, and a link is open while any of them is (but see <see cref="TransportRoute.GiveUpIfRefused"/>). Beats,
+/// elections and the log use the best open transport, and switch without closing the link. Reports and their answers use all open
+/// transports. The receiver delivers the first copy, which may overtake frames queued on the transport in use. A suspect link
+/// (<see cref="Relink"/>) moves to the next transport for a while. Link ids are those of the last transport, which every node has. Links
+/// that only it has, such as a node's link to itself, are passed straight to it.
 /// </remarks>
 public sealed class TransportSelector : ITransport
 {
@@ -21,8 +21,8 @@ public sealed class TransportSelector : ITransport
     private readonly ConcurrentDictionary<(NodeId Peer, Die Die), TransportRoute> routes = [];
     private ITransportSink? sink;
 
-    /// <summary>A choice that is not started yet; it ends its wires with itself.</summary>
-    /// <param name="transports">Best first. The last one is there on every machine.</param>
+    /// <summary>Takes ownership of the transports without starting them.</summary>
+    /// <param name="transports">In order of preference. The last one must exist on every machine.</param>
     /// <param name="clock">This node's clock. Default <see cref="MonotonicClock"/>.</param>
     public TransportSelector(IEnumerable<ITransport> transports, Func<Instant>? clock = null)
     {
@@ -34,7 +34,7 @@ public sealed class TransportSelector : ITransport
     /// <inheritdoc />
     public TransportKind Kind => transports[^1].Kind;
 
-    /// <summary>Called with each report that comes here, and the wire that brought it first.</summary>
+    /// <summary>Called with each incoming report and the transport that delivered it first.</summary>
     public Action<LinkId, string, ReportId>? ReportBrought { get; init; }
 
     private ITransportSink Sink => sink ?? throw new InvalidOperationException("not started");
@@ -109,7 +109,7 @@ public sealed class TransportSelector : ITransport
         }
     }
 
-    /// <summary>Which wire carries a link now, why no better one does, and which stand by and carry copies of reports.</summary>
+    /// <summary>Describes which transport a link uses, why not a preferred one, and which others carry copies of reports.</summary>
     public string Tell(LinkId link)
     {
         var route = routes.GetValueOrDefault((link.Peer, link.Die));
@@ -191,7 +191,7 @@ public sealed class TransportSelector : ITransport
         {
             choice.RouteOf(link).Closed(place, loss, choice.Sink, choice.clock());
 
-            // Wires call this under their own locks: the last may close the others, and none another.
+            // Transports call this under their own locks. Only the last may close the others, which keeps the lock order fixed.
             if (place == choice.transports.Length - 1)
             {
                 choice.GiveUpIfRefused(link);

@@ -5,14 +5,14 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Transport;
 
-/// <summary>The links of a native wire, shared out among the addresses of this machine, from map to map.</summary>
-/// <typeparam name="TAddress">Where a link leads.</typeparam>
+/// <summary>Manages a native transport's links across topology changes, grouped by local address.</summary>
+/// <typeparam name="TAddress">A link's addresses.</typeparam>
 /// <typeparam name="TLink">A link.</typeparam>
-/// <typeparam name="TKey">An address of this machine.</typeparam>
-/// <typeparam name="TRail">What runs the links of one such address.</typeparam>
-/// <param name="newLink">A link that is not begun; the task ends when the link before it, to another address, is gone.</param>
-/// <param name="keyOf">The address of this machine that a link leaves from.</param>
-/// <param name="newRail">A rail that does not run yet.</param>
+/// <typeparam name="TKey">A local address.</typeparam>
+/// <typeparam name="TRail">Runs the links of one local address.</typeparam>
+/// <param name="newLink">Creates a link without starting it. The task completes when the previous link with that id is gone.</param>
+/// <param name="keyOf">Returns a link's local address.</param>
+/// <param name="newRail">Creates a rail without starting it.</param>
 [SuppressMessage(
     "Reliability",
     "CA1001",
@@ -37,23 +37,20 @@ public sealed class NativeLinks<TAddress, TLink, TKey, TRail>(
     private CancellationTokenRegistration stopping;
     private bool isStarted;
 
-    /// <summary>The transport ends, or has ended.</summary>
     public bool IsEnding => ending.IsCancellationRequested;
 
-    /// <summary>Those of the present map.</summary>
     public IEnumerable<TLink> All => links.Values;
 
-    /// <summary>The link of this name; null: there is none.</summary>
     public TLink? Find(LinkId link) => links.GetValueOrDefault(link);
 
-    /// <summary>What it begins with, before it is started.</summary>
+    /// <summary>Sets the initial links, before the start.</summary>
     public void Begin(IEnumerable<TAddress> addresses)
     {
         links = addresses.ToFrozenDictionary(address => address.Link, address => newLink(address, Task.CompletedTask));
         ShareOut();
     }
 
-    /// <summary>Runs all rails; done when each listens, or has found that it cannot.</summary>
+    /// <summary>Starts all rails, and completes when each is listening or has failed to.</summary>
     public async Task StartAsync(CancellationToken stop)
     {
         Task[] looked;
@@ -72,10 +69,12 @@ public sealed class NativeLinks<TAddress, TLink, TKey, TRail>(
         await Task.WhenAll(looked);
     }
 
-    /// <summary>Another map: links that are new begin, those with another address end and begin anew, and those that are not
-    /// kept end. All others are not touched. Never waits; from any thread.</summary>
-    /// <param name="addresses">Every link of the map over this wire.</param>
-    /// <param name="kept">Links that stay or come, by whatever wire; those without an address keep the one that they had.</param>
+    /// <summary>
+    /// Applies a new topology: starts new links, recreates those whose address changed, and ends those that are not kept. Thread-safe and
+    /// non-blocking.
+    /// </summary>
+    /// <param name="addresses">Every link of the topology on this transport.</param>
+    /// <param name="kept">The links to have from now on, on any transport. One that is not in the topology keeps its old address.</param>
     public void Follow(IReadOnlyList<TAddress> addresses, IReadOnlyCollection<LinkId> kept)
     {
         lock (following)
@@ -105,7 +104,7 @@ public sealed class NativeLinks<TAddress, TLink, TKey, TRail>(
         }
     }
 
-    /// <summary>Work of a link that the end waits for.</summary>
+    /// <summary>Makes disposal wait for the task.</summary>
     public void Watch(Task task) => running.Add(task);
 
     /// <inheritdoc />

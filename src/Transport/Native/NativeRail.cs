@@ -2,11 +2,9 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace ClusterRas.Transport;
 
-/// <summary>One address of this node on a native wire: finds its port, runs its links on it, and begins again when that is lost.</summary>
-/// <typeparam name="TLink">The wire's links.</typeparam>
-/// <typeparam name="TPort">What its driver opens.</typeparam>
+/// <summary>One local address of a native transport. Opens its port, runs its links on it, and reopens the port when it is lost.</summary>
 /// <param name="lifetime">A port that is lost sooner counts as a failed attempt.</param>
-/// <param name="lookAgainAfter">Pause after a failed attempt.</param>
+/// <param name="lookAgainAfter">The pause after a failed attempt.</param>
 [SuppressMessage(
     "Reliability",
     "CA1001",
@@ -30,7 +28,7 @@ public abstract class NativeRail<TLink, TPort>(TimeSpan lifetime, TimeSpan lookA
     /// <inheritdoc />
     public Task Looked => looked.Task;
 
-    /// <summary>Those of the present map; from any thread.</summary>
+    /// <summary>The links of the current topology. Thread-safe.</summary>
     protected ReadOnlySpan<TLink> Links => links;
 
     /// <inheritdoc />
@@ -102,7 +100,7 @@ public abstract class NativeRail<TLink, TPort>(TimeSpan lifetime, TimeSpan lookA
 
             NoteNoPort(reason ?? "no reason was given");
 
-            // Nobody is heard meanwhile: a port that has served is tried again at once.
+            // Reopen a port that had been working without a pause, because nothing is received while it is closed.
             if (port is null || MonotonicClock.Now - openedAt < lifetime)
             {
                 await Task.WhenAny(Task.Delay(lookAgainAfter, stop));
@@ -110,22 +108,21 @@ public abstract class NativeRail<TLink, TPort>(TimeSpan lifetime, TimeSpan lookA
         }
     }
 
-    /// <summary>These are to be found by their peers' addresses from now on; called before any of them begins.</summary>
+    /// <summary>Indexes the links by peer address. Called before any of them starts.</summary>
     protected abstract void Index(TLink[] next);
 
-    /// <summary>Calls the driver, on a thread that may hang.</summary>
-    /// <returns>Null: there is no port, for that reason.</returns>
+    /// <summary>Opens the port, on a separate thread because the driver may hang. Returns null with a reason on failure.</summary>
     protected abstract TPort? TryOpen(out string? reason);
 
     /// <summary>Calls <see cref="RunLinksAsync"/>; the port is disposed when this is done.</summary>
     protected abstract Task UseAsync(TPort port, CancellationToken stop);
 
-    /// <summary>For the log; not called again while the reason stays.</summary>
+    /// <summary>Logs why there is no port. Called only when the reason changes.</summary>
     protected abstract void TellNoPort(string reason);
 
-    /// <summary>Runs the links that there are and that come; done when stopped and all have ended.</summary>
-    /// <param name="run">Starts one on another thread, and does not wait.</param>
-    /// <param name="linksMax">With more the port is opened anew.</param>
+    /// <summary>Runs the current links and those added later. Completes once it is stopped and all have ended.</summary>
+    /// <param name="run">Starts a link on another thread, without blocking.</param>
+    /// <param name="linksMax">The port is reopened if it gets more links than this.</param>
     protected async Task RunLinksAsync(Func<TLink, CancellationToken, Task> run, int linksMax, CancellationToken stop)
     {
         var use = new PortUse(run, linksMax, new RunningTasks(), stop);
@@ -144,8 +141,8 @@ public abstract class NativeRail<TLink, TPort>(TimeSpan lifetime, TimeSpan lookA
         await use.Running.WhenEndedAsync();
     }
 
-    /// <summary>The port is to be opened anew; from any thread.</summary>
-    /// <returns>False: it is ending already.</returns>
+    /// <summary>Requests that the port be reopened. Thread-safe.</summary>
+    /// <returns>False if it is already closing.</returns>
     protected bool GiveUpPort()
     {
         if (lost is not { IsCancellationRequested: false } inUse)
@@ -157,8 +154,8 @@ public abstract class NativeRail<TLink, TPort>(TimeSpan lifetime, TimeSpan lookA
         return true;
     }
 
-    /// <summary>Counts a message that was not taken.</summary>
-    /// <returns>True at 1, 2, 4, 8...: whoever floods us shall not flood the log.</returns>
+    /// <summary>Counts a rejected message.</summary>
+    /// <returns>True for the 1st, 2nd, 4th, 8th..., so that a flood of messages does not flood the log.</returns>
     protected bool IsStrangerToTell(out long count) => long.IsPow2(count = Interlocked.Increment(ref strangers));
 
     private void NoteNoPort(string reason)
@@ -213,7 +210,7 @@ public abstract class NativeRail<TLink, TPort>(TimeSpan lifetime, TimeSpan lookA
         }
     }
 
-    /// <summary>A port while it is there.</summary>
+    /// <summary>The state of an open port.</summary>
     private sealed record PortUse(
         Func<TLink, CancellationToken, Task> Run,
         int LinksMax,

@@ -3,18 +3,16 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Transport;
 
-/// <summary>What waits to leave on one connection. Any thread puts in; one pump for each lane takes out.</summary>
+/// <summary>A link's bounded send queue. Any thread may enqueue, and each lane has one consumer.</summary>
 /// <remarks>
-/// Bounded. When it is full, bulk goes first, then the oldest frame of which a later one says the same, and what has no
-/// such copy stays: the newcomer is refused. Beats are not queued: a later one takes the earlier one's slot, and leaves
-/// before everything else.
+/// A full queue drops bulk data first, and then the oldest frame that a later one duplicates. If there is neither, it refuses the new
+/// frame. Only the latest heartbeat and link ack are kept, and they are sent before everything else.
 /// </remarks>
 public sealed class LinkQueue
 {
-    /// <summary>Frames of events and bulk together. Default 512.</summary>
+    /// <summary>The default limit for event and bulk frames together.</summary>
     public const int FramesMaxDefault = 512;
 
-    /// <summary>Frames of bulk. Default 4.</summary>
     public const int BulkFramesMaxDefault = 4;
 
     private readonly Lock gate = new();
@@ -32,9 +30,6 @@ public sealed class LinkQueue
     private long copiesShed;
     private long refused;
 
-    /// <summary>An empty queue.</summary>
-    /// <param name="framesMax">Most frames of events and bulk together, at least 1.</param>
-    /// <param name="bulkFramesMax">Most frames of bulk, at least 1.</param>
     public LinkQueue(int framesMax = FramesMaxDefault, int bulkFramesMax = BulkFramesMaxDefault)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(framesMax, 1);
@@ -44,7 +39,6 @@ public sealed class LinkQueue
         bulk = new FrameRing(Math.Min(bulkFramesMax, framesMax));
     }
 
-    /// <summary>How it stands.</summary>
     public LinkQueueCounts Counts
     {
         get
@@ -63,7 +57,7 @@ public sealed class LinkQueue
         }
     }
 
-    /// <summary>Takes a frame in, or refuses it. Never waits.</summary>
+    /// <summary>Queues or refuses a frame without blocking.</summary>
     /// <returns><see cref="SendOutcome.LinkDown"/> after <see cref="Complete"/>.</returns>
     public SendOutcome Enqueue(Frame frame)
     {
@@ -100,13 +94,13 @@ public sealed class LinkQueue
     /// <returns>Null: the queue is complete and this lane is empty.</returns>
     public ValueTask<Frame?> TakeBulkAsync(CancellationToken stop) => TakeAsync(isBulk: true, stop);
 
-    /// <summary>The next beat or event, if there is one; for wires that are told otherwise when they can send.</summary>
+    /// <summary>The next beat or event, if any, for transports that have their own signal for when they can send.</summary>
     public Frame? TryTake() => TryTake(isBulk: false);
 
     /// <summary>The next frame of bulk, if there is one.</summary>
     public Frame? TryTakeBulk() => TryTake(isBulk: true);
 
-    /// <summary>Nothing more comes in; what is there can still be taken.</summary>
+    /// <summary>Refuses further frames. Those already queued can still be taken.</summary>
     public void Complete()
     {
         lock (gate)
@@ -136,7 +130,7 @@ public sealed class LinkQueue
 
             if (!await signal.WaitToReadAsync(stop))
             {
-                // What came in between the last look and the end.
+                // A frame may have been queued between the last check and the completion.
                 return TryTake(isBulk);
             }
 
@@ -183,7 +177,7 @@ public sealed class LinkQueue
 
     private bool PutBulk(Frame frame)
     {
-        // A newer snapshot stands for the older one, and a transfer that has begun is out of the queue already.
+        // A newer snapshot supersedes a queued one. A transfer in progress has already left the queue, so it is not affected.
         var key = CopyKey.Of(frame.Message);
         for (var at = bulk.Count - 1; at >= 0; at--)
         {

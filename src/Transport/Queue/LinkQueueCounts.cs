@@ -1,10 +1,10 @@
 namespace ClusterRas.Transport;
 
-/// <summary>What a queue has done since it was made.</summary>
-/// <param name="Waiting">Frames in it now.</param>
-/// <param name="BeatsReplaced">Beats that a later one overtook: the wire is slower than their rhythm.</param>
-/// <param name="BulkShed">Bulk given up for events, or for newer bulk.</param>
-/// <param name="CopiesShed">Frames given up since a later one says the same.</param>
+/// <summary>A queue's counters since it was created.</summary>
+/// <param name="Waiting">Frames queued now.</param>
+/// <param name="BeatsReplaced">Beats replaced by a later one, because the link is slower than their interval.</param>
+/// <param name="BulkShed">Bulk frames dropped for events or for newer bulk data.</param>
+/// <param name="CopiesShed">Frames dropped because a later one duplicates them.</param>
 /// <param name="Refused">Frames that found no room.</param>
 public readonly record struct LinkQueueCounts(
     int Waiting,
