@@ -5,13 +5,13 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Console.Stream;
 
-/// <summary>Keeps the newest picture while somebody looks at it. Nobody looks: nothing is read, nothing is made.</summary>
+/// <summary>Keeps the console's views up to date while a client is watching, and does no work otherwise.</summary>
 public sealed class ConsoleFeed(ConsoleSource source, Moments moments, TimeProvider clock) : IAsyncDisposable
 {
-    /// <summary>A change is followed by the next look no sooner than this.</summary>
+    /// <summary>The minimum interval between two refreshes.</summary>
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>Round trips and ages change without any news.</summary>
+    /// <summary>Round trips and ages change without a change notification.</summary>
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan StuckAfter = TimeSpan.FromSeconds(3);
@@ -26,19 +26,18 @@ public sealed class ConsoleFeed(ConsoleSource source, Moments moments, TimeProvi
     private long takenAt;
     private long linksAt = long.MinValue;
 
-    /// <summary>The picture.</summary>
     public LatestValues Latest { get; } = new();
 
-    /// <summary>Names this process's numbering: numbers of another one mean nothing here.</summary>
+    /// <summary>Identifies this process's sequence numbers, since those of another process are meaningless here.</summary>
     public string Epoch { get; } = Guid.NewGuid().ToString("n")[..12];
 
-    /// <summary>How old the newest picture is; null: there is none yet.</summary>
+    /// <summary>The age of the latest views; null before the first refresh.</summary>
     public AgeView? Age => age;
 
-    /// <summary>The node no longer gives its status, so the picture must not pass for a live one.</summary>
+    /// <summary>Whether the node has stopped answering status reads, so that the views must not be shown as live.</summary>
     public bool IsStuck => clock.GetElapsedTime(Volatile.Read(ref takenAt)) > StuckAfter;
 
-    /// <summary>The look that goes on, or the last one.</summary>
+    /// <summary>The current or last refresh loop.</summary>
     internal Task Running
     {
         get
@@ -50,8 +49,7 @@ public sealed class ConsoleFeed(ConsoleSource source, Moments moments, TimeProvi
         }
     }
 
-    /// <summary>Looks while the returned lease is held.</summary>
-    /// <returns>Done when the first picture of this lease is there.</returns>
+    /// <summary>Keeps refreshing until the returned lease is disposed. Completes once the views are available.</summary>
     public async Task<IDisposable> WatchAsync(CancellationToken stopAsking)
     {
         Task<AgeView> ready;
@@ -81,10 +79,8 @@ public sealed class ConsoleFeed(ConsoleSource source, Moments moments, TimeProvi
         }
     }
 
-    /// <summary>The first page, as it is now.</summary>
     public async Task<OverviewView> OverviewAsync() => Overview(await source.Read());
 
-    /// <summary>The links of this node, as they are now.</summary>
     public async Task<LinksView> LinksAsync() => LinkViewBuilder.Of(await source.Read(), source.DescribeTransport);
 
     /// <inheritdoc />
@@ -107,7 +103,7 @@ public sealed class ConsoleFeed(ConsoleSource source, Moments moments, TimeProvi
 
     private async Task RunAsync(Task before, TaskCompletionSource<AgeView> ready, CancellationToken cancel)
     {
-        // One at a time: what is remembered of the last look belongs to the loop that made it.
+        // Wait for the previous loop, because only one may use the cached state at a time.
         await before;
         try
         {
@@ -127,7 +123,7 @@ public sealed class ConsoleFeed(ConsoleSource source, Moments moments, TimeProvi
         }
         catch (Exception error)
         {
-            // Whoever waits for the first picture is told; the others see it grow old, and come again.
+            // Clients that wait for the first refresh get the error. The others see the views go stale, and reconnect.
             ready.TrySetException(error);
         }
     }
@@ -151,7 +147,7 @@ public sealed class ConsoleFeed(ConsoleSource source, Moments moments, TimeProvi
         Volatile.Write(ref takenAt, clock.GetTimestamp());
     }
 
-    /// <summary>Round trips change with every frame; nobody reads faster than this.</summary>
+    /// <summary>Round trips change with every frame, so the links view is refreshed at most once a second.</summary>
     private bool Due(long stamp) => linksAt == long.MinValue || clock.GetElapsedTime(linksAt, stamp) >= LookEvery;
 
     private void PutElections(NodeStatus status, long now) =>

@@ -7,24 +7,26 @@ using ClusterRas.Console.View;
 
 namespace ClusterRas.Console.Stream;
 
-/// <summary>One reader's server-sent events: what has changed since what it has seen, and how old all of it is.</summary>
-/// <remarks>The id of an event is <c>EPOCH:NUMBER</c>. A reader that comes back to the same process with it is given what has
-/// changed since; with any other, or none, a whole picture, announced by <c>reset</c>.</remarks>
+/// <summary>One client's server-sent events: the views that have changed since it last saw them, and their age.</summary>
+/// <remarks>
+/// An event's id is <c>EPOCH:NUMBER</c>. A client that reconnects to the same process with that id gets only the changes. Otherwise it gets
+/// <c>reset</c>, followed by all views.
+/// </remarks>
 public sealed class EventStream(ConsoleFeed feed, TimeProvider clock)
 {
-    /// <summary>Updates come together; nobody reads faster.</summary>
+    /// <summary>Batches updates, since nobody reads faster than this.</summary>
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The age is told this often also when nothing has changed.</summary>
+    /// <summary>The age is sent this often even if nothing has changed.</summary>
     private static readonly TimeSpan AgeEvery = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan ReconnectAfter = TimeSpan.FromSeconds(1);
 
-    /// <summary>It ends after one picture, for a reader that cannot spare a connection.</summary>
+    /// <summary>Ends the stream after one set of views, for a client that cannot spare a connection.</summary>
     public bool IsOnce { get; init; }
 
-    /// <summary>Writes until the reader has gone or the feed is stuck. A reader that takes nothing holds up nobody but itself.</summary>
-    /// <param name="lastEventId">What it saw last; null: nothing.</param>
+    /// <summary>Writes until the client disconnects or the feed is stuck. A slow client blocks only itself.</summary>
+    /// <param name="lastEventId">The last event that it saw, if any.</param>
     public Task WriteAsync(System.IO.Stream output, string? lastEventId, CancellationToken gone) =>
         SseFormatter.WriteAsync(
             EventsAsync(lastEventId, gone),

@@ -5,21 +5,21 @@ using ClusterRas.Views;
 
 namespace ClusterRas.Console.View;
 
-/// <summary>How far the wall clocks of the cluster are apart. They decide nothing; people read times by them.</summary>
+/// <summary>Shows the skew between the nodes' wall clocks, which affects the times that people read.</summary>
 public static class ClockViewBuilder
 {
-    /// <summary>Less than this is told by nobody: heartbeats on a busy machine are under way for as long.</summary>
+    /// <summary>Smaller differences are not shown, because a heartbeat can be delayed this long on a busy machine.</summary>
     private const long ShownFromMs = 2000;
 
     private const long SecondMs = 1000;
 
-    /// <summary>By how much the serving node's clock is ahead of the master's, in whole seconds as ms; 0: they agree. Null: nobody says.</summary>
-    /// <param name="aheadOfMs">By how much the serving node's clock is ahead of a peer's; null: it has not said.</param>
+    /// <summary>How far this node's clock is ahead of the master's, in ms rounded to seconds; null if unknown.</summary>
+    /// <param name="aheadOfMs">How far this node's clock is ahead of a peer's; null if unknown.</param>
     public static long? AheadOfMasterMs(NodeStatus status, Func<NodeId, long?>? aheadOfMs) =>
         status.Master is { } master && aheadOfMs?.Invoke(master) is { } ahead ? Reported(ahead) : null;
 
-    /// <summary>Whose clock differs from the master's, and by how much; empty: nobody's, or nobody says.</summary>
-    /// <param name="aheadOfMs">By how much the serving node's clock is ahead of a peer's; null: it has not said.</param>
+    /// <summary>Lists the nodes whose clocks differ from the master's; empty if none is known to.</summary>
+    /// <param name="aheadOfMs">How far this node's clock is ahead of a peer's; null if unknown.</param>
     public static string Differences(NodeStatus status, Func<NodeId, long?>? aheadOfMs)
     {
         if (status.Master is not { } master || aheadOfMs?.Invoke(master) is not { } aheadOfMaster)

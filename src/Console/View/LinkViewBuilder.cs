@@ -4,17 +4,20 @@ using ClusterRas.Views;
 
 namespace ClusterRas.Console.View;
 
-/// <summary>Who hears whom: the serving node by itself, everybody else by their last heartbeats.</summary>
+/// <summary>Shows which node hears which. This node's row comes from its own links, and the others from their latest heartbeats.</summary>
 public static class LinkViewBuilder
 {
-    // A link that loses every twentieth frame still carries words, and somebody should look at its cable.
+    // A link that loses 5% of its frames still delivers reports, but its cable should be checked.
     private const int LossyFromPermille = 50;
 
-    // A rail has every other beat; half a one more is a scheduler's, not the road's.
+    // Each rail carries every second heartbeat. The extra half interval allows for scheduling delays.
     private const double LateFromBeats = 2.5;
 
     /// <summary>One matrix per DIE, and the links of the serving node.</summary>
-    /// <param name="describeTransport">Which wire carries a link, and after a semicolon why no better one; null: the one that its name says.</param>
+    /// <param name="describeTransport">
+    /// Returns a link's transport and, after a semicolon, why a preferred one is not used. If it is null, the link's id gives the
+    /// transport.
+    /// </param>
     public static LinksView Of(NodeStatus status, Func<LinkId, string>? describeTransport = null)
     {
         var topology = status.TopologyStatus.Topology;
@@ -77,7 +80,7 @@ public static class LinkViewBuilder
             {
                 if (heard.Node == node && heard.Die.Value == die)
                 {
-                    // As it was when it was said: the age of the heartbeat is the road's, and not the silence of the node.
+                    // Use the age as the peer reported it. The age of the peer's own heartbeat says nothing about the third node.
                     TimeSpan? ago = heard.AgoMs < 0 ? null : TimeSpan.FromMilliseconds(heard.AgoMs);
                     best = Better(best, Judge(ago, heard.Refused, timing));
                 }
@@ -96,7 +99,7 @@ public static class LinkViewBuilder
         : isRefused ? Sighting.Refused
         : Sighting.Silent;
 
-    /// <summary>Two transports are two roads of one rail: the better one counts.</summary>
+    /// <summary>Of two transports on one rail, the better one counts.</summary>
     private static Sighting Better(Sighting left, Sighting right) =>
         left is Sighting.Never ? right
         : right is Sighting.Never ? left

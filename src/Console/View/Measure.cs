@@ -6,16 +6,14 @@ using ClusterRas.Views;
 
 namespace ClusterRas.Console.View;
 
-/// <summary>One value of a measure.</summary>
 public readonly record struct Sample(double Value, params (string Name, string Value)[] Labels);
 
-/// <summary>Something that a node can measure, whatever form it is told in.</summary>
-/// <param name="Name">As OpenTelemetry has it, with dots.</param>
-/// <param name="Unit">As OpenTelemetry has it: empty, "s", or "1" for a ratio.</param>
-/// <param name="Take">Its values now; none where it is not known.</param>
+/// <summary>A metric, independent of the export format.</summary>
+/// <param name="Name">The OpenTelemetry name, with dots.</param>
+/// <param name="Unit">The OpenTelemetry unit: empty, "s", or "1" for a ratio.</param>
+/// <param name="Take">Returns the current values, or none if they are unknown.</param>
 public sealed record Measure(string Name, string Unit, string Help, Func<NodeStatus, string, IEnumerable<Sample>> Take)
 {
-    /// <summary>All that are told.</summary>
     public static IReadOnlyList<Measure> All { get; } =
     [
         new("clusterras.build_info", "", "Always 1, labelled with the rasd version.", (_, version) =>
@@ -229,7 +227,6 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
     /// <summary>New series keep replacing old ones. The OTLP export would stop at the 2,000th, so it leaves these out.</summary>
     public bool HasShortLivedSeries { get; init; }
 
-    /// <summary>As Prometheus has it.</summary>
     public string PrometheusName =>
         Name.Replace('.', '_')
         + Unit switch

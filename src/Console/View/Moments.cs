@@ -2,17 +2,16 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Console.View;
 
-/// <summary>When this process saw terms begin.</summary>
-/// <remarks>Told by the loop, read by the feed. Bounded: the oldest go first.</remarks>
+/// <summary>Records when this process saw each recent term begin.</summary>
+/// <remarks>Written by the node loop and read by the console feed.</remarks>
 public sealed class Moments(TimeProvider clock)
 {
-    /// <summary>Terms that are kept.</summary>
     public const int TermsMax = 200;
 
     private readonly Lock gate = new();
     private readonly LinkedList<(long Term, long UnixMs, Fabric.NodeId? Master)> terms = [];
 
-    /// <summary>When this process began to remember.</summary>
+    /// <summary>When the recording began.</summary>
     public long SinceUnixMs { get; } = clock.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>The terms, oldest first.</summary>
@@ -27,7 +26,7 @@ public sealed class Moments(TimeProvider clock)
         }
     }
 
-    /// <summary>Takes in what the core tells; called by the loop, so it does next to nothing.</summary>
+    /// <summary>Called on the node loop, so it must be quick.</summary>
     public void Note(DiagnosticEvent diagnostic)
     {
         if (diagnostic is DiagnosticEvent.MasterChanged changed)
@@ -42,7 +41,7 @@ public sealed class Moments(TimeProvider clock)
         {
             if (terms.Last is { Value: var last } && last.Term == term && last.Master is null && master is not null)
             {
-                // One line a term: first nobody is known in it, then somebody.
+                // A term starts without a known master. Fill in its entry rather than add a second one.
                 terms.RemoveLast();
                 terms.AddLast((term, last.UnixMs, master));
                 return;
