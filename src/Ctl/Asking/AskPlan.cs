@@ -2,11 +2,11 @@ using System.Collections.Immutable;
 
 namespace ClusterRas.Ctl.Asking;
 
-/// <summary>Whom to ask, in which order, and for how long.</summary>
+/// <summary>Which servers to query, in which order, and for how long.</summary>
 /// <param name="Endpoints">In the order in which they are tried; at least one.</param>
-/// <param name="Within">For an answer, over all doors.</param>
-/// <param name="IsOneNode">The operator named the node or its address: nobody else's answer will do.</param>
-/// <param name="Topology">The topology file's name and digest; null: asked by address.</param>
+/// <param name="Within">The timeout for all endpoints together.</param>
+/// <param name="IsOneNode">The operator named a node or address, so no other may answer.</param>
+/// <param name="Topology">The topology file's path and digest; null if an address was given.</param>
 internal sealed record AskPlan(
     ImmutableArray<NodeEndpoint> Endpoints,
     TimeSpan Within,
@@ -20,13 +20,13 @@ internal sealed record AskPlan(
     /// <summary>The operator chose <see cref="Within"/> with --timeout.</summary>
     public bool IsTimeoutGiven { get; init; }
 
-    /// <summary>A server will do that has not caught up since its start, and so gives a token only its status.</summary>
+    /// <summary>Accept a server that has not caught up since it started. Such a server answers only status requests for a token.</summary>
     public bool IsStatusEnough { get; init; }
 
     /// <summary>What to suggest when a server refuses the credentials.</summary>
     public string DenialAdvice => Credentials?.TokenAdvice ?? ClientCredentials.Advice;
 
-    /// <summary>The same with one door last: it has just failed.</summary>
+    /// <summary>Moves an endpoint that has just failed to the end.</summary>
     public AskPlan Last(NodeEndpoint failed) =>
         this with
         {
@@ -37,7 +37,7 @@ internal sealed record AskPlan(
             ],
         };
 
-    /// <summary>The same with all addresses of one node last.</summary>
+    /// <summary>Moves all addresses of one node to the end.</summary>
     public AskPlan Last(string? node) =>
         this with
         {

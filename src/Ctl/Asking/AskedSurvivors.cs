@@ -3,19 +3,18 @@ using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Asking;
 
-/// <summary>Every survivor, with the connection to it; and what they say of themselves, once they were asked.</summary>
+/// <summary>The connections to all surviving nodes, and the state that they have reported.</summary>
 internal sealed class AskedSurvivors(ImmutableArray<ReachedNode> nodes, ImmutableArray<string> lost) : IDisposable
 {
     private const string Advice = "check each node with: rasctl --node NAME status";
 
-    /// <summary>What they said, and who is lost.</summary>
+    /// <summary>The survivors' replies and the names of the lost nodes.</summary>
     public PlanRecoveryRequest Request { get; } = new();
 
-    /// <summary>The connection to one of them.</summary>
     public ReachedNode this[string name] => nodes.First(node => node.Name == name);
 
-    /// <summary>Asks each for its log's end, and one of them for the plan.</summary>
-    /// <exception cref="RefusedException">There is none; everything that is against it is told.</exception>
+    /// <summary>Asks each survivor where its log ends, and then one of them for a recovery plan.</summary>
+    /// <exception cref="RefusedException">Recovery is impossible. The message lists every reason.</exception>
     public async Task<PlanRecoveryReply> PlanAsync(CancellationToken stop)
     {
         var request = new GetSurvivorRequest();

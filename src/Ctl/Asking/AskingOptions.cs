@@ -65,13 +65,12 @@ internal sealed class AskingOptions
         root.Add(timeout);
     }
 
-    /// <summary>True: the answer is for a program.</summary>
     public bool IsJson(ParseResult parsed) => parsed.GetValue(json);
 
-    /// <summary>The node that was named; null: none.</summary>
+    /// <summary>The value of --node; null if it is not given.</summary>
     public string? NodeName(ParseResult parsed) => parsed.GetValue(node);
 
-    /// <summary>The map that was named, by option, variable or default.</summary>
+    /// <summary>The topology file from the option, the environment, the credentials directory or the default, in that order.</summary>
     public string TopologyPath(ParseResult parsed, Surroundings surroundings)
     {
         var variable = string.IsNullOrEmpty(surroundings.TopologyVariable) ? null : surroundings.TopologyVariable;
@@ -139,9 +138,9 @@ internal sealed class AskingOptions
             $"this machine is an agent, where only status, health, report and doctor work, about this node.\n  {OnAgent.LocalAgent.ForTheCluster}"
         );
 
-    /// <summary>Whom to ask.</summary>
+    /// <summary>Chooses the servers to query.</summary>
     /// <param name="mayNameAgent">If --node names no server, any server is asked.</param>
-    /// <exception cref="RefusedException">The options or the file are wrong; all its problems are told.</exception>
+    /// <exception cref="RefusedException">The options or the file are invalid. The message lists every problem.</exception>
     public AskPlan Plan(ParseResult parsed, Surroundings surroundings, bool mayNameAgent = false)
     {
         if (LocalAgent(parsed, surroundings) is not null)
@@ -211,8 +210,8 @@ internal sealed class AskingOptions
         };
     }
 
-    /// <summary>The node of the map.</summary>
-    /// <exception cref="RefusedException">The map does not have it.</exception>
+    /// <summary>Finds the server that --node names.</summary>
+    /// <exception cref="RefusedException">The topology has no such node.</exception>
     public static TopologyNode Find(Topology topology, string path, string name) =>
         topology.FindHost(name)
         ?? throw RefusedException.Usage(

@@ -3,9 +3,9 @@ using Grpc.Core;
 
 namespace ClusterRas.Ctl.Asking;
 
-/// <summary>What came of asking at one door: an answer, or why there is none.</summary>
-/// <param name="Reached">Null: no answer.</param>
-/// <param name="Found">Why there is none; empty with an answer.</param>
+/// <summary>The result of querying one endpoint.</summary>
+/// <param name="Reached">Null if it did not answer.</param>
+/// <param name="Found">The reason for the failure; empty on success.</param>
 internal sealed record Attempt(NodeEndpoint Endpoint, ReachedNode? Reached, string Found)
 {
     /// <summary>The node answered, but one side did not accept the other's credentials.</summary>

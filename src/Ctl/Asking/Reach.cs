@@ -4,8 +4,8 @@ namespace ClusterRas.Ctl.Asking;
 
 /// <summary>Finds a node that answers.</summary>
 /// <remarks>
-/// Doors are tried in their order. One that refuses makes way for the next at once; one that says nothing is kept
-/// waiting, and the next is tried beside it: a frozen node at the head of the list must not cost the whole time.
+/// Endpoints are tried in order. After a refusal the next is tried at once. If one is merely slow, the next is tried in parallel, so that a
+/// frozen node at the head of the list does not use up the whole timeout.
 /// </remarks>
 internal static class Reach
 {
@@ -13,8 +13,8 @@ internal static class Reach
 
     private static readonly TimeSpan NextAfterMax = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Asks until one answers, and notes it where that is not the first.</summary>
-    /// <exception cref="RefusedException">Nobody answers.</exception>
+    /// <summary>Connects to the first node that answers, and prints a note if that was not the first choice.</summary>
+    /// <exception cref="RefusedException">No node answers.</exception>
     public static async Task<ReachedNode> AnyAsync(AskPlan plan, Surroundings surroundings, CancellationToken stop)
     {
         if (plan.Credentials?.Node is { } own && plan.Endpoints.Any(endpoint => endpoint.NodeName == own))
@@ -83,7 +83,7 @@ internal static class Reach
         return reached;
     }
 
-    /// <summary>One round over all doors.</summary>
+    /// <summary>Tries each endpoint once.</summary>
     /// <param name="failed">Filled with those that gave no answer.</param>
     /// <returns>Null: nobody answered in time, or <paramref name="stop"/> was cancelled.</returns>
     public static async Task<ReachedNode?> TryAsync(AskPlan plan, List<Attempt> failed, CancellationToken stop)

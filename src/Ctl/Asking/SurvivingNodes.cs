@@ -2,11 +2,11 @@ using System.Collections.Immutable;
 
 namespace ClusterRas.Ctl.Asking;
 
-/// <summary>Who is left of a cluster and who is lost, as the operator names them.</summary>
+/// <summary>The surviving and the lost nodes, as the operator names them.</summary>
 internal sealed record SurvivingNodes(ImmutableArray<string> Survivors, ImmutableArray<string> Lost, AskPlan Plan)
 {
-    /// <summary>Reads the two lists against the map.</summary>
-    /// <exception cref="RefusedException">They are wrong; all mistakes are told.</exception>
+    /// <summary>Checks the two lists against the topology.</summary>
+    /// <exception cref="RefusedException">They are invalid. The message lists every mistake.</exception>
     public static SurvivingNodes Read(AskPlan plan, string lostText, string? survivorsText)
     {
         if (plan.IsOneNode || plan.Topology is not { } topology)
@@ -57,8 +57,8 @@ internal sealed record SurvivingNodes(ImmutableArray<string> Survivors, Immutabl
             : throw RefusedException.Usage(string.Join("\n  ", mistakes));
     }
 
-    /// <summary>Asks them all, at once.</summary>
-    /// <exception cref="RefusedException">Somebody does not answer; all who do not are told.</exception>
+    /// <summary>Connects to all survivors in parallel.</summary>
+    /// <exception cref="RefusedException">Some do not answer. The message lists them.</exception>
     public async Task<AskedSurvivors> AskAsync(CancellationToken stop)
     {
         var attempts = await Task.WhenAll(Survivors.Select(new EachServer(Plan, stop).TryAsync));

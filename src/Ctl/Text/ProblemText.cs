@@ -3,7 +3,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Ctl.Text;
 
-/// <summary>What is wrong with maps, for people: the first line of each problem is enough to mend it.</summary>
+/// <summary>Prints topology problems. The first line of each is enough to fix it.</summary>
 internal static class ProblemText
 {
     public static void Write(Page page, IReadOnlyList<LoadedTopology> topologies)
@@ -26,7 +26,7 @@ internal static class ProblemText
         }
     }
 
-    /// <summary>One, with its reason.</summary>
+    /// <summary>Prints one problem and the reason for its rule.</summary>
     public static void Write(Page page, TopologyProblem problem)
     {
         page.Line(problem.ToString(), ToneOf(problem.Severity));
@@ -43,7 +43,7 @@ internal static class ProblemText
                 .Select(group => Counted(group.Count(), TopologyRule.WordOf(group.Key)))
         );
 
-    /// <summary>The worst of a file; null: nothing is wrong.</summary>
+    /// <summary>The highest severity in a file; null if it has no problems.</summary>
     public static TopologySeverity? WorstOf(TopologyReading reading) =>
         reading.All.IsEmpty ? null : reading.All.Max(problem => problem.Severity);
 

@@ -6,10 +6,10 @@ using ClusterRas.Options;
 
 namespace ClusterRas.Ctl.TopologyFiles;
 
-/// <summary>A checked file: a map, the file of a node, or one of channels.</summary>
-/// <param name="Path">As it was given.</param>
-/// <param name="Is">What it turned out to be, in a word or two.</param>
-/// <param name="Problems">In the order of its text.</param>
+/// <summary>The result of checking a topology or configuration file.</summary>
+/// <param name="Path">The path as it was given.</param>
+/// <param name="Is">The detected type of file.</param>
+/// <param name="Problems">In the order in which they appear in the file.</param>
 internal sealed record CheckedFile(string Path, string Is, ImmutableArray<TopologyProblem> Problems)
 {
     /// <summary>What it is, for text output; <see cref="Is"/> is a JSON value and keeps its wording.</summary>
@@ -19,10 +19,12 @@ internal sealed record CheckedFile(string Path, string Is, ImmutableArray<Topolo
     public TopologySeverity? Worst => Problems.IsEmpty ? null : Problems.Max(problem => problem.Severity);
 }
 
-/// <summary>Files of nodes, beside the maps that they are of.</summary>
+/// <summary>Checks configuration files together with their topologies.</summary>
 internal static class NodeFiles
 {
-    /// <summary>Each file by itself; and a node's file against the only map that is given, or the map that it names.</summary>
+    /// <summary>
+    /// Checks each file. A node file is also checked against the given topology if there is exactly one, or else the one it names.
+    /// </summary>
     public static List<CheckedFile> Read(IReadOnlyList<string> paths, int? nodeCountMax)
     {
         var isRules = paths
@@ -116,7 +118,7 @@ internal static class NodeFiles
         return new CheckedFile(path, what, ProblemsOf(settings, path, given)) { Description = description };
     }
 
-    /// <summary>Without those of other files that are checked anyway.</summary>
+    /// <summary>Leaves out the problems of other files that are being checked anyway.</summary>
     private static ImmutableArray<TopologyProblem> ProblemsOf(
         RasdSettings settings,
         string path,
@@ -142,7 +144,7 @@ internal static class NodeFiles
     private static bool IsAmong(IReadOnlyList<string> paths, string path) =>
         paths.Any(other => Path.Exists(other) && Path.GetFullPath(other) == Path.GetFullPath(path));
 
-    // Its own problems are told by a check of it: here it is one.
+    // Report the topology's problems as one. Checking that file lists them all.
     private static TopologyProblem OfWrongTopology(
         Place at,
         string topologyPath,

@@ -5,11 +5,11 @@ using ClusterRas.Sentry.Settings;
 
 namespace ClusterRas.Ctl.TopologyFiles;
 
-/// <summary>Maps from files: topology files, or lines of sysSentry's own tool.</summary>
+/// <summary>Loads topologies from topology files or sentryctl scripts.</summary>
 internal static class TopologyLoader
 {
-    /// <summary>One map, of a topology file or a script with all nodes.</summary>
-    /// <exception cref="RefusedException">It is wrong; all its problems are told.</exception>
+    /// <summary>Loads one topology from a topology file or a script that covers all nodes, and prints its warnings.</summary>
+    /// <exception cref="RefusedException">It is invalid. The message lists every problem.</exception>
     public static Topology Load(string path, Surroundings surroundings)
     {
         var accepted = Accept(path);
@@ -21,15 +21,14 @@ internal static class TopologyLoader
         return accepted.Topology;
     }
 
-    /// <summary>The same for those who only look up whom to ask: what the map warns of is not their business.</summary>
-    /// <param name="path">The file.</param>
-    /// <param name="advice">What else could be done where it is wrong; empty: nothing.</param>
-    /// <exception cref="RefusedException">It is wrong; all its problems are told.</exception>
+    /// <summary>Loads a topology only to look up addresses, so its warnings are not printed.</summary>
+    /// <param name="advice">An alternative to suggest if the file is invalid; may be empty.</param>
+    /// <exception cref="RefusedException">It is invalid. The message lists every problem.</exception>
     public static Topology LoadToAsk(string path, string advice) => Accept(path, advice).Topology;
 
     private static TopologyReading.Accepted Accept(string path, string advice = "")
     {
-        // A tool takes whatever some daemon may run with.
+        // Use the highest node limit, so that rasctl accepts every topology that a rasd may run with.
         var reading = Read([path], Limits.NodeCountMax)[0].Reading;
         return reading as TopologyReading.Accepted
             ?? throw RefusedException.Usage(
@@ -37,11 +36,11 @@ internal static class TopologyLoader
             );
     }
 
-    /// <summary>Every topology file is a map of its own, and all scripts together are one.</summary>
+    /// <summary>Each topology file yields its own topology, and all scripts together yield one.</summary>
     public static List<LoadedTopology> Read(IReadOnlyList<string> paths, int? nodeCountMax) =>
         Read([.. paths.Select(ReadFile.Of)], nodeCountMax);
 
-    /// <summary>The same of files that were read already: what comes from a pipe comes once.</summary>
+    /// <summary>For files that have already been read, since a pipe can be read only once.</summary>
     public static List<LoadedTopology> Read(IReadOnlyList<ReadFile> files, int? nodeCountMax)
     {
         var topologies = new List<LoadedTopology>();
@@ -72,9 +71,8 @@ internal static class TopologyLoader
         return topologies;
     }
 
-    /// <summary>The map of scripts.</summary>
-    /// <param name="options">What the operator adds; a cluster's name in a script is used where he gives none.</param>
-    /// <param name="cluster">The name that he gives; null: none.</param>
+    /// <summary>Builds one topology from sentryctl scripts.</summary>
+    /// <param name="cluster">The cluster name from the operator. If it is null, a name in a script is used.</param>
     public static TopologyReading ReadScripts(
         IReadOnlyList<SourceText> scripts,
         SettingsTopologyOptions options,
@@ -106,7 +104,7 @@ internal static class TopologyLoader
         return Build(nodes, options with { Cluster = cluster ?? found ?? options.Cluster }, problems, nodeCountMax);
     }
 
-    /// <summary>The map of settings, wherever they come from.</summary>
+    /// <summary>Builds a topology from sysSentry settings of any origin.</summary>
     public static TopologyReading Build(
         IReadOnlyList<NodeSettings> nodes,
         SettingsTopologyOptions options,
@@ -133,7 +131,7 @@ internal static class TopologyLoader
         return refusal is null;
     }
 
-    // One file a node: n03.sh is of n03. Where the lines name nodes themselves, this name is not used.
+    // With one script per node, n03.sh belongs to n03. Node names inside a script take precedence.
     public static string? NodeNameOf(string path)
     {
         var name = Path.GetFileName(path).Split('.')[0].ToLowerInvariant().Replace('_', '-');
@@ -141,15 +139,12 @@ internal static class TopologyLoader
     }
 }
 
-/// <summary>What came of some files.</summary>
-/// <param name="Paths">The files; several for scripts.</param>
-/// <param name="Reading">The map or its problems.</param>
+/// <summary>The result of loading one topology.</summary>
+/// <param name="Paths">Several files if they are scripts.</param>
+/// <param name="Reading">The topology or its problems.</param>
 internal sealed record LoadedTopology(ImmutableArray<string> Paths, TopologyReading Reading);
 
-/// <summary>A file as it was read.</summary>
-/// <param name="Path">As it was given.</param>
-/// <param name="Bytes">Its content.</param>
-/// <param name="Problem">Why there is none; null: it was read.</param>
+/// <summary>A file's contents, or the problem that prevented reading it.</summary>
 internal sealed record ReadFile(string Path, byte[] Bytes, TopologyProblem? Problem)
 {
     public static ReadFile Of(string path) =>

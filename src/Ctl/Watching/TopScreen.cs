@@ -4,11 +4,11 @@ using ClusterRas.Ctl.Text;
 
 namespace ClusterRas.Ctl.Watching;
 
-/// <summary>A scene on a whole terminal, drawn anew each second, from node to node if it must.</summary>
-/// <remarks>When nobody answers, what is shown stays, and the first line says how old it is.</remarks>
+/// <summary>Redraws a full-screen scene every second, and switches to another node if necessary.</summary>
+/// <remarks>If no node answers, the last screen stays, and its first line shows its age.</remarks>
 internal sealed class TopScreen(AskPlan plan, Surroundings surroundings, ITopScene scene)
 {
-    // The alternate screen, without cursor and without wrapped lines, so that what was on the terminal is there again.
+    // Use the alternate screen, without cursor or line wrapping, so that the terminal's contents are restored on exit.
     private const string Enter = "\e[?1049h\e[?25l\e[?7l";
     private const string Leave = "\e[?7h\e[?25h\e[?1049l";
     private const string Home = "\e[H";
@@ -24,7 +24,7 @@ internal sealed class TopScreen(AskPlan plan, Surroundings surroundings, ITopSce
     private DateTimeOffset at;
 
     /// <summary>Runs until <paramref name="stop"/>.</summary>
-    /// <exception cref="RefusedException">The first node that answers has no such thing, or breaks off.</exception>
+    /// <exception cref="RefusedException">The first node that answers lacks the requested data, or disconnects.</exception>
     public async Task<int> RunAsync(CancellationToken stop)
     {
         await LookAsync(stop);
@@ -61,7 +61,7 @@ internal sealed class TopScreen(AskPlan plan, Surroundings surroundings, ITopSce
         }
         catch (RefusedException) when (picture.Length > 0)
         {
-            // It died between its two answers: the next round asks another one first.
+            // The node failed after answering the status request. Try another one first in the next round.
             plan = plan.IsOneNode ? plan : plan.Last(asked.Endpoint);
         }
     }

@@ -4,7 +4,7 @@ using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Watching;
 
-/// <summary>What a watch has told so far: each change is told once, also when another node is asked.</summary>
+/// <summary>Remembers what a watch has printed, so that each change appears once, even after switching to another node.</summary>
 internal sealed class WatchedCluster
 {
     private readonly Dictionary<string, (Health Health, uint BootCounter)> members = new(StringComparer.Ordinal);
@@ -17,8 +17,7 @@ internal sealed class WatchedCluster
     private string askedNode = "";
     private string agents = "";
 
-    /// <summary>Takes an update in.</summary>
-    /// <returns>What is new, a line each; empty: nothing that people look for.</returns>
+    /// <summary>Applies an update, and returns a line for each change that is worth showing.</summary>
     public IReadOnlyList<WatchLine> Apply(WatchUpdate update, string asked, NodeNames names)
     {
         var lines = new List<WatchLine>();
@@ -60,7 +59,7 @@ internal sealed class WatchedCluster
         var isOther = askedNode != asked;
         if (isOther)
         {
-            // Another node has other links and another disk; what it says of its links is no change.
+            // Another node has its own links and disk, so differences from the previous node's are not changes.
             askedNode = asked;
             links.Clear();
             storage = StorageCondition.Sound;
@@ -99,7 +98,7 @@ internal sealed class WatchedCluster
         var before = newest;
         foreach (var incident in state.Incidents.OrderBy(incident => incident.Id))
         {
-            // What had ended before anybody looked is history: "events list" has it.
+            // Skip incidents that were closed before the watch began. "events list" shows those.
             var isHistory =
                 !incidents.ContainsKey(incident.Id)
                 && incident.State == IncidentState.Closed
@@ -136,7 +135,7 @@ internal sealed class WatchedCluster
             lines.Add(new WatchLine($"{name} booted (boot counter {now.Item2})", Tone.Good));
         }
 
-        // At first only those are told that are not as they should be.
+        // On first sight, print only the nodes that are not up.
         if (isKnown ? was.Health != member.Health : member.Health is not Health.Up)
         {
             var before = isKnown ? $", was {EnumNames.Text(was.Health)}" : "";
@@ -212,7 +211,7 @@ internal sealed class WatchedCluster
         var was = incidents.GetValueOrDefault(incident.Id);
         if (was is not null && IncidentChange.IsBehind(incident, was))
         {
-            // This node lags behind the one asked before: it will say all of it again.
+            // This node lags behind the previous one. Ignore its stale version, which it will update later.
             return;
         }
 

@@ -30,7 +30,7 @@ internal static class TopCommand
                 var plan = asking.Plan(parsed, surroundings);
                 var only = (ulong?)parsed.GetValue(incident);
                 ITopScene scene = only is { } id ? new IncidentScene(id) : new ClusterScene(parsed.GetValue(links));
-                // A pipe has no screen: what changes is told line by line there, as "events watch" does.
+                // A pipe has no screen, so print the changes line by line, as "events watch" does.
                 return surroundings.HasColour && !asking.IsJson(parsed)
                     ? new TopScreen(plan, surroundings, scene).RunAsync(stop)
                     : new Watch(plan, surroundings, asking.IsJson(parsed), only).RunAsync(stop);

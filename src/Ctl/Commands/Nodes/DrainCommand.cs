@@ -8,7 +8,7 @@ namespace ClusterRas.Ctl.Commands.Nodes;
 /// <summary><c>rasctl drain NODE</c>.</summary>
 internal static class DrainCommand
 {
-    // Its seat moves in up to three steps.
+    // A drain takes up to three steps: a handover, a promotion and a removal.
     private static readonly TimeSpan Longer = TimeSpan.FromSeconds(15);
 
     public static Command Create(AskingOptions asking, Surroundings surroundings)
