@@ -3,15 +3,12 @@ using System.Globalization;
 
 namespace ClusterRas.Fabric;
 
-/// <summary>A rhythm or a limit that all nodes must have alike; so it stands in the map, and in its digest.</summary>
-/// <param name="Member">Where in the map: <c>timing</c> or <c>limits</c>.</param>
-/// <param name="Name">As it is written there, with its unit: <c>beat_ms</c>.</param>
-/// <param name="Default">Without a word about it.</param>
-/// <param name="Min">Least.</param>
-/// <param name="Max">Most.</param>
-/// <param name="What">What it is; a sentence without its full stop.</param>
-/// <param name="Below">What goes wrong where it is too small.</param>
-/// <param name="Above">What goes wrong where it is too large.</param>
+/// <summary>A timing value or limit that must be the same on all nodes, and is therefore part of the topology and its digest.</summary>
+/// <param name="Member">Its section in the topology file: <c>timing</c> or <c>limits</c>.</param>
+/// <param name="Name">Its name in the file, including the unit, such as <c>beat_ms</c>.</param>
+/// <param name="What">Its description, without a full stop.</param>
+/// <param name="Below">What goes wrong if it is too small.</param>
+/// <param name="Above">What goes wrong if it is too large.</param>
 public sealed record ClusterOption(
     string Member,
     string Name,
@@ -23,13 +20,10 @@ public sealed record ClusterOption(
     string Above
 )
 {
-    /// <summary>The member of rhythms.</summary>
     public const string Timing = "timing";
 
-    /// <summary>The member of limits.</summary>
     public const string Limits = "limits";
 
-    /// <summary>Between two heartbeats to a peer, whose rails take turns.</summary>
     public static readonly ClusterOption HeartbeatMs = new(
         Timing,
         "heartbeat_ms",
@@ -41,7 +35,6 @@ public sealed record ClusterOption(
         "failed links and nodes are detected late"
     );
 
-    /// <summary>Before a rail counts as silent.</summary>
     public static readonly ClusterOption HeartbeatsMissed = new(
         Timing,
         "heartbeats_missed",
@@ -53,7 +46,6 @@ public sealed record ClusterOption(
         "unreported crashes are detected late"
     );
 
-    /// <summary>For the word of others.</summary>
     public static readonly ClusterOption ProbeMs = new(
         Timing,
         "probe_ms",
@@ -65,7 +57,6 @@ public sealed record ClusterOption(
         "unresponsive nodes are detected late"
     );
 
-    /// <summary>Of the master.</summary>
     public static readonly ClusterOption BeatMs = new(
         Timing,
         "beat_ms",
@@ -77,7 +68,6 @@ public sealed record ClusterOption(
         "acks and failover are slower"
     );
 
-    /// <summary>Least silence of a master.</summary>
     public static readonly ClusterOption ElectionMinMs = new(
         Timing,
         "election_min_ms",
@@ -89,7 +79,6 @@ public sealed record ClusterOption(
         "failover is slower, and acks wait for it"
     );
 
-    /// <summary>Most silence of a master.</summary>
     public static readonly ClusterOption ElectionMaxMs = new(
         Timing,
         "election_max_ms",
@@ -101,7 +90,6 @@ public sealed record ClusterOption(
         "failover is slower when several voters fail"
     );
 
-    /// <summary>Between two seats.</summary>
     public static readonly ClusterOption SeatDelayMs = new(
         Timing,
         "seat_delay_ms",
@@ -113,7 +101,6 @@ public sealed record ClusterOption(
         "failover is no faster than after an election timeout"
     );
 
-    /// <summary>For an acknowledgement of a link.</summary>
     public static readonly ClusterOption LinkAckMs = new(
         Timing,
         "link_ack_ms",
@@ -125,7 +112,6 @@ public sealed record ClusterOption(
         "a report sent on a failed link is rerouted late"
     );
 
-    /// <summary>Of a word without an answer.</summary>
     public static readonly ClusterOption ResendMs = new(
         Timing,
         "resend_ms",
@@ -137,7 +123,6 @@ public sealed record ClusterOption(
         "a report lost in a failover reaches the new master late"
     );
 
-    /// <summary>Of a word whose window is over.</summary>
     public static readonly ClusterOption DeliverMs = new(
         Timing,
         "deliver_ms",
@@ -149,7 +134,6 @@ public sealed record ClusterOption(
         "events from a loss of quorum are recorded late"
     );
 
-    /// <summary>For a handler to be connected.</summary>
     public static readonly ClusterOption HandlerPresentMs = new(
         Timing,
         "handler_present_ms",
@@ -161,7 +145,6 @@ public sealed record ClusterOption(
         "an absent handler delays the ack"
     );
 
-    /// <summary>Where a claim has no window.</summary>
     public static readonly ClusterOption WindowDefaultMs = new(
         Timing,
         "window_default_ms",
@@ -173,7 +156,6 @@ public sealed record ClusterOption(
         "two failures of a node merge into one incident"
     );
 
-    /// <summary>Of the log.</summary>
     public static readonly ClusterOption LogEntriesMax = new(
         Limits,
         "log_entries_max",
@@ -185,7 +167,6 @@ public sealed record ClusterOption(
         "every node uses more memory"
     );
 
-    /// <summary>In a snapshot.</summary>
     public static readonly ClusterOption ClosedIncidentsMax = new(
         Limits,
         "closed_incidents_max",
@@ -197,7 +178,6 @@ public sealed record ClusterOption(
         "snapshots grow and catching up is slower"
     );
 
-    /// <summary>Of a node.</summary>
     public static readonly ClusterOption OutboxMax = new(
         Limits,
         "outbox_max",
@@ -209,7 +189,6 @@ public sealed record ClusterOption(
         "every node uses more disk and memory"
     );
 
-    /// <summary>Of one message.</summary>
     public static readonly ClusterOption EntriesPerAppendMax = new(
         Limits,
         "entries_per_append_max",
@@ -221,7 +200,6 @@ public sealed record ClusterOption(
         "large messages delay heartbeats"
     );
 
-    /// <summary>Not yet on disk.</summary>
     public static readonly ClusterOption UnpersistedMax = new(
         Limits,
         "unpersisted_max",
@@ -359,7 +337,7 @@ public sealed record ClusterOption(
         QuarantineMaxPercent,
     ];
 
-    /// <summary>What its value must be, for problems.</summary>
+    /// <summary>The valid range, for error messages.</summary>
     public string Expected =>
         string.Create(CultureInfo.InvariantCulture, $"a whole number, {Min} to {Max}{(Unit == "ms" ? " ms" : "")}");
 

@@ -9,7 +9,7 @@ public static class Limits
     /// <summary>Most agents of a cluster.</summary>
     public const int AgentCountMax = 20_000;
 
-    /// <summary>Most nodes that a topology may have unless the reader is told otherwise (the incumbent's older limit).</summary>
+    /// <summary>The default node limit, which is that of older sysSentry releases.</summary>
     public const int NodeCountDefaultMax = 16;
 
     /// <summary>Most DIEs of a node.</summary>

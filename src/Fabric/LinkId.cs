@@ -1,6 +1,6 @@
 namespace ClusterRas.Fabric;
 
-/// <summary>The wires that a link may use. The order is the order of preference where nothing else is set.</summary>
+/// <summary>The transports that a link may use, in the default order of preference.</summary>
 public enum TransportKind
 {
     /// <summary>URMA jetties of the UnifiedBus, through liburma.</summary>
@@ -13,7 +13,7 @@ public enum TransportKind
     Grpc,
 }
 
-/// <summary>One road to one peer: (peer, die, transport). Both rails are independent of each other.</summary>
+/// <summary>Identifies a link to a peer. Links on different rails are independent.</summary>
 public readonly record struct LinkId(NodeId Peer, Die Die, TransportKind Transport) : IComparable<LinkId>
 {
     /// <inheritdoc />
@@ -26,7 +26,7 @@ public readonly record struct LinkId(NodeId Peer, Die Die, TransportKind Transpo
         }
 
         var byDie = Die.CompareTo(other.Die);
-        // An enum compared as such is boxed, at every look-up of a link.
+        // Compare as integers, because Enum.CompareTo would box on every link lookup.
         return byDie != 0 ? byDie : ((int)Transport).CompareTo((int)other.Transport);
     }
 

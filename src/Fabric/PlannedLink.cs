@@ -2,16 +2,15 @@ using System.Collections.Immutable;
 
 namespace ClusterRas.Fabric;
 
-/// <summary>One road between two nodes that a map plans; the same for both.</summary>
+/// <summary>A link that the topology calls for between two nodes. It is the same value at both ends.</summary>
 /// <param name="Lower">The node with the lower id.</param>
 /// <param name="Higher">The node with the higher id.</param>
-/// <param name="Die">The rail. UVB has no rails: it is told as die0's, whose message it carries.</param>
-/// <param name="Transport">The wire.</param>
+/// <param name="Die">The rail. UVB has no rails and is listed under die0, whose messages it carries.</param>
 public readonly record struct PlannedLink(NodeId Lower, NodeId Higher, Die Die, TransportKind Transport)
 {
-    /// <summary>All links of a map: by transport, DIE and nodes.</summary>
+    /// <summary>All links of a topology, ordered by transport, DIE and nodes.</summary>
     /// <remarks>
-    /// gRPC runs between all; URMA where a jetty is said, but for the gaps; UVB between all that have a CNA.
+    /// gRPC connects all nodes. If a jetty is set, URMA does too, except for the listed gaps. UVB connects all nodes that have a CNA.
     /// </remarks>
     public static ImmutableArray<PlannedLink> AllOf(Topology topology)
     {

@@ -2,30 +2,29 @@ using System.Collections.Immutable;
 
 namespace ClusterRas.Fabric;
 
-/// <summary>The problems of one map, collected in any order and handed out in the order of the texts.</summary>
+/// <summary>Collects a topology's problems in any order, and returns them in source order.</summary>
 public sealed class ProblemList
 {
-    // The worst file that is still a topology has fewer; more are only the cost of a file that is something else.
+    // No real topology has this many problems. The cap limits the cost of checking a file that is not a topology.
     private const int CountMax = 1000;
 
     private readonly SourceText? only;
     private readonly List<TopologyProblem> problems = [];
 
-    /// <summary>For maps that are told in several texts.</summary>
+    /// <summary>For a topology that comes from several source texts.</summary>
     public ProblemList() { }
 
     public ProblemList(SourceText text) => only = text;
 
-    /// <summary>True: something was found that leaves no map.</summary>
+    /// <summary>Whether a problem makes the topology unusable.</summary>
     public bool HasErrors { get; private set; }
 
-    /// <summary>True: nothing more is taken, and readers may stop.</summary>
+    /// <summary>Whether further problems are dropped, so that readers may stop.</summary>
     public bool IsFull => problems.Count >= CountMax;
 
-    /// <summary>Takes one problem.</summary>
     public void Add(Place at, TopologyProblemCode code, string found, string expected, string advice)
     {
-        // Lines and columns are counted from the text's start: not for what is not taken.
+        // Build the problem only if it is kept, because finding its line and column scans the text from the start.
         HasErrors |= TopologyRule.Of(code).Severity >= TopologySeverity.Error;
         if (!IsFull)
         {
@@ -33,7 +32,6 @@ public sealed class ProblemList
         }
     }
 
-    /// <summary>Takes one problem.</summary>
     public void Add(TopologyProblem problem)
     {
         HasErrors |= problem.Severity >= TopologySeverity.Error;

@@ -1,6 +1,6 @@
 namespace ClusterRas.Fabric;
 
-/// <summary>The rules of maps, by number. What each is for stands in <see cref="TopologyRule"/>.</summary>
+/// <summary>The topology validation rules. <see cref="TopologyRule"/> explains each one.</summary>
 public enum TopologyProblemCode
 {
     /// <summary>A file that cannot be opened.</summary>
@@ -30,7 +30,7 @@ public enum TopologyProblemCode
     /// <summary>A name that is not a DNS label in lower case.</summary>
     Name,
 
-    /// <summary>A rack or switch whose name cannot be one.</summary>
+    /// <summary>An invalid rack or switch name.</summary>
     SiteName,
 
     /// <summary>A node id out of range.</summary>
@@ -42,7 +42,7 @@ public enum TopologyProblemCode
     /// <summary>An eid that is all zero.</summary>
     EidUnset,
 
-    /// <summary>An own eid with letters in upper case, as a stock kernel was told it.</summary>
+    /// <summary>A node's own eid that was given to a stock kernel with upper-case letters.</summary>
     EidCase,
 
     /// <summary>A CNA out of range.</summary>
@@ -72,7 +72,7 @@ public enum TopologyProblemCode
     /// <summary>No nodes, or too many.</summary>
     NodeCount,
 
-    /// <summary>More nodes than the first editions of sysSentry take, and allowed by the operator.</summary>
+    /// <summary>More nodes than early sysSentry releases support, which the operator has allowed.</summary>
     LargeCluster,
 
     /// <summary>A node without DIEs, with too many, or with another number than the other nodes have.</summary>
@@ -81,7 +81,7 @@ public enum TopologyProblemCode
     /// <summary>A control group of another size than 1, 3 or 5.</summary>
     ControlSize,
 
-    /// <summary>A member of the control group that is no node, or is named twice.</summary>
+    /// <summary>A control group entry that names no node, or appears twice.</summary>
     ControlMember,
 
     /// <summary>A rack or switch that takes a majority of the control group with it.</summary>
@@ -108,28 +108,28 @@ public enum TopologyProblemCode
     /// <summary>A window with a part of a second.</summary>
     WindowFraction,
 
-    /// <summary>A rhythm or a limit outside of its range.</summary>
+    /// <summary>A timing value or limit out of range.</summary>
     TuningRange,
 
-    /// <summary>A profile of rhythms that there is not.</summary>
+    /// <summary>An unknown timing profile.</summary>
     TuningProfile,
 
-    /// <summary>Rhythms with which no election would end, or every pause would be one.</summary>
+    /// <summary>Timing with which elections would never end, or any pause would start one.</summary>
     TuningElection,
 
-    /// <summary>Rhythms with which live nodes would be called silent.</summary>
+    /// <summary>Timing with which live nodes would be declared unresponsive.</summary>
     TuningSilence,
 
-    /// <summary>A cut rail would be noticed later than a master is missed.</summary>
+    /// <summary>A failed rail would be detected only after the election timeout.</summary>
     TuningLink,
 
-    /// <summary>A window that a change of masters, or the silence time, outlasts.</summary>
+    /// <summary>A window shorter than a failover or than detecting an unresponsive node.</summary>
     TuningWindow,
 
-    /// <summary>A gap between what is no pair of nodes, or on a DIE that there is not.</summary>
+    /// <summary>A gap that names no valid pair of nodes, or a DIE that does not exist.</summary>
     GapPair,
 
-    /// <summary>An option of a node's rasd that is none.</summary>
+    /// <summary>An invalid rasd option.</summary>
     Option,
 
     /// <summary>A required handler that may take longer than the window of its events.</summary>
@@ -141,13 +141,13 @@ public enum TopologyProblemCode
     /// <summary>A value that sysSentry, or its kernel drivers, would not take.</summary>
     Setting,
 
-    /// <summary>A setting that is no part of the map.</summary>
+    /// <summary>A setting that is not part of a topology.</summary>
     NotOfTheMap,
 
-    /// <summary>A node whose own eids are nowhere said.</summary>
+    /// <summary>A node whose own eids are not given.</summary>
     EidMissing,
 
-    /// <summary>A node whose own CNA is nowhere said.</summary>
+    /// <summary>A node whose own CNA is not given.</summary>
     CnaMissing,
 
     /// <summary>A list that does not begin with the node's own eid.</summary>

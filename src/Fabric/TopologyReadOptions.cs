@@ -1,6 +1,5 @@
 namespace ClusterRas.Fabric;
 
-/// <summary>What a reader of topology files may be told.</summary>
 public sealed record TopologyReadOptions
 {
     /// <summary>Most nodes to accept, up to 32; ids stay below it. Null: 16 if the topology has eids, else 32.</summary>

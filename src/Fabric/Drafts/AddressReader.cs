@@ -4,16 +4,13 @@ using System.Numerics;
 
 namespace ClusterRas.Fabric.Drafts;
 
-/// <summary>Reads eids and CNAs, wherever they are said: what is none is told alike in files, lines and inventories.</summary>
+/// <summary>Parses eids and CNAs, so that topology files, scripts and inventories give the same errors.</summary>
 public static class AddressReader
 {
-    /// <summary>What an eid looks like.</summary>
     public const string EidForm = "8 groups of 4 hex digits, e.g. fd00:0000:0000:0000:0000:0000:0000:0001";
 
-    /// <summary>What a CNA is.</summary>
     public const string CnaForm = "a whole number, 0 to 16777214";
 
-    /// <summary>What a node's network address looks like.</summary>
     public const string HostForm =
         "a host name or IP address with an optional port, e.g. n01.example, 10.0.0.1 or [fd00::1]:7400";
 
@@ -35,10 +32,8 @@ public static class AddressReader
         return null;
     }
 
-    /// <summary>An eid in full form, 39 characters; null, with a problem: it is none, or all zero.</summary>
-    /// <param name="owner">Whose it is, for problems.</param>
-    /// <param name="text">As it was said.</param>
-    /// <param name="problems">Taken to.</param>
+    /// <summary>Parses an eid in its full form of 39 characters. Adds a problem and returns null if it is invalid or all zero.</summary>
+    /// <param name="owner">The node or DIE to name in the problem.</param>
     public static Located<Eid>? ReadEid(string owner, Located<string> text, ProblemList problems)
     {
         if (Eid.TryParse(text.Value, out var eid))
@@ -51,7 +46,7 @@ public static class AddressReader
                 ? ""
                 : string.Create(CultureInfo.InvariantCulture, $" ({text.Value.Length} characters, not 39)");
 
-        // The short form is what "ip address" prints; say what it is in full.
+        // "ip address" prints the short form, so suggest the full one.
         problems.Add(
             text.At,
             TopologyProblemCode.EidForm,
@@ -64,7 +59,7 @@ public static class AddressReader
         return null;
     }
 
-    /// <summary>The same in any form of IPv6: <c>fd00::1</c>.</summary>
+    /// <summary>Parses an eid in any IPv6 notation, such as <c>fd00::1</c>.</summary>
     public static Located<Eid>? ReadShortEid(string owner, Located<string> text, ProblemList problems)
     {
         if (FullOf(text.Value) is { } eid)
@@ -82,13 +77,10 @@ public static class AddressReader
         return null;
     }
 
-    /// <summary>A CNA; null, with a problem: it is none, or that which means everyone.</summary>
-    /// <param name="owner">Whose it is, for problems.</param>
-    /// <param name="text">As it was said, the way problems show it.</param>
-    /// <param name="value">Its number; null: it is none.</param>
-    /// <param name="problems">Taken to.</param>
-    /// <param name="expected">What would be right.</param>
-    /// <param name="advice">What to do.</param>
+    /// <summary>Validates a CNA. Adds a problem and returns null if it is invalid or the broadcast address.</summary>
+    /// <param name="owner">The node to name in the problem.</param>
+    /// <param name="text">The input, as the problem shows it.</param>
+    /// <param name="value">The parsed number; null if the text is not a number.</param>
     public static Located<Cna>? ReadCna(
         string owner,
         Located<string> text,

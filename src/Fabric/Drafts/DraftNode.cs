@@ -1,20 +1,18 @@
 namespace ClusterRas.Fabric.Drafts;
 
-/// <summary>One node of a draft.</summary>
-/// <param name="owner">How problems call it: <c>node "n03"</c>.</param>
-/// <param name="at">Where it begins.</param>
+/// <summary>A node of a topology that has not been validated yet.</summary>
+/// <param name="owner">Its name in error messages, such as <c>node "n03"</c>.</param>
+/// <param name="at">Where it begins in the source text.</param>
 public sealed class DraftNode(string owner, Place at)
 {
-    /// <summary>How problems call it.</summary>
     public string Owner { get; } = owner;
 
-    /// <summary>Where it begins.</summary>
     public Place At { get; } = at;
 
     /// <summary>From 0.</summary>
     public Located<int>? Id { get; set; }
 
-    /// <summary>Any text, so that references to it can be judged; <see cref="HasName"/> says whether it is one.</summary>
+    /// <summary>Kept even if it is invalid, so that references to it can be checked. See <see cref="HasName"/>.</summary>
     public Located<string>? Name { get; set; }
 
     /// <summary>True: the name is a DNS label.</summary>
@@ -23,10 +21,9 @@ public sealed class DraftNode(string owner, Place at)
     /// <summary>0 to 16,777,214.</summary>
     public Located<Cna>? Cna { get; set; }
 
-    /// <summary>Where it stands.</summary>
     public Located<string>? Rack { get; set; }
 
-    /// <summary>Its own ones.</summary>
+    /// <summary>Overrides of the cluster's timeouts.</summary>
     public DraftTimeouts Timeouts { get; } = new();
 
     /// <summary>Where its DIEs are listed; null: nowhere.</summary>
@@ -35,19 +32,18 @@ public sealed class DraftNode(string owner, Place at)
     /// <summary>In order; die0 first.</summary>
     public List<DraftDie> Dies { get; } = [];
 
-    /// <summary>What its own sysSentry was told about its peers; null: the source has no such lists.</summary>
+    /// <summary>The peer lists in its sysSentry settings; null if the source has none.</summary>
     public DraftPeers? Peers { get; set; }
 }
 
-/// <summary>One DIE of a draft.</summary>
-/// <param name="node">How problems call the node: <c>node "n03"</c>.</param>
-/// <param name="place">Of the DIE in the node, from 0.</param>
+/// <summary>One DIE of a draft node.</summary>
+/// <param name="node">The node's name in error messages, such as <c>node "n03"</c>.</param>
+/// <param name="place">The DIE's index in the node, from 0.</param>
 public sealed class DraftDie(string node, int place)
 {
-    /// <summary>How problems call its node.</summary>
     public string NodeOwner { get; } = node;
 
-    /// <summary>How problems call it: <c>node "n03" die0</c>.</summary>
+    /// <summary>Its name in error messages, such as <c>node "n03" die0</c>.</summary>
     public string Owner { get; } =
         string.Create(System.Globalization.CultureInfo.InvariantCulture, $"{node} die{place}");
 
@@ -57,10 +53,10 @@ public sealed class DraftDie(string node, int place)
     /// <summary>True if no eid was given, as opposed to an invalid one.</summary>
     public bool IsAddressOnly { get; set; }
 
-    /// <summary>Where it is dialled; where that was not said, at the place of the eid that it comes from.</summary>
+    /// <summary>The gRPC address. A default one is derived from the eid and has the eid's source location.</summary>
     public Located<HostPort>? Grpc { get; set; }
 
-    /// <summary>True: <see cref="Grpc"/> was not said.</summary>
+    /// <summary>True: <see cref="Grpc"/> was not given.</summary>
     public bool IsGrpcDefault { get; set; }
 
     /// <summary>What it is plugged into.</summary>

@@ -1,29 +1,26 @@
 namespace ClusterRas.Fabric.Drafts;
 
-/// <summary>What one node's sysSentry was told about its peers.</summary>
+/// <summary>The peer lists in one node's sysSentry settings.</summary>
 public sealed class DraftPeers
 {
-    /// <summary>True: an own CNA was said and is none, which has its own problem.</summary>
+    /// <summary>The node's own CNA was given but is invalid, which has already been reported.</summary>
     public bool HasBadCna { get; set; }
 
-    /// <summary>True: a command was refused, so that what is missing may have been in it.</summary>
+    /// <summary>A command was refused, so a missing setting may have been part of it.</summary>
     public bool HasBadCommand { get; set; }
 
-    /// <summary>The jetty; null: not said.</summary>
     public Located<int>? Jetty { get; set; }
 
-    /// <summary>Of each DIE in order: the own eid, then the peers'. Null: not said.</summary>
+    /// <summary>One list per DIE: the node's own eid, followed by its peers'. Null if not given.</summary>
     public List<DraftList<Eid>>? Eids { get; set; }
 
-    /// <summary>CNAs of peers. Null: not said.</summary>
+    /// <summary>The peers' CNAs; null if not given.</summary>
     public DraftList<Cna>? Cnas { get; set; }
 }
 
-/// <summary>One list of addresses.</summary>
-/// <param name="At">Where it begins.</param>
-/// <param name="Items">As they stand.</param>
+/// <summary>A list of addresses in source order, and where it begins.</summary>
 public sealed record DraftList<T>(Place At, List<Located<T>> Items)
 {
-    /// <summary>True: it had entries that are none; they are not in it, and have their own problems.</summary>
+    /// <summary>Some entries were invalid. They have been left out and reported.</summary>
     public bool HasBadItems { get; init; }
 }

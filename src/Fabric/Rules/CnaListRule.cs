@@ -2,12 +2,12 @@ using ClusterRas.Fabric.Drafts;
 
 namespace ClusterRas.Fabric.Rules;
 
-/// <summary>Lists of CNAs: everybody else, both directions, and not oneself.</summary>
+/// <summary>Checks that each node's server_cna lists every other node and not itself, and that the lists are symmetric.</summary>
 internal static class CnaListRule
 {
     public static void Check(IReadOnlyList<DraftNode> declared, ProblemList problems)
     {
-        // Without any list there is no UVB at all, which is no gap.
+        // If no node has a list, UVB is not in use, so there are no gaps to report.
         if (declared.All(node => node.Peers!.Cnas is null))
         {
             return;
@@ -36,7 +36,7 @@ internal static class CnaListRule
 
         layer.Check(problems);
 
-        // A node that has said no CNA is told of as such; the number by which the others know it is no second mistake.
+        // A node without a CNA has already been reported. An unknown CNA that is probably that node's is not a second mistake.
         bool IsOfNameless(Located<Cna> item) =>
             declared.Any(node =>
                 node.Cna is null && !node.Peers!.Cnas?.Items.Exists(own => own.Value == item.Value) != false

@@ -3,12 +3,12 @@ using static ClusterRas.Fabric.Rules.TopologyRules;
 
 namespace ClusterRas.Fabric.Rules;
 
-/// <summary>Who lists whom on one way: one DIE's eids, or the CNAs.</summary>
-/// <typeparam name="T">The address.</typeparam>
-/// <param name="way">As problems call it: <c>die0</c>, <c>server_cna</c>.</param>
-/// <param name="nodes">All that have such a list, or should.</param>
-/// <param name="ownOf">A node's own address on this way; null: it has none.</param>
-/// <param name="keepsGaps">A map has a place for pairs that do not list each other.</param>
+/// <summary>Checks which nodes list each other in one kind of peer list: the eids of one DIE, or the CNAs.</summary>
+/// <typeparam name="T">The address type.</typeparam>
+/// <param name="way">The list's name in error messages, such as <c>die0</c> or <c>server_cna</c>.</param>
+/// <param name="nodes">The nodes that have or should have such a list.</param>
+/// <param name="ownOf">Returns a node's own address of this kind, if any.</param>
+/// <param name="keepsGaps">Whether a topology can record pairs that do not list each other.</param>
 internal sealed class PeerLayer<T>(
     string way,
     IReadOnlyList<DraftNode> nodes,
@@ -19,16 +19,14 @@ internal sealed class PeerLayer<T>(
 {
     private readonly Dictionary<DraftNode, (Place At, HashSet<DraftNode> Listed, List<Located<T>> Unknown)> lists = [];
 
-    /// <summary>Takes one node's list; null: it has none.</summary>
-    /// <param name="node">Whose it is.</param>
-    /// <param name="list">As it stands.</param>
-    /// <param name="listed">Whose addresses are in it.</param>
+    /// <summary>Adds a node's list, which is null if it has none.</summary>
+    /// <param name="listed">The nodes whose addresses are in it.</param>
     /// <param name="unknown">Its other entries.</param>
     public void Add(DraftNode node, DraftList<T>? list, IEnumerable<DraftNode> listed, IEnumerable<Located<T>> unknown)
     {
         if (list is null ? node.Peers!.HasBadCommand : list.HasBadItems)
         {
-            // Who would be missing may be what was refused: that is told already.
+            // A missing peer may have been in the invalid input, which has already been reported. Treat the list as complete.
             lists[node] = (list?.At ?? node.At, [.. nodes.Where(peer => peer != node)], []);
         }
         else if (list is not null)
@@ -45,7 +43,7 @@ internal sealed class PeerLayer<T>(
         where !Lists(one.Item, other) && !Lists(other, one.Item)
         select (one.Item, other);
 
-    /// <summary>Adds what is wrong between the lists.</summary>
+    /// <summary>Reports inconsistencies between the lists.</summary>
     public void Check(ProblemList problems)
     {
         var meant = GuessUnknown();
@@ -60,7 +58,7 @@ internal sealed class PeerLayer<T>(
     private IEnumerable<DraftNode> MissingIn(DraftNode node) =>
         nodes.Where(peer => peer != node && ownOf(peer) is not null && !Lists(node, peer) && Lists(peer, node));
 
-    // An entry that nobody has, in a list that lacks somebody, was probably meant for him: one mistake, one problem.
+    // An unknown entry in a list that also lacks a node is probably a typo for that node. Pair them, so that one mistake gives one problem.
     private Dictionary<(DraftNode Node, Located<T> Entry), DraftNode?> GuessUnknown()
     {
         var meant = new Dictionary<(DraftNode, Located<T>), DraftNode?>();

@@ -3,7 +3,7 @@ using static ClusterRas.Fabric.Rules.TopologyRules;
 
 namespace ClusterRas.Fabric.Rules;
 
-/// <summary>What nodes' own lists of peers must keep to: their form by themselves, then against each other.</summary>
+/// <summary>Checks the nodes' peer lists, first one by one and then against each other.</summary>
 internal static class PeerListRules
 {
     public static void Check(TopologyDraft draft, ProblemList problems)
@@ -14,7 +14,7 @@ internal static class PeerListRules
             CheckAlone(node, problems);
         }
 
-        // With one node's lists alone there is nothing to hold them against.
+        // Comparing lists needs at least two nodes.
         if (declared.Count < 2)
         {
             return;
@@ -43,7 +43,7 @@ internal static class PeerListRules
 
     private static IEnumerable<PeerLayer<Eid>> EidLayers(List<DraftNode> declared, EidOwners owners)
     {
-        // Without any list there is no URMA at all, which is no gap.
+        // If no node has a list, URMA is not in use, so there are no gaps to report.
         var dieCount = declared.Max(node => node.Peers!.Eids?.Count ?? 0);
         for (var die = 0; die < Math.Min(dieCount, Limits.DieCountMax); die++)
         {
@@ -132,7 +132,7 @@ internal static class PeerListRules
         }
     }
 
-    // At the front of a list it is the order of the DIEs that is wrong, or the head: that is told there.
+    // Skip the first entry. A mistake there is reported by DieOrderRule or CheckHead.
     private static void CheckOwnOther(DraftNode node, int die, DraftList<Eid> list, string owner, ProblemList problems)
     {
         var other = node.Dies.Count == 2 && die < 2 ? node.Dies[1 - die].Eid?.Value : null;

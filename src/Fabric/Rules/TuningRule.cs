@@ -4,10 +4,10 @@ using static ClusterRas.Fabric.Rules.TopologyRules;
 
 namespace ClusterRas.Fabric.Rules;
 
-/// <summary>Rhythms and limits are in their ranges, and fit each other and the windows.</summary>
+/// <summary>Checks that timing values and limits are in range, and consistent with each other and with the windows.</summary>
 internal static class TuningRule
 {
-    /// <summary>A stock kernel elsewhere looks for its ack once a second: an answer leaves so long before the window ends.</summary>
+    /// <summary>A remote stock kernel polls for its ack once a second, so the ack must be sent this long before the window ends.</summary>
     public const int MarginMs = 1500;
 
     public static void Check(TopologyDraft draft, ProblemList problems)
@@ -30,7 +30,7 @@ internal static class TuningRule
             }
         }
 
-        // What stands outside of its range fits nothing, and that is the same mistake.
+        // An out-of-range value would also fail the consistency checks, which would report the same mistake again.
         if (isInRange)
         {
             var tuning = new Tuning(draft.Tuning.Select(one => KeyValuePair.Create(one.Key, one.Value.Value)));
@@ -97,7 +97,7 @@ internal static class TuningRule
             ResendMs
         );
 
-        // Beside one of those it is mostly the same mistake.
+        // Skip this rule if an earlier one failed, because the cause is usually the same.
         Want(
             TopologyProblemCode.TuningLink,
             LinkAckMs,
@@ -107,7 +107,7 @@ internal static class TuningRule
             BeatMs
         );
 
-        // Told where it was said; where the option itself was not, at the first of the others that was.
+        // Report the problem where the option is set or, if it has its default, at the first related option that is set.
         void Want(
             TopologyProblemCode code,
             ClusterOption option,
@@ -131,7 +131,8 @@ internal static class TuningRule
         }
     }
 
-    // What an ack may have to wait for. The last of two voters, and a handler that fences, wait for the victim's silence.
+    // The longest delay before an ack: a failover, or detecting that the victim's heartbeats have stopped. The survivor of two voters and a
+    // fencing handler both wait for the latter.
     private static (string What, long TakesMs, string Sum, ClusterOption[] Options) LongestWait(Tuning tuning)
     {
         var changeMs = tuning[ElectionMaxMs] + (2L * tuning[ResendMs]);
