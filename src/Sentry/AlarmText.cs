@@ -3,21 +3,19 @@ using System.Globalization;
 
 namespace ClusterRas.Sentry;
 
-/// <summary>One alarm in sysSentry's words: what goes into the text of an xalarm frame, without a NUL.</summary>
-/// <param name="Id">The alarm.</param>
-/// <param name="Text">ASCII; at most 1023 characters, as the incumbent's buffer holds.</param>
+/// <summary>An alarm in sysSentry's format: the text of an xalarm frame, without the NUL.</summary>
+/// <param name="Text">ASCII, at most 1023 characters, which is what sysSentry's buffer holds.</param>
 public sealed record AlarmText(AlarmId Id, string Text)
 {
-    /// <summary>OBMM's "no such memory id", told where the fault's address has none.</summary>
+    /// <summary>OBMM's "no such memory id", sent if the fault's address has none.</summary>
     public const ulong NoMemId = 0;
 
-    /// <summary>The event that subscribers are told of a record.</summary>
-    /// <param name="record">As read from the device.</param>
+    /// <summary>The alarm that subscribers get for a device record.</summary>
     /// <param name="memId">
-    /// For a memory fault: OBMM's id of the memory at its address, <see cref="NoMemId"/> where OBMM could not say.
-    /// A fault without an id is told all the same: the kernel says it only once. Else without effect.
+    /// For a memory fault, OBMM's id of the memory at its address, or <see cref="NoMemId"/>. A fault without an id is still sent, because
+    /// the kernel reports it only once. Ignored for other records.
     /// </param>
-    /// <returns>Null: the format has no words for it (<see cref="MemoryFaultTypes.OfRaw"/>).</returns>
+    /// <returns>Null if the format cannot express the event (see <see cref="MemoryFaultTypes.OfRaw"/>).</returns>
     public static AlarmText? OfEvent(DeviceRecord record, ulong memId = NoMemId) =>
         record switch
         {
@@ -44,7 +42,7 @@ public sealed record AlarmText(AlarmId Id, string Text)
             _ => throw new UnreachableException(),
         };
 
-    /// <summary>The answer to a record, as a subscriber of xalarmd says it.</summary>
+    /// <summary>The answer to a record, as a subscriber of xalarmd sends it.</summary>
     /// <returns>Null: the event takes no answer (memory fault, link).</returns>
     public static AlarmText? OfAck(DeviceRecord record, ulong result) =>
         record switch
@@ -63,7 +61,7 @@ public sealed record AlarmText(AlarmId Id, string Text)
             _ => throw new UnreachableException(),
         };
 
-    // Always all eight numbers, whatever the count says: readers of the incumbent's text expect them.
+    // Always write all eight numbers, whatever the count, because parsers of sysSentry's text expect them.
     private static string OutOfMemory(DeviceRecord.OutOfMemory oom)
     {
         var nodes = string.Join(',', oom.NumaNodes.Select(n => n.ToString(CultureInfo.InvariantCulture)));
@@ -71,7 +69,7 @@ public sealed record AlarmText(AlarmId Id, string Text)
             + Format($"sync:{(oom.IsSync ? 1 : 0)},timeout:{oom.AnnouncedTimeoutMs},reason:{(int)oom.Reason}}}");
     }
 
-    // The spacing is json-c's. Both ids are signed on this wire: 2^64-1 is written -1.
+    // The spacing is json-c's. Both ids are signed in this format, so 2^64-1 is written -1.
     private static string MemoryFault(DeviceRecord.MemoryFault fault, MemoryFaultType type, ulong memId) =>
         Format($"{{ \"msgid\": {(long)fault.Msgid}, \"sentry_ubus_mem_err_type\": {(int)type}, ")
         + Format($"\"raw_ubus_mem_err_type\": {fault.RawType}, \"pa\": \"0x{fault.PhysicalAddress:x}\", ")

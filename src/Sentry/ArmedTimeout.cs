@@ -2,20 +2,18 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Sentry;
 
-/// <summary>A panic or reboot timeout as <c>rasd</c> arms it: whole seconds, then the life's tag in 3 digits.</summary>
+/// <summary>A panic or reboot timeout as <c>rasd</c> sets it: whole seconds, with the boot counter in the milliseconds.</summary>
 /// <remarks>
-/// The stock kernel waits whole seconds only and hands the number on untouched, so every witness can read from it which
-/// life speaks: 35017 is 35 s of the life with tag 17. Tag 0: armed by somebody else.
+/// The stock kernel waits whole seconds but sends the number unchanged, so a witness can tell which boot has failed. For example, 35017
+/// means 35 s and boot 17. Counter 0 means that another program set the timeout.
 /// </remarks>
 public readonly record struct ArmedTimeout
 {
-    /// <summary>The largest tag.</summary>
     public const int BootCounterMax = 999;
 
-    /// <summary>Arms so many seconds for a life.</summary>
-    /// <param name="seconds">1 to 3599; 3600 with tag 0 only, for the kernel takes no more than one hour.</param>
+    /// <param name="seconds">1 to 3599, or 3600 with counter 0, because the kernel accepts at most one hour.</param>
     /// <param name="bootCounter">0 to <see cref="BootCounterMax"/>.</param>
-    /// <exception cref="ArgumentOutOfRangeException">The kernel would refuse it, or never send.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The kernel would refuse the value, or never send a report.</exception>
     public ArmedTimeout(int seconds, int bootCounter)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(bootCounter);
@@ -29,14 +27,14 @@ public readonly record struct ArmedTimeout
     /// <summary>How long the kernel really waits.</summary>
     public int Seconds { get; }
 
-    /// <summary>Which life armed it; 0: not armed by <c>rasd</c>.</summary>
+    /// <summary>The boot that set the timeout; 0 if <c>rasd</c> did not set it.</summary>
     public int BootCounter { get; }
 
     /// <summary>The number to set, and the one that comes back in records.</summary>
     public int Ms => (Seconds * 1000) + BootCounter;
 
-    /// <summary>Reads the number of a record.</summary>
-    /// <returns>False where no kernel could have sent it: no window, under 1 s, over one hour.</returns>
+    /// <summary>Decodes a record's timeout.</summary>
+    /// <returns>False if no kernel could have sent it, because it is missing, under 1 s or over one hour.</returns>
     public static bool TryRead(ulong? timeoutMs, out ArmedTimeout armed)
     {
         var isPossible = timeoutMs is >= 1000 and <= Limits.WindowMsMax;

@@ -13,7 +13,7 @@ public abstract record DeviceRecord
         TimeoutMs = timeoutMs;
     }
 
-    /// <summary>What an answer names; never 0, and the same for every copy of one event.</summary>
+    /// <summary>The id that an ack refers to. It is never 0, and is the same for every copy of an event.</summary>
     public ulong Msgid { get; init; }
 
     /// <summary>This node's CLOCK_MONOTONIC in ns when the event was made here, or first received here.</summary>
@@ -27,14 +27,11 @@ public abstract record DeviceRecord
         : DeviceRecord(Msgid, StartSendTimeNs, TimeoutMs);
 
     /// <summary>Memory is short on this node.</summary>
-    /// <param name="Msgid">What an answer names.</param>
-    /// <param name="StartSendTimeNs">CLOCK_MONOTONIC.</param>
-    /// <param name="TimeoutMs">The window of the record.</param>
-    /// <param name="NodeCount">How many of <paramref name="NumaNodes"/> are meant; the kernel cuts at 8.</param>
+    /// <param name="NodeCount">How many of <paramref name="NumaNodes"/> are valid. The kernel truncates the list to 8.</param>
     /// <param name="NumaNodes">Always 8 numbers; -1 where unused.</param>
-    /// <param name="IsSync">True: a reclaiming process waits for the answer.</param>
-    /// <param name="AnnouncedTimeoutMs">The time that the event text announces; 5 s less than the window.</param>
-    /// <param name="Reason">Who reclaims.</param>
+    /// <param name="IsSync">A reclaiming process waits for the answer.</param>
+    /// <param name="AnnouncedTimeoutMs">The timeout in the alarm text, which is 5 s less than the window.</param>
+    /// <param name="Reason">What triggered the reclaim.</param>
     public sealed record OutOfMemory(
         ulong Msgid,
         ulong StartSendTimeNs,
@@ -59,29 +56,22 @@ public abstract record DeviceRecord
         public override int GetHashCode() => HashCode.Combine(base.GetHashCode(), NodeCount, IsSync, Reason);
     }
 
-    /// <summary>Another node panics; its kernel waits.</summary>
-    /// <param name="Msgid">What an answer names.</param>
-    /// <param name="StartSendTimeNs">CLOCK_MONOTONIC of this node at the first copy's arrival.</param>
-    /// <param name="TimeoutMs">The victim's setting; may carry a life tag (<see cref="ArmedTimeout"/>).</param>
-    /// <param name="Cna">As the victim says; not checked against any map.</param>
-    /// <param name="Eid">Of the DIE that spoke; not checked against any map.</param>
+    /// <summary>Another node has panicked, and its kernel waits for an ack.</summary>
+    /// <param name="StartSendTimeNs">This node's CLOCK_MONOTONIC when the first copy arrived.</param>
+    /// <param name="TimeoutMs">The victim's setting, which may carry a boot counter (<see cref="ArmedTimeout"/>).</param>
+    /// <param name="Cna">As sent by the victim, and not checked against the topology.</param>
+    /// <param name="Eid">The sending DIE, not checked against the topology.</param>
     public sealed record Panic(ulong Msgid, ulong StartSendTimeNs, ulong? TimeoutMs, Cna Cna, Eid Eid)
         : DeviceRecord(Msgid, StartSendTimeNs, TimeoutMs);
 
-    /// <summary>Another node's kernel restarts, halts or powers off, and waits.</summary>
-    /// <param name="Msgid">What an answer names.</param>
-    /// <param name="StartSendTimeNs">CLOCK_MONOTONIC of this node at the first copy's arrival.</param>
-    /// <param name="TimeoutMs">The victim's setting; may carry a life tag (<see cref="ArmedTimeout"/>).</param>
-    /// <param name="Cna">As the victim says; not checked against any map.</param>
-    /// <param name="Eid">Of the DIE that spoke; not checked against any map.</param>
+    /// <summary>
+    /// Another node is rebooting, halting or powering off, and its kernel waits for an ack. The fields are as for a panic.
+    /// </summary>
     public sealed record KernelReboot(ulong Msgid, ulong StartSendTimeNs, ulong? TimeoutMs, Cna Cna, Eid Eid)
         : DeviceRecord(Msgid, StartSendTimeNs, TimeoutMs);
 
-    /// <summary>A fault of UB memory on this node; said once, no answer.</summary>
-    /// <param name="Msgid">Names the record.</param>
-    /// <param name="StartSendTimeNs">CLOCK_MONOTONIC.</param>
+    /// <summary>A fault of UB memory on this node; sent once, and takes no ack.</summary>
     /// <param name="TimeoutMs">Null in practice: no window.</param>
-    /// <param name="PhysicalAddress">Where.</param>
     /// <param name="Mode">0: FD (page not online), 1: NUMA (online page).</param>
     /// <param name="IsKilling">True: processes that use the memory are to be killed.</param>
     /// <param name="RawType">The hardware's number; see <see cref="MemoryFaultTypes.OfRaw"/>.</param>
@@ -95,7 +85,7 @@ public abstract record DeviceRecord
         int RawType
     ) : DeviceRecord(Msgid, StartSendTimeNs, TimeoutMs);
 
-    /// <summary>A UB port of this node went up or down; said once, no answer.</summary>
+    /// <summary>A UB port of this node went up or down; sent once, and takes no ack.</summary>
     /// <param name="Msgid">Names the record.</param>
     /// <param name="StartSendTimeNs">CLOCK_MONOTONIC.</param>
     /// <param name="TimeoutMs">Null in practice: no window.</param>

@@ -1,6 +1,6 @@
 namespace ClusterRas.Sentry;
 
-/// <summary>What subscribers are told about a UB memory fault: <c>sentry_ubus_mem_err_type</c> of alarm 1013.</summary>
+/// <summary>The type of a UB memory fault, as subscribers see it in <c>sentry_ubus_mem_err_type</c> of alarm 1013.</summary>
 public enum MemoryFaultType
 {
     /// <summary>No route.</summary>
@@ -28,7 +28,9 @@ public enum MemoryFaultType
 /// <summary>The table from the hardware's numbers to <see cref="MemoryFaultType"/>.</summary>
 public static class MemoryFaultTypes
 {
-    /// <summary>Null: subscribers have no word for it (10 and 11 are for the log, 12 and from 18 on unknown).</summary>
+    /// <summary>
+    /// Returns null for types that the alarm cannot express: 10 and 11 are only logged, and 12 and those from 18 on are unknown.
+    /// </summary>
     public static MemoryFaultType? OfRaw(int rawType) =>
         rawType switch
         {

@@ -2,13 +2,12 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Sentry;
 
-/// <summary>What one kernel says to another over URMA or UVB: an event, its ack, or a heartbeat.</summary>
-/// <param name="Type">The kind; values of the wire.</param>
-/// <param name="Cna">Of the node that the event is about.</param>
-/// <param name="TimeoutMs">How long its kernel waits, in ms.</param>
-/// <param name="RandomId">Drawn once for each load of the module, so the same for every event of a boot.</param>
-/// <param name="Result">Of an ack: the low 32 bits of the result.</param>
-/// <param name="Eid">Of the DIE that the event was sent from; an ack says it again.</param>
+/// <summary>A message between sysSentry kernels over URMA or UVB: an event, its ack, or a heartbeat.</summary>
+/// <param name="Cna">The node that the event is about.</param>
+/// <param name="TimeoutMs">How long its kernel waits.</param>
+/// <param name="RandomId">Drawn once when the module loads, so it is the same for every event of a boot.</param>
+/// <param name="Result">In an ack, the low 32 bits of the result.</param>
+/// <param name="Eid">The DIE that sent the event. An ack echoes it.</param>
 public readonly record struct NodeMessage(
     NodeMessageType Type,
     uint Cna,
@@ -21,8 +20,7 @@ public readonly record struct NodeMessage(
     /// <summary>What a heartbeat is answered with.</summary>
     public static NodeMessage HeartbeatAck => new(NodeMessageType.HeartbeatAck, 0, 0, 0, 0, Eid.None);
 
-    /// <summary>The ack that the sender of this event waits for: its own address, said again.</summary>
-    /// <returns>Null: this is no event.</returns>
+    /// <summary>Builds the ack for this event, which echoes the sender's address. Returns null if this is not an event.</summary>
     public NodeMessage? AckWith(uint result) =>
         Type switch
         {
@@ -32,7 +30,7 @@ public readonly record struct NodeMessage(
         };
 }
 
-/// <summary>Kinds of <see cref="NodeMessage"/>; values of the wire.</summary>
+/// <summary>Kinds of <see cref="NodeMessage"/>; the numbers are sysSentry's.</summary>
 public enum NodeMessageType
 {
     /// <summary>A kernel panics and waits.</summary>
@@ -47,7 +45,7 @@ public enum NodeMessageType
     /// <summary>The answer to <see cref="KernelReboot"/>.</summary>
     KernelRebootAck = 6,
 
-    /// <summary>Asks whether the road works.</summary>
+    /// <summary>Checks that the link works.</summary>
     Heartbeat = 7,
 
     /// <summary>The answer to <see cref="Heartbeat"/>.</summary>

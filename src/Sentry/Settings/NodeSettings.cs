@@ -3,32 +3,30 @@ using ClusterRas.Fabric.Drafts;
 
 namespace ClusterRas.Sentry.Settings;
 
-/// <summary>What one node's sysSentry was told, as far as a map is concerned.</summary>
-/// <param name="name">As its lines, file or folder call it; null: nothing does.</param>
+/// <summary>The parts of one node's sysSentry settings that belong in a topology.</summary>
+/// <param name="name">The node's name from its script, file or directory, if any.</param>
 /// <param name="at">Where its settings begin.</param>
 public sealed class NodeSettings(string? name, Place at)
 {
-    /// <summary>As its lines, file or folder call it.</summary>
     public string? Name { get; internal set; } = name;
 
-    /// <summary>Where its settings begin.</summary>
     public Place At { get; internal set; } = at;
 
-    /// <summary>True: it was spoken of, if only by a command that was refused.</summary>
+    /// <summary>Whether any command was about this node, even a refused one.</summary>
     public bool IsMentioned { get; internal set; }
 
-    /// <summary>True: a command of it was refused.</summary>
+    /// <summary>Whether one of its commands was refused.</summary>
     internal bool HasBadCommand { get; set; }
 
-    /// <summary>Switches of the two ways to peers, as they were set.</summary>
+    /// <summary>The on/off settings of URMA and UVB.</summary>
     internal Dictionary<string, string> Ways { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>True: an own CNA was set, right or wrong.</summary>
+    /// <summary>Whether its own CNA was set, even to an invalid value.</summary>
     internal bool HasCna { get; set; }
 
     internal Located<Cna>? Cna { get; set; }
 
-    /// <summary>Null in it: an eid that is none.</summary>
+    /// <summary>A null element stands for an invalid eid.</summary>
     internal List<Located<Eid>?>? OwnEids { get; set; }
 
     internal Place? OwnEidsAt { get; set; }

@@ -2,13 +2,15 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Sentry.Settings;
 
-/// <summary>What was set beside the map, over all texts of a cluster: it is told once, and not for each node.</summary>
+/// <summary>
+/// Counts the settings that do not belong in a topology, so that they are reported once for the cluster instead of for each node.
+/// </summary>
 public sealed class OtherSettings
 {
     private readonly SortedDictionary<string, int> counts = new(StringComparer.Ordinal);
     private Place? first;
 
-    /// <summary>Tells it, where there is anything to tell.</summary>
+    /// <summary>Adds the problem if there were any such settings.</summary>
     public void Tell(ProblemList problems)
     {
         if (first is { } at)

@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Sentry.Settings;
 
-/// <summary>Reads what the drivers' files under <c>/proc</c> say, or the same values given one by one.</summary>
+/// <summary>Parses the drivers' settings from their files under <c>/proc</c>, or from individual values.</summary>
 public sealed class SettingFiles
 {
     // What the driver shows where nothing was set.
@@ -14,9 +14,6 @@ public sealed class SettingFiles
     private readonly NodeSettings node;
     private readonly SettingsSink sink;
 
-    /// <summary>For one node.</summary>
-    /// <param name="node">Filled.</param>
-    /// <param name="problems">Taken to.</param>
     public SettingFiles(NodeSettings node, ProblemList problems)
     {
         this.node = node;
@@ -79,7 +76,7 @@ public sealed class SettingFiles
         sink.Take(node, owner, new GivenOption(SettingOption.All.First(known => known.Name == option), text, text));
     }
 
-    // rasd arms whole seconds and its life's tag below them: the map has the seconds.
+    // rasd puts the boot counter in the timeout's milliseconds. The topology holds only the whole seconds.
     private void TakeTimeout(string option, ShellWord text)
     {
         if (ulong.TryParse(text.Text, out var ms) && ArmedTimeout.TryRead(ms, out var armed) && armed.BootCounter > 0)
@@ -93,7 +90,7 @@ public sealed class SettingFiles
         Take(option, text);
     }
 
-    // As it is read, "server_eid:A,B;C,D, client_jetty_id:5"; as it is written, "A,B;C,D 5".
+    // The driver prints "server_eid:A,B;C,D, client_jetty_id:5", but is configured with "A,B;C,D 5". Accept both.
     private void TakeClientInfo(ShellWord text)
     {
         var isShown = text.Text.StartsWith(ClientInfoHead, StringComparison.Ordinal);

@@ -4,13 +4,13 @@ using ClusterRas.Fabric.Drafts;
 
 namespace ClusterRas.Sentry.Settings;
 
-/// <summary>What an operator adds to what sysSentry was told.</summary>
+/// <summary>What the operator adds to sysSentry's settings to complete a topology.</summary>
 public sealed record SettingsTopologyOptions
 {
     /// <summary>The cluster's name.</summary>
     public string Cluster { get; init; } = "cluster";
 
-    /// <summary>Names of the nodes in their order, over those that are found; empty: none given.</summary>
+    /// <summary>Node names in order, which override the names found in the settings.</summary>
     public IReadOnlyList<string> Names { get; init; } = [];
 
     /// <summary>The first voters; empty: the default.</summary>
@@ -19,14 +19,14 @@ public sealed record SettingsTopologyOptions
     /// <summary>Where gRPC listens: host:port with <c>{name}</c>, <c>{id}</c>, <c>{die}</c>. Null: the eids, port 7400.</summary>
     public Located<string>? GrpcPattern { get; init; }
 
-    /// <summary>True: only the settings are judged, and eids that gRPC cannot dial are no mistake in them.</summary>
+    /// <summary>Check only the UnifiedBus settings, so that an eid that gRPC cannot dial is not an error.</summary>
     public bool IsOfUbOnly { get; init; }
 }
 
-/// <summary>Makes the draft of a map from what the nodes' sysSentry was told.</summary>
+/// <summary>Builds a draft topology from the nodes' sysSentry settings.</summary>
 public static class SettingsTopology
 {
-    /// <summary>The draft; the rules have not seen it yet.</summary>
+    /// <summary>Returns a draft that has not been validated yet.</summary>
     public static TopologyDraft Draft(
         IReadOnlyList<NodeSettings> settings,
         SettingsTopologyOptions options,
@@ -86,7 +86,7 @@ public static class SettingsTopology
             HasBadCommand = settings.HasBadCommand,
         };
 
-        // The first of each list is the own one: who gives the lists only has said his eids, too.
+        // Each list starts with the node's own eid, so the lists can stand in for a missing --eid.
         var eids = settings.OwnEids ?? settings.Lists?.Select(list => list.Items.FirstOrDefault()).ToList() ?? [];
         if (eids.Count == 0 && !settings.HasBadCommand)
         {
@@ -107,7 +107,7 @@ public static class SettingsTopology
         return node;
     }
 
-    // One node's lists alone name all others, by their places: entry 3 of each list is one node.
+    // Infers the other nodes from one node's lists by position: entry 3 of every list is the same node.
     private static void AddPeers(
         TopologyDraft draft,
         NodeSettings only,
@@ -175,7 +175,7 @@ public static class SettingsTopology
         }
     }
 
-    // What all say alike is said once.
+    // Timeouts that all nodes share become the cluster's.
     private static void HoistTimeouts(TopologyDraft draft)
     {
         var declared = draft.Nodes.Where(node => node.Peers is not null).ToList();
@@ -212,7 +212,7 @@ public static class SettingsTopology
         }
     }
 
-    // The node that speaks may be any of them: n02's own peers are n01, n03, ...
+    // The node that was imported need not be the first: the peers of n02 are named n01, n03 and so on.
     private static List<string> NamesOf(int count, string own, SettingsTopologyOptions options)
     {
         var free = Enumerable.Range(0, count).Select(NameOf).Where(name => name != own).TakeLast(count - 1);

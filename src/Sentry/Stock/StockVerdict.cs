@@ -3,10 +3,10 @@ using System.Text.Encodings.Web;
 
 namespace ClusterRas.Sentry.Stock;
 
-/// <summary>Who of sysSentry refuses a command.</summary>
+/// <summary>Which part of sysSentry refuses a command.</summary>
 public enum StockRefusal
 {
-    /// <summary>Nobody: it is taken.</summary>
+    /// <summary>The command is accepted.</summary>
     Nobody,
 
     /// <summary>The command line's own parser; nothing is sent.</summary>
@@ -15,7 +15,7 @@ public enum StockRefusal
     /// <summary>The service, before it asks a driver, or because there is none.</summary>
     Service,
 
-    /// <summary>A kernel driver. The operator is told only that some parameters failed.</summary>
+    /// <summary>A kernel driver. sentryctl then prints only that some parameters failed.</summary>
     Driver,
 }
 
@@ -25,12 +25,11 @@ public enum StockRefusal
 /// <param name="Errno">0: the driver takes it.</param>
 public sealed record StockWrite(string File, string Text, int Errno);
 
-/// <summary>What sysSentry makes of one <c>sentryctl set</c>.</summary>
-/// <param name="ExitCode">Of the command: 0, 2 (parser) or 255; 0 also where it only shows its help.</param>
-/// <param name="RefusedBy">Who refuses it.</param>
-/// <param name="Says">What the operator reads, without the word "failed" before it; empty where it is taken.</param>
-/// <param name="Reasons">What the drivers have against it; they do not say it to him.</param>
-/// <param name="Writes">In their order. They stay, whatever fails later.</param>
+/// <summary>How sysSentry responds to one <c>sentryctl set</c>.</summary>
+/// <param name="ExitCode">0, 2 (parser) or 255. It is also 0 if the command only prints its help.</param>
+/// <param name="Says">The error message, without the leading "failed"; empty on success.</param>
+/// <param name="Reasons">Why the drivers refused the values, which sysSentry does not print.</param>
+/// <param name="Writes">The writes in order. They stay in effect even if a later one fails.</param>
 public sealed record StockVerdict(
     int ExitCode,
     StockRefusal RefusedBy,
@@ -39,7 +38,6 @@ public sealed record StockVerdict(
     ImmutableArray<StockWrite> Writes
 )
 {
-    /// <summary>True: sysSentry says that all is well.</summary>
     public bool IsTaken => RefusedBy == StockRefusal.Nobody;
 
     /// <summary>What was wrong with a value that the service refuses without saying why; null: nothing to add.</summary>
@@ -62,7 +60,8 @@ public sealed record StockVerdict(
         new(255, StockRefusal.Service, says, [], writes.IsDefault ? [] : writes);
 }
 
-/// <summary>What a driver has against a value.</summary>
-/// <param name="Text">In words.</param>
-/// <param name="IsOfTheMachine">True: another machine, or the same one a command later, would take it.</param>
+/// <summary>Why a driver refuses a value.</summary>
+/// <param name="IsOfTheMachine">
+/// The refusal depends on the machine's state: another machine, or this one after another command, would accept it.
+/// </param>
 public sealed record StockReason(string Text, bool IsOfTheMachine = false);
