@@ -13,7 +13,7 @@ internal static class BmcAttachments
     /// <summary>The records since the node was last seen running.</summary>
     public const string New = "new";
 
-    /// <summary>The end of the log, where new records cannot be told from old ones.</summary>
+    /// <summary>The end of the log, where new records cannot be distinguished from old ones.</summary>
     public const string Undated = "undated";
 
     /// <summary>Why the log could not be read.</summary>
@@ -32,7 +32,7 @@ internal static class BmcAttachments
 
     public static bool Has(Incident incident, string name) => Find(incident, name) is not null;
 
-    /// <summary>Marks what a BMC has said that is not known to be the node's.</summary>
+    /// <summary>Marks an attachment from a BMC that is not verified to belong to the node.</summary>
     public static Attachment Marked(Attachment attachment, bool isVerified) =>
         isVerified
             ? attachment

@@ -57,7 +57,7 @@ public sealed class BmcCollector(IEvidenceSink sink, BmcMonitor monitor, PowerAg
         }
     }
 
-    /// <param name="added">Null: new records cannot be told from old ones.</param>
+    /// <param name="added">Null: new records cannot be distinguished from old ones.</param>
     internal static string SummaryOf(List<SelRecord>? added, SelPosition position)
     {
         var subject =

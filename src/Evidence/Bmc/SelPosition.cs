@@ -46,7 +46,7 @@ public sealed record SelPosition(long Clock, (int Id, long Time)? Last, bool IsF
         long Read32(int at) => BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(at));
     }
 
-    /// <summary>The records after this position that may belong to a failure; null: they cannot be told from old ones.</summary>
+    /// <summary>The records after this position that may belong to a failure; null: they cannot be distinguished from old ones.</summary>
     /// <remarks>Timestamps count only as differences, and only if the BMC's clock has kept pace with ours.</remarks>
     /// <param name="clock">The BMC's clock now.</param>
     /// <param name="elapsed">Since this position was read.</param>

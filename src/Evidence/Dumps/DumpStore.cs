@@ -34,7 +34,7 @@ public sealed class DumpStore(
     private TimeSpan fullScanDue;
     private TimeSpan busyUntil = FullScanEvery;
 
-    /// <summary>Is told of the complete dumps after each scan.</summary>
+    /// <summary>Receives the complete dumps after each scan.</summary>
     public DumpAnalyzer? Analyzer { get; init; }
 
     private TimeSpan Now => clock.GetElapsedTime(started);

@@ -142,7 +142,7 @@ public sealed class CrashAnalyzer(
             EndBoot();
         }
 
-        // A console server also stamps what the firmware prints, which does not show that the kernel lives.
+        // A console server also stamps what the firmware prints, which does not show that the kernel is running.
         var hasWall = line.Prefix.Stamp != StampKind.None && !isLive;
         now = new(now.Line + 1, time ?? now.Time, hasWall ? line.Prefix.WallMicroseconds : now.Wall);
     }

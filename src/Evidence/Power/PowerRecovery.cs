@@ -128,7 +128,8 @@ public sealed class PowerRecovery(
             one.Obstacle = null;
             Note(one, $"not started: {objection}");
 
-            // It must not keep its place ahead of the others. An election is no reason to give that up.
+            // A node with an objection must not keep its place in the queue. A temporary doubt, such as an election, does not cost it that
+            // place.
             return HangRules.Step(incident, Queued) is not null && DoubtOfSilence(view, incident) is null
                 ? FollowAsync(one, cycler.SpareAsync(incident, objection, stop))
                 : null;

@@ -6,7 +6,7 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Evidence.SysRq;
 
-/// <summary>Tells a hung kernel from a healthy one whose rasd or network is down, using only the console.</summary>
+/// <summary>Distinguishes a hung kernel from a healthy one whose rasd or network is down, using only the console.</summary>
 internal sealed partial class HangProbe
 {
     /// <summary>Part of conmand's notice that it has lost the console.</summary>
@@ -30,7 +30,10 @@ internal sealed partial class HangProbe
         : !hasAgent ? "the task list shows no rasd"
         : null;
 
-    /// <summary>Types, and returns what shows life; null: nothing. SysRq runs in an interrupt, but an echo needs the scheduler.</summary>
+    /// <summary>
+    /// Types on the console, and describes any sign of life; null if there is none. An echo needs the scheduler, whereas SysRq runs in an
+    /// interrupt and works on a hung kernel too.
+    /// </summary>
     /// <exception cref="IOException">The console cannot be reached, so its silence means nothing.</exception>
     public static async Task<string?> FindSignOfLifeAsync(ConsolePort port, CancellationToken stop)
     {

@@ -5,10 +5,11 @@ using ClusterRas.Transport;
 
 namespace ClusterRas.Local;
 
-/// <summary>The log: one line per fact on standard error, time first, so that many logs can be merged by <c>sort</c>.</summary>
-/// <remarks>Lines are written by a thread of its own, as the loop must never wait for whoever reads them. When too many
-/// wait, or the disk takes none, they are dropped and their number is told. Of one name only so many are written as <see cref="LineRates"/> lets
-/// pass; errors always are.</remarks>
+/// <summary>Writes one line per event to standard error. Each starts with the time, so that <c>sort</c> can merge several logs.</summary>
+/// <remarks>
+/// A separate thread writes the lines, because the node loop must never wait for the log's reader. If the queue overflows or a write fails,
+/// lines are dropped and their count is logged. <see cref="LineRates"/> limits each event name, except for errors.
+/// </remarks>
 public sealed class LineLog : ILoggerProvider
 {
     private const int LinesMax = 16_384;
@@ -47,7 +48,7 @@ public sealed class LineLog : ILoggerProvider
 
     public LogNodeNames Names { get; init; } = new();
 
-    /// <summary>Everything of ours; of the web server only what is wrong with it.</summary>
+    /// <summary>Logs all of our events, but only warnings and errors from the web server.</summary>
     public static ILoggerFactory NewFactory(bool verbose, LogNodeNames names) =>
         LoggerFactory.Create(builder =>
         {
@@ -60,7 +61,7 @@ public sealed class LineLog : ILoggerProvider
             // grpc-dotnet logs an error whenever a peer dies. FailureInterceptor logs the real failures.
             builder.AddFilter("Grpc", LogLevel.None);
 
-            // Made by the factory, or it would not dispose it, and the last line of a process that fails would be lost.
+            // Let the container create the provider, so that it also disposes of it. Otherwise a failing process would lose its last line.
             builder.Services.AddSingleton<ILoggerProvider>(_ => new LineLog(NewOutput(), verbose) { Names = names });
         });
 
@@ -79,11 +80,11 @@ public sealed class LineLog : ILoggerProvider
         writer.Join(TimeSpan.FromSeconds(1));
     }
 
-    // Flushed by us, when no more lines wait.
+    // Buffered. The writer thread flushes after each batch.
     private static StreamWriter NewOutput() =>
         new(System.Console.OpenStandardError(), new UTF8Encoding(encoderShouldEmitUTF8Identifier: false));
 
-    /// <summary>Asked before the line is made: what is held back shall cost nothing.</summary>
+    /// <summary>Checked before a line is formatted, so that suppressed lines are cheap.</summary>
     private bool IsWithinRate(LogLevel level, string name)
     {
         if (level >= LogLevel.Error)
@@ -97,7 +98,7 @@ public sealed class LineLog : ILoggerProvider
             var isTaken = rates.TryTake(name);
             if (rates.IsHolding && !wasHolding)
             {
-                // Somebody has to tell of it, in a while.
+                // Wake the writer, so that it schedules the log.limited line.
                 wakeup.Set();
             }
 
@@ -143,7 +144,7 @@ public sealed class LineLog : ILoggerProvider
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
             {
-                // Its disk is full, say. The node goes on without a log, as it does without a ledger; what was written may end within a line.
+                // The disk may be full. Keep running without a log, and start with a newline next time, since the output may end mid-line.
                 isCutOff = true;
                 lock (gate)
                 {
@@ -179,7 +180,7 @@ public sealed class LineLog : ILoggerProvider
         output.Flush();
     }
 
-    /// <returns>False: it is over, and nothing is left.</returns>
+    /// <summary>Returns false once the log is closing and empty.</summary>
     private bool TakeBatch(out long missing, out IReadOnlyList<(string Name, long Count)> held)
     {
         held = [];
@@ -216,7 +217,7 @@ public sealed class LineLog : ILoggerProvider
         wakeup.Wait(timeout);
     }
 
-    // All processes of one machine share the monotonic clock, which nobody sets: their lines can be subtracted.
+    // All processes on a machine share the monotonic clock, which never steps, so their timestamps can be subtracted.
     private string Stamp()
     {
         var utc = DateTimeOffset.UtcNow.ToString("yyyy-MM-ddTHH:mm:ss.fffZ", CultureInfo.InvariantCulture);

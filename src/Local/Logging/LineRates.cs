@@ -2,11 +2,11 @@ using System.Threading.RateLimiting;
 
 namespace ClusterRas.Local;
 
-/// <summary>How many lines of one name may be written: a burst, then a steady rate; what is held back is counted.</summary>
-/// <remarks>A name costs a few bytes for ever; there are as many as there are in the sources. Not safe for two threads.</remarks>
+/// <summary>Rate-limits log lines by event name, and counts the suppressed ones.</summary>
+/// <remarks>Names are never forgotten, but the source code has only a fixed number of them. Not thread-safe.</remarks>
 internal sealed class LineRates
 {
-    /// <summary>Lines of one name at once: an incident of a whole cluster fits in.</summary>
+    /// <summary>Enough lines of one name for an incident that affects a whole cluster.</summary>
     public const int Burst = 1000;
 
     /// <summary>Lines of one name in a second, once the burst is used up.</summary>
@@ -24,11 +24,10 @@ internal sealed class LineRates
     private readonly Dictionary<string, TokenBucketRateLimiter> buckets = [];
     private readonly Dictionary<string, long> held = [];
 
-    /// <summary>Some line was held back and is not told yet.</summary>
+    /// <summary>Whether there are suppressed lines that have not been reported yet.</summary>
     public bool IsHolding => held.Count > 0;
 
-    /// <summary>Takes one line.</summary>
-    /// <returns>False: it is over the rate, and counted.</returns>
+    /// <summary>Returns false, and counts the line, if it exceeds the rate.</summary>
     public bool TryTake(string name)
     {
         if (!buckets.TryGetValue(name, out var bucket))
@@ -46,7 +45,7 @@ internal sealed class LineRates
         return lease.IsAcquired;
     }
 
-    /// <summary>The names of which lines were held back, and how many, since this was asked last.</summary>
+    /// <summary>Returns and resets the number of suppressed lines for each name.</summary>
     public IReadOnlyList<(string Name, long Count)> TakeHeld()
     {
         List<(string, long)> counts = [.. held.Select(static one => (one.Key, one.Value))];

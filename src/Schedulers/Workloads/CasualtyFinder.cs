@@ -19,7 +19,7 @@ public sealed class CasualtyFinder
     private readonly SharedCall<IEnumerable<(Step, Tenant)>, bool> telling;
     private readonly SharedCall<bool, IReadOnlySet<string>> listingRuns;
 
-    // A job on many failed nodes is told and counted once.
+    // A job on many failed nodes is notified and counted once.
     private readonly ConcurrentDictionary<string, (ulong Incident, long At)> firstLosses = [];
 
     // A mark is repeated if it could not be recorded, and its jobs are gone by then.
