@@ -1,9 +1,10 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>When this node's heartbeats leave: all together, and with those of its master.</summary>
-/// <remarks>What comes and goes at one moment wakes a node at rest once, and not once for each peer. A beat may come sooner for it, and
-/// later only by a thirtieth: whoever hears no master keeps the time by itself.</remarks>
-/// <param name="gather">The master's beat has waited so long for others when it is taken, and left so much before.</param>
+/// <summary>Schedules this node's heartbeats so that they all leave together, in step with the master's.</summary>
+/// <remarks>An idle node then wakes once per interval instead of once per peer. To get in step, a heartbeat may be sent early, but it is
+/// delayed by at most 1/30 of the interval. A node that hears no master keeps its own schedule.</remarks>
+/// <param name="gather">How long a received heartbeat is held for batching. The master sent its heartbeat this long before we process
+/// it.</param>
 internal sealed class BeatClock(TimeSpan every, TimeSpan gather, Instant first)
 {
     private readonly TimeSpan near = every / 6;
@@ -11,13 +12,12 @@ internal sealed class BeatClock(TimeSpan every, TimeSpan gather, Instant first)
     private Instant beatAt = first - every;
     private bool isLed;
 
-    /// <summary>When the next one is due.</summary>
     public Instant Next { get; private set; } = first;
 
-    /// <summary>Beats so far.</summary>
+    /// <summary>How many heartbeats have been due so far.</summary>
     public long Number { get; private set; }
 
-    /// <summary>Counts a beat if one is due.</summary>
+    /// <summary>Advances <c>Number</c> if a heartbeat is due, and schedules the next one.</summary>
     public void Wake(Instant now)
     {
         if (now < Next)
@@ -31,25 +31,27 @@ internal sealed class BeatClock(TimeSpan every, TimeSpan gather, Instant first)
         isLed = false;
     }
 
-    /// <summary>The master's heartbeat has come: ours goes at once if it is nearly due, else somewhat sooner each time until it is. From
-    /// then on it leaves when the master's does.</summary>
-    /// <returns>The number of ours that goes with it; null: none does yet.</returns>
+    /// <summary>Moves the schedule towards the master's heartbeat, which has just arrived.</summary>
+    /// <returns>The number of our heartbeat that coincides with the master's, or null if we are not in step yet.</returns>
     public long? FollowMaster(Instant now)
     {
         var since = now - beatAt;
         if (since <= near)
         {
+            // We have just sent ours, so only align the next one.
             Next = Instant.Min(now - gather, beatAt + patience) + every;
             return Number;
         }
 
         if (since >= every - near)
         {
+            // Ours is nearly due, so send it now.
             isLed = true;
             Next = now;
             return Number + 1;
         }
 
+        // We are out of step. Send the next one a little earlier, and converge over several intervals.
         Next = Instant.Max(now, Next - near);
         return null;
     }

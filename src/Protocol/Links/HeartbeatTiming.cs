@@ -1,18 +1,18 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>How often a process beats, and by when it is missed. It keeps that for life, so for a while after the map's timing has changed there are two.</summary>
-/// <param name="HeartbeatEvery">As <see cref="ProtocolOptions.HeartbeatEvery"/>.</param>
-/// <param name="SuspectAfter">As <see cref="ProtocolOptions.SuspectAfter"/>.</param>
-/// <param name="ProbeWithin">As <see cref="ProtocolOptions.ProbeWithin"/>.</param>
+/// <summary>A process's heartbeat interval and timeouts, taken from <c>ProtocolOptions</c>.</summary>
+/// <remarks>They are fixed until the process restarts, so nodes use different timings for a while after the topology changes
+/// them.</remarks>
 public readonly record struct HeartbeatTiming(TimeSpan HeartbeatEvery, TimeSpan SuspectAfter, TimeSpan ProbeWithin)
 {
-    /// <summary>The silence time: nobody heard a node for this long on a rail.</summary>
+    /// <summary>The silence timeout. A node that nobody has heard on any rail for this long can be declared unresponsive.</summary>
     public TimeSpan SilentAfter => SuspectAfter + ProbeWithin;
 
-    /// <summary>One rail of a peer was not heard for this long: a beat more than the silence time, for its turn is every other one.</summary>
+    /// <summary>The timeout for a single rail. It is one interval longer because alternating rails carry only every other
+    /// heartbeat.</summary>
     public TimeSpan RailSilentAfter => SilentAfter + HeartbeatEvery;
 
-    /// <summary>The longer of each time.</summary>
+    /// <summary>Takes the longer value of each field.</summary>
     internal HeartbeatTiming OrSlower(HeartbeatTiming other) =>
         new(
             Longer(HeartbeatEvery, other.HeartbeatEvery),

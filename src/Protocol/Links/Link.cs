@@ -2,7 +2,6 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>How a link stands.</summary>
 public enum LinkState
 {
     /// <summary>No connection.</summary>
@@ -18,15 +17,15 @@ public enum LinkState
     Suspect,
 }
 
-/// <summary>One road to one peer: its state, its numbering, and what it has not acknowledged.</summary>
-/// <param name="lastSequence">Where a link to that end has been before: a process gives no number twice.</param>
+/// <summary>The link to one peer on one rail: its state, sequence numbers and unacknowledged frames.</summary>
+/// <param name="lastSequence">The last number used by an earlier link with this id, so that a process never reuses a number.</param>
 internal sealed class Link(LinkId id, ulong lastSequence = 0)
 {
-    /// <summary>Frames that wait for their acknowledgement; more are not watched (the oldest tell enough).</summary>
+    /// <summary>Further frames are sent but not tracked, because the oldest ones are enough to detect a broken link.</summary>
     private const int PendingMax = 64;
 
-    /// <summary>A slow peer may stretch its round trip, but not the time after which another road is tried.</summary>
-    private static readonly TimeSpan PatienceMax = TimeSpan.FromSeconds(1);
+    /// <summary>Caps the acknowledgement timeout, so that a slow peer cannot postpone the switch to another route indefinitely.</summary>
+    private static readonly TimeSpan AckTimeoutMax = TimeSpan.FromSeconds(1);
 
     private const int BeatsPerProbe = 50;
 
@@ -41,25 +40,28 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
 
     public LinkId Id => id;
 
-    /// <summary>A snapshot with more waits for no acknowledgement.</summary>
+    /// <summary>A snapshot with more entries than this needs no link acknowledgement. See <c>IsLarge</c>.</summary>
     public int SmallSnapshotEntriesMax { get; init; }
 
-    /// <summary>The last such one that left here as its first road, until its taker has it or it has taken another; null: none.</summary>
+    /// <summary>The last large snapshot sent here, kept so that it can be rerouted once. Cleared when it arrives or is rerouted.</summary>
     public Message.InstallSnapshot? LargeSnapshot { get; set; }
 
     public LinkState State { get; set; } = LinkState.Down;
 
-    /// <summary>The last frame of the accepted peer; null: none in this process.</summary>
+    /// <summary>When the last frame from the accepted peer arrived, moved forward by our own pauses. Null if none has arrived.</summary>
     public Instant? HeardAt { get; set; }
 
-    /// <summary>When what was heard last left the peer: a proof that it lived then, and so never moved by what this process slept.</summary>
+    /// <summary>When the peer sent its latest frame, by our clock. It proves that the peer was alive then, so our pauses do not move
+    /// it.</summary>
     public Instant? LivedAt { get; private set; }
 
-    /// <summary>The same at the earliest, and without hellos: all that has come of a peer may have been held alike.</summary>
+    /// <summary>A conservative <c>LivedAt</c>. It ignores hellos and subtracts a round trip, because every frame may have been delayed
+    /// equally.</summary>
     public Instant? SpokeAt { get; private set; }
 
-    /// <summary>Times a hello that is let in. Any other may be of another boot, and must not take the measure of this one's clock away.</summary>
-    /// <param name="sentAt">By the peer's clock.</param>
+    /// <summary>Updates the transit delay from an accepted hello.</summary>
+    /// <remarks>Do not call this for other hellos. They may come from another boot, and would reset the measurements of this one.</remarks>
+    /// <param name="sentAt">When the hello was sent, by the peer's clock.</param>
     public void Measure(Instant now, Message.Hello hello, Instant? sentAt)
     {
         Transit.Meet(hello.Boot.Id);
@@ -104,50 +106,47 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
     /// <summary>Nonce of the peer's process that is accepted on this link; 0: none.</summary>
     public ulong PeerNonce { get; set; }
 
-    /// <summary>Nonce of the peer's last hello, accepted or not; our hellos answer it. 0: none.</summary>
+    /// <summary>Nonce of the peer's last hello, accepted or not, which our hellos echo. 0 if there was none.</summary>
     public ulong PeerNonceSeen { get; set; }
 
-    /// <summary>When that hello left, by the peer's clock; null: not said.</summary>
+    /// <summary>When the peer sent that hello, by its own clock. Null if the frame had no timestamp.</summary>
     public Instant? PeerHelloSentAt { get; set; }
 
-    /// <summary>The process that said hello last here: its frames alone count.</summary>
+    /// <summary>The process that sent the last hello on this link. Frames from any other process are dropped.</summary>
     public ProcessMark Process { get; set; }
 
-    /// <summary>The number that was given last.</summary>
     public ulong LastSequence => nextSequence;
 
-    /// <summary>How good it has been lately.</summary>
     public LinkScore Score { get; } = new();
 
     public Instant HelloSentAt { get; set; }
 
-    /// <summary>The peer's host took the connection then.</summary>
+    /// <summary>When the peer's host accepted the connection.</summary>
     public Instant OpenedAt { get; set; }
 
-    /// <summary>A hello on it that knew no cluster was last answered with the founding entry then.</summary>
+    /// <summary>When we last sent the bootstrap entry in reply to a hello without a cluster id. Limits the rate of those replies.</summary>
     public Instant BootstrapAnnouncedAt { get; set; }
 
-    /// <summary>The last of this node's beats that it has had, or had no turn in.</summary>
+    /// <summary>The last heartbeat number handled for this link, whether it was sent here or it was another rail's turn.</summary>
     public long BeatNumber { get; set; }
 
-    /// <summary>The peer was not heard on it for so long that each beat asks whether it comes.</summary>
+    /// <summary>The peer has not been heard on this rail within the rail timeout, so every heartbeat requests an acknowledgement.</summary>
     public bool IsMissed { get; set; }
 
-    /// <summary>The last fresh connection was asked for then.</summary>
+    /// <summary>When we last asked the transport for a new connection.</summary>
     public Instant RelinkedAt { get; set; }
 
-    /// <summary>A frame has come that wants an acknowledgement, and nothing has gone back yet.</summary>
+    /// <summary>A received frame needs an acknowledgement, and no outgoing frame has carried it yet.</summary>
     public bool OwesAck { get; private set; }
 
-    /// <summary>The oldest such frame came then.</summary>
+    /// <summary>When the oldest such frame arrived.</summary>
     public Instant OwesSince { get; private set; }
 
-    /// <summary>How long the peer's frames are held on this connection.</summary>
     public TransitClock Transit { get; } = new();
 
     public bool IsUsable => State is LinkState.Up or LinkState.Suspect;
 
-    /// <summary>A new process of the peer counts from the start, and so do we with it.</summary>
+    /// <summary>Forgets the acknowledgement state, because a new process of the peer numbers its frames from the start.</summary>
     public void Reset()
     {
         pending.Clear();
@@ -160,6 +159,7 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
         Score.Reset();
     }
 
+    /// <summary>Wraps a message in a frame that carries our acknowledgements, and tracks it if it needs one itself.</summary>
     public Frame Frame(Instant now, Message message, Lineage lineage, bool rerouted = false, ProcessMark own = default)
     {
         var wantsAck = message switch
@@ -196,17 +196,23 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
         };
     }
 
-    /// <summary>It may take seconds on a sound rail. Called overdue, it or the acknowledgement that it carries would end its own connection;
-    /// it shares the fate of the frames around it, and its sender repeats it (ADR 54, 55).</summary>
+    /// <summary>A large snapshot can take seconds on a healthy rail, so it neither needs an acknowledgement nor settles one that we
+    /// owe.</summary>
+    /// <remarks>Either would time out and get the connection replaced in mid-transfer. The frames around the snapshot still reveal a broken
+    /// link, and Raft resends a lost snapshot.</remarks>
     private bool IsLarge(Message message) =>
         (message is Message.Relayed relayed ? relayed.Inner : message) is Message.InstallSnapshot install
         && install.Snapshot.Entries.Count > SmallSnapshotEntriesMax;
 
-    /// <summary>Silence is told by missing beats; one in fifty also measures the round trip (each frame with more to say does), and each one of a link that is suspect or missed.</summary>
+    /// <summary>Whether this heartbeat requests an acknowledgement.</summary>
+    /// <remarks>Usually it need not, because missing heartbeats already reveal a failure. One in 50 does so to measure the round trip, and
+    /// all do while the link is suspect, missed or not yet measured.</remarks>
     private bool WantsProbe() =>
         State == LinkState.Suspect || IsMissed || Score.RoundTrip is null || ++beats % BeatsPerProbe == 0;
 
-    /// <summary>Else it is the answer of a follower at rest, and a leader that does not get it misses the acknowledgement of what it asked.</summary>
+    /// <summary>Whether the reply differs from the last one, apart from its probe number.</summary>
+    /// <remarks>An idle follower's repeated reply needs no acknowledgement. It carries the acknowledgement of the leader's request, so the
+    /// leader notices if it is lost.</remarks>
     private bool IsNews(Message.AppendEntriesReply reply)
     {
         var isNews = lastReply is not { } last || reply with { Probe = last.Probe } != last;
@@ -214,7 +220,8 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
         return isNews;
     }
 
-    /// <summary>Notes that a numbered frame came.</summary>
+    /// <summary>Records a received sequence number. Bit n of <c>ackBits</c> means that frame <c>ackHighest</c> - 1 - n has arrived
+    /// too.</summary>
     public void NoteReceived(Instant now, ulong sequence)
     {
         if (sequence == 0)
@@ -231,10 +238,9 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
         if (sequence > ackHighest)
         {
             var shift = sequence - ackHighest;
-            ackBits =
-                shift > 64
-                    ? 0
-                    : (shift == 64 ? 0 : ackBits << (int)shift) | (ackHighest == 0 ? 0 : 1UL << (int)(shift - 1));
+            var olderBits = shift >= 64 ? 0 : ackBits << (int)shift;
+var previousHighestBit = shift > 64 || ackHighest == 0 ? 0 : 1UL << (int)(shift - 1);
+ackBits = olderBits | previousHighestBit;
             ackHighest = sequence;
         }
         else if (ackHighest - sequence is > 0 and <= 64)
@@ -243,35 +249,36 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
         }
     }
 
-    /// <summary>Takes the peer's acknowledgements.</summary>
-    /// <returns>True if anything was acknowledged.</returns>
+    /// <summary>Removes the pending frames that the peer acknowledges, and measures their round trips.</summary>
+    /// <returns>True if any frame was acknowledged.</returns>
     public bool NoteAcks(Instant now, ulong highest, ulong bits)
     {
         var any = false;
         for (var at = pending.Count - 1; at >= 0; at--)
         {
             var sequence = pending[at].Sequence;
-            var isReported =
+            var isAcked =
                 sequence == highest
                 || (
                     sequence < highest
                     && highest - sequence <= 64
                     && (bits & (1UL << (int)(highest - sequence - 1))) != 0
                 );
-            if (isReported)
+            if (isAcked)
             {
                 any = true;
                 Score.NoteRoundTrip(now - pending[at].SentAt);
 
-                // Our former process gave the same numbers: by an answer to that one, a frame of a dead machine would look fresh.
+                // Our previous process used the same sequence numbers. A delayed acknowledgement meant for it would give a round trip that
+                // is too short, and make an old frame from a dead machine look fresh.
                 if (!Transit.IsLastFromBefore)
                 {
                     Transit.Bound(now - pending[at].LeftAt);
                 }
             }
 
-            // Too far back to be told of: it may have come or not, and says nothing about the round trip.
-            if (isReported || (sequence < highest && highest - sequence > 64))
+            // Also drop frames that are older than the 64-bit window, because the peer can no longer acknowledge them.
+            if (isAcked || (sequence < highest && highest - sequence > 64))
             {
                 pending.RemoveAt(at);
                 NoteOldest();
@@ -281,21 +288,22 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
         return any;
     }
 
-    /// <summary>When the oldest frame's acknowledgement is overdue; never: nothing waits.</summary>
+    /// <summary>When the next pending frame becomes overdue, or <c>Never</c> if none is waiting.</summary>
     public Instant AckDeadline(TimeSpan least) =>
-        waitsSince == Instant.Never ? Instant.Never : waitsSince + Patience(least);
+        waitsSince == Instant.Never ? Instant.Never : waitsSince + AckTimeout(least);
 
-    /// <summary>What has waited too long, for another road; each is told once.</summary>
-    /// <remarks>It stays in the list: a late acknowledgement is how a slow peer's true round trip becomes known.</remarks>
+    /// <summary>Marks frames whose acknowledgement is overdue, and returns their messages for rerouting. Each is returned only
+    /// once.</summary>
+    /// <remarks>The frames stay pending, because a late acknowledgement is how we learn a slow peer's real round trip.</remarks>
     public List<Message> TakeOverdue(Instant now, TimeSpan least)
     {
-        var patience = Patience(least);
+        var timeout = AckTimeout(least);
         var overdue = new List<Message>();
-        for (var at = 0; at < pending.Count && pending[at].SentAt + patience <= now; at++)
+        for (var at = 0; at < pending.Count && pending[at].SentAt + timeout <= now; at++)
         {
             if (!pending[at].IsOverdue)
             {
-                // A message changes roads once; after that its own sender's rhythm repeats it.
+                // Reroute a message only once. After that, the component that sent it is responsible for retrying.
                 if (!pending[at].IsRerouted)
                 {
                     overdue.Add(pending[at].Message);
@@ -309,7 +317,7 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
         return overdue;
     }
 
-    /// <summary>Time in which this process did not run is not the peer's.</summary>
+    /// <summary>Moves the timers forward by a pause of this process, so that the peer is not blamed for it.</summary>
     public void Forgive(Instant now, TimeSpan pause)
     {
         for (var at = 0; at < pending.Count; at++)
@@ -328,10 +336,11 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
         Score.Forgive(now, pause);
     }
 
-    /// <summary>Asked for of each link after each step, so it is looked up only where something has changed.</summary>
+    /// <summary>Caches the send time of the oldest frame that is not yet overdue, because <c>AckDeadline</c> is read after every
+    /// step.</summary>
     private void NoteOldest()
     {
-        // What is overdue comes first, and on a road that is cut there is much of it.
+        // Search from the end: overdue frames are at the front, and a broken link has many of them.
         var first = pending.Count;
         while (first > 0 && !pending[first - 1].IsOverdue)
         {
@@ -341,14 +350,14 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
         waitsSince = first < pending.Count ? pending[first].SentAt : Instant.Never;
     }
 
-    private TimeSpan Patience(TimeSpan least)
+    private TimeSpan AckTimeout(TimeSpan least)
     {
-        // In ticks: asked for each link at each step, and a TimeSpan is multiplied as a double.
-        var patience = new TimeSpan(Math.Max(least.Ticks, (Score.RoundTrip?.Ticks ?? 0) * 3));
-        return patience < PatienceMax ? patience : PatienceMax;
+        // This runs for every link in every step, so use ticks and avoid TimeSpan's floating-point multiplication.
+        var timeout = new TimeSpan(Math.Max(least.Ticks, (Score.RoundTrip?.Ticks ?? 0) * 3));
+        return timeout < AckTimeoutMax ? timeout : AckTimeoutMax;
     }
 
-    /// <param name="SentAt">The same as <paramref name="LeftAt"/>, without the time that this process did not run since.</param>
+    /// <param name="SentAt"><c>LeftAt</c>, moved forward by this process's pauses since then.</param>
     private readonly record struct Pending(
         ulong Sequence,
         Instant LeftAt,

@@ -1,27 +1,25 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>How good a link has been lately: what it loses, how long it takes, and how evenly.</summary>
+/// <summary>Moving averages of a link's heartbeat loss, round trip and jitter.</summary>
 internal sealed class LinkScore
 {
-    /// <summary>One new measure counts this much less than all before it.</summary>
+    /// <summary>Each heartbeat, received or lost, has a weight of 1/16 in the loss rate.</summary>
     private const int Inertia = 16;
 
-    /// <summary>A link that was away longer than this says nothing about what it loses.</summary>
+    /// <summary>Caps the losses counted for one gap. A longer gap is an outage and says little about the loss rate.</summary>
     private const int MissedMax = 16;
 
     private Instant? beatAt;
     private TimeSpan beatEvery;
 
-    /// <summary>Of a thousand heartbeats of the peer, so many do not arrive.</summary>
     public int LossPermille { get; private set; }
 
     /// <summary>Smoothed round trip; null: not measured.</summary>
     public TimeSpan? RoundTrip { get; private set; }
 
-    /// <summary>How far round trips are from the smoothed one, smoothed; null: not measured.</summary>
+    /// <summary>Smoothed deviation of the round trip, or null if none was measured.</summary>
     public TimeSpan? Jitter { get; private set; }
 
-    /// <summary>Takes one round trip.</summary>
     public void NoteRoundTrip(TimeSpan sample)
     {
         if (RoundTrip is not { } smoothed)
@@ -34,8 +32,9 @@ internal sealed class LinkScore
         RoundTrip = ((smoothed * 7) + sample) / 8;
     }
 
-    /// <summary>Takes one heartbeat of the peer: what is missing between it and the last one was lost.</summary>
-    /// <param name="every">How often the peer beats here now. Whoever has just changed that may be judged by the slower rhythm.</param>
+    /// <summary>Updates the loss rate when a heartbeat arrives. The gap since the previous one shows how many were lost.</summary>
+    /// <param name="every">The current interval on this link. If it has just changed, the longer one is used, to avoid counting false
+    /// losses.</param>
     public void NoteBeat(Instant now, TimeSpan every)
     {
         if (beatAt is { } last)
@@ -52,10 +51,10 @@ internal sealed class LinkScore
         LossPermille -= (LossPermille + Inertia - 1) / Inertia;
     }
 
-    /// <summary>A new connection: the beats that are missing between the two were not lost by either.</summary>
+    /// <summary>Keeps the gap between two connections from counting as loss.</summary>
     public void Reset() => beatAt = null;
 
-    /// <summary>Time in which this process did not run is not the peer's.</summary>
+    /// <summary>Keeps a pause of this process from counting as loss.</summary>
     public void Forgive(Instant now, TimeSpan pause)
     {
         if (beatAt is { } last)

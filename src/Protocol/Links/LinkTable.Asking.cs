@@ -2,14 +2,14 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Questions to a suspect and its answers: over every rail, and through peers (protocol.md 10).</summary>
+/// <summary>Sends liveness probes and their replies over every rail and through other peers (protocol.md 10).</summary>
 internal sealed partial class LinkTable
 {
-    /// <summary>More would ask the same again; fewer may all sit behind the same cut.</summary>
+    /// <summary>How many peers relay a probe. More would add little, and fewer might all be behind the same network fault.</summary>
     private const int AskedMax = 3;
 
-    /// <summary>Puts a question to a suspect over every rail that is connected, and through peers that this node hears.</summary>
-    /// <returns>Those peers.</returns>
+    /// <summary>Sends a probe to a suspect on every connected rail, and through peers that this node hears.</summary>
+    /// <returns>The peers that were asked to relay it.</returns>
     public EquatableArray<NodeId> Ask(Instant now, NodeId suspect, Message question, StepContext step)
     {
         foreach (var link in UsableLinks(suspect, null))
@@ -17,7 +17,7 @@ internal sealed partial class LinkTable
             Emit(now, link, question, step);
         }
 
-        // Whoever hears the suspect is the one to go through; the others may still reach it, or be heard by it.
+        // Prefer peers that hear the suspect. The others are still worth trying, because a path may work in one direction only.
         var through = Peers
             .Where(peer => peer != suspect && IsHeard(now, peer) && UsableLinks(peer, null).Count > 0)
             .OrderByDescending(peer => IsHeardBy(now, peer, suspect))
@@ -32,7 +32,8 @@ internal sealed partial class LinkTable
         return new([.. through]);
     }
 
-    /// <summary>Answers the way that the question came, since others may be cut, and every other way that there is.</summary>
+    /// <summary>Replies on every direct link, and also through the peer that relayed the probe, since the direct links may be
+    /// cut.</summary>
     public void Reply(Instant now, LinkId cameBy, NodeId asker, Message answer, StepContext step)
     {
         foreach (var link in UsableLinks(asker, null))
@@ -46,7 +47,7 @@ internal sealed partial class LinkTable
         }
     }
 
-    /// <summary>Somebody whom this node hears says that it hears that one.</summary>
+    /// <summary>Whether a peer that we hear has recently reported that it hears the node.</summary>
     public bool IsHeardBySomebody(Instant now, NodeId node)
     {
         foreach (var peer in Peers)
@@ -65,7 +66,8 @@ internal sealed partial class LinkTable
         && now - reported.At <= TimingOf(peer).SilentAfter
         && Hears(reported.Vector, node);
 
-    // Each peer carries a copy with a number of its own: a copy that is dropped as seen would not be answered that way.
+    // Each relay gets its own sequence number. Otherwise the receiver would drop the later copies as duplicates, and would reply through
+    // only one of the relays.
     private void SendThrough(Instant now, NodeId peer, NodeId to, Message message, StepContext step)
     {
         var wrapped = new Message.Relayed(self, to, relay.NextSequence(), 1, message) { Lineage = step.Lineage() };

@@ -2,20 +2,19 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>The rhythm of heartbeats: each peer hears one in each beat, and its rails take turns.</summary>
+/// <summary>Sends each peer a heartbeat in every interval, alternating between its rails while all of them are healthy.</summary>
 internal sealed partial class LinkTable
 {
     private readonly BeatClock clock;
     private long firstTurn;
 
-    /// <summary>Beats of this node so far.</summary>
     public long BeatNumber => clock.Number;
 
-    /// <summary>When the next one is due.</summary>
+    /// <summary>When the next heartbeat is due.</summary>
     public Instant BeatsAt => clock.Next;
 
-    /// <summary>The master's heartbeat has come. Ours goes with it, and over the same rail: what comes together wakes a node once.</summary>
-    /// <param name="takesTurns">Its rails do; else it comes over all of them.</param>
+    /// <summary>Aligns our heartbeats with the master's, in time and in rail, so that a receiver wakes once for all of them.</summary>
+    /// <param name="takesTurns">True if the master alternates its rails, false if it sends on all of them.</param>
     public void FollowMaster(Instant now, LinkId over, bool takesTurns)
     {
         if (clock.FollowMaster(now) is { } number && takesTurns && Find(over) is { } rail)
@@ -25,14 +24,13 @@ internal sealed partial class LinkTable
         }
     }
 
-    /// <summary>What a beat says: whom this node hears, and whether its rails take turns.</summary>
+    /// <summary>Builds a heartbeat from our vector and from whether we alternate rails.</summary>
     public required Func<EquatableArray<Heard>, bool, Message> Heartbeat { get; init; }
 
-    /// <summary>Says hello on a link.</summary>
     public required Action<Link> SayHello { get; init; }
 
-    /// <summary>A heartbeat came over this link.</summary>
-    /// <param name="takesTurns">The peer's rails do.</param>
+    /// <summary>Updates a link's loss rate when a heartbeat arrives on it.</summary>
+    /// <param name="takesTurns">The peer alternates its rails, so each rail carries heartbeats less often.</param>
     public void NoteBeat(Instant now, LinkId id, bool takesTurns)
     {
         if (Find(id) is { } link)
@@ -41,18 +39,19 @@ internal sealed partial class LinkTable
         }
     }
 
-    /// <summary>Heartbeats and hellos that are due, and frames that were not acknowledged in time.</summary>
+    /// <summary>Sends the heartbeats and hellos that are due, and reroutes frames that were not acknowledged in time.</summary>
     public void Wake(Instant now, StepContext step)
     {
         clock.Wake(now);
 
-        // All peers are told the same.
+        // All peers get the same vector, so build each form of the heartbeat at most once.
         (Message? InTurns, Message? OnAllRails) beat = default;
         foreach (var link in all)
         {
             if (link.State == LinkState.Opening && now - link.HelloSentAt >= options.HeartbeatEvery)
             {
-                // An agent that starts says hello long before this: its machine has died meanwhile, and that is no refusal.
+                // A starting rasd sends its hello soon after it accepts a connection. If none has come by now, the machine may have died,
+                // so the earlier refusal no longer shows that it is alive.
                 link.IsRefused &= now - link.OpenedAt <= options.SilentAfter * 2;
                 SayHello(link);
             }
@@ -91,7 +90,8 @@ internal sealed partial class LinkTable
         return rails[(int)((clock.Number + firstTurn) % rails.Count)] == link;
     }
 
-    /// <summary>All rails to this peer carry, both ways. Where one does not, every beat goes over all that are left.</summary>
+    /// <summary>Rails alternate only while all of them work in both directions. Otherwise every heartbeat goes on all usable
+    /// rails.</summary>
     private bool CanTakeTurns(Instant now, NodeId peer)
     {
         foreach (var link in byPeer[peer])

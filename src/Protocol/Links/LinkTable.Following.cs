@@ -2,18 +2,19 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>The links that there are, by the map in force and by who is on his way out of it (protocol.md 15).</summary>
+/// <summary>Keeps the set of links in line with the active topology and the nodes that are leaving it (protocol.md 15).</summary>
 internal sealed partial class LinkTable
 {
-    /// <summary>Of links that were dropped. The peer may have kept its end, and frames of before may still come there.</summary>
+    /// <summary>The last sequence numbers of dropped links. A re-added link continues from there, because the peer may have kept its state,
+    /// and old frames may still reach it.</summary>
     private readonly Dictionary<LinkId, ulong> lastSequences = [];
 
-    /// <summary>Whom there is a link to, in order of the ids.</summary>
+    /// <summary>The nodes to which we have a link, ordered by id.</summary>
     public IReadOnlyList<NodeId> Peers { get; private set; } = [];
 
-    /// <summary>Every link of the map from now on, and those that there are to nodes that are leaving. What stays is not touched.</summary>
-    /// <param name="topology">Null: this node is in it no more.</param>
-    /// <param name="leaving">Nodes that are not in the map and are still linked.</param>
+    /// <summary>Adds and drops links to match a topology. Links that remain keep their state.</summary>
+    /// <param name="topology">Null if this node has been removed from the topology.</param>
+    /// <param name="leaving">Removed nodes whose existing links are kept for now (M3).</param>
     public void Follow(Instant now, Topology? topology, IReadOnlyCollection<NodeId> leaving)
     {
         var wanted = new HashSet<LinkId>(links.Keys.Where(id => leaving.Contains(id.Peer)));
@@ -44,7 +45,7 @@ internal sealed partial class LinkTable
         Renew();
     }
 
-    /// <summary>A link that the peer has and this node's map has not.</summary>
+    /// <summary>Adds a link to a peer that has connected to us although it is not in our topology (M8).</summary>
     public Link Welcome(LinkId id, Instant now)
     {
         Add(id, now);

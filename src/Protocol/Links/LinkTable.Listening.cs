@@ -2,7 +2,9 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>How long who has listened for whom: what the removal of a dead voter stands on (G3).</summary>
+/// <summary>Tracks how long each node has been listening for each other node.</summary>
+/// <remarks>Not having heard a node is evidence only after listening for a whole silence timeout. Removing a dead voter depends on this
+/// (G3).</remarks>
 internal sealed partial class LinkTable
 {
     private readonly Dictionary<NodeId, Instant> relayedAt = [];
@@ -11,11 +13,12 @@ internal sealed partial class LinkTable
     private readonly Dictionary<NodeId, HeartbeatTiming> slower = [];
     private Instant listeningFrom;
 
-    /// <summary>By which a node is judged: its own where that is slower than ours, for it cannot be heard more often than it beats (S9).</summary>
+    /// <summary>The timing by which a node is judged: the slower of its own and ours, since it cannot be heard more often than it sends
+    /// (S9).</summary>
     public HeartbeatTiming TimingOf(NodeId node) =>
         slower.Count > 0 && slower.TryGetValue(node, out var its) ? its : timing;
 
-    /// <summary>A peer has told its rhythm.</summary>
+    /// <summary>Records the timing that a peer reports, if it is slower than ours.</summary>
     public void NoteTiming(NodeId peer, HeartbeatTiming reported)
     {
         slower.Remove(peer);
@@ -25,30 +28,34 @@ internal sealed partial class LinkTable
         }
     }
 
-    /// <summary>The longest silence time of a node and of those that are heard, whose word on it is waited for.</summary>
+    /// <summary>The longest silence timeout among this node, the given node and the peers that we hear, since a verdict waits for them
+    /// all.</summary>
     public TimeSpan LongestSilence(Instant now, NodeId node) =>
         slower
             .Where(peer => peer.Key == node || IsHeard(now, peer.Key))
             .Aggregate(timing, static (slowest, peer) => slowest.OrSlower(peer.Value))
             .SilentAfter;
 
-    /// <summary>Since when there is a link to a node at all: before that nobody could hear it here.</summary>
+    /// <summary>When the first link to a node was added. Its silence is counted from then at the earliest (M6).</summary>
     public Instant AddedAt(NodeId node) => addedAt.GetValueOrDefault(node);
 
-    /// <summary>This node has listened for the whole silence time, and had no frame of that node, direct or relayed.</summary>
+    /// <summary>This node has listened for a whole silence timeout without a direct or relayed frame from the node.</summary>
     public bool IsSilentHere(Instant now, NodeId node) =>
         now - Instant.Max(listeningFrom, LastFrameAt(node)) > TimingOf(node).SilentAfter;
 
-    /// <summary>This node has listened for the whole silence time.</summary>
+    /// <summary>This process has listened for a whole silence timeout.</summary>
     public bool HasListened(Instant now) => now - listeningFrom > options.SilentAfter;
 
-    /// <summary>A witness's process has listened for the whole silence time of a node: if it has not heard that one, it has said nothing.</summary>
+    /// <summary>The witness's process has listened for the node's whole silence timeout, so it would have heard the node if that were
+    /// sending.</summary>
     public bool HasListened(Instant now, NodeId witness, NodeId node) =>
         listeningAt.TryGetValue(witness, out var since)
-        // Of a slower one that is known only up to its last beat.
+        // A witness with a slower timing reports rarely. Count at most two of our own intervals beyond its last heartbeat.
         && Instant.Min(now, vectors[witness].At + (timing.HeartbeatEvery * 2)) - since > TimingOf(node).SilentAfter;
 
-    /// <summary>Whom a witness hears, to judge a node by; null: it has not said so within two of its beats, or, where these are slow, not since that node's last frame.</summary>
+    /// <summary>The witness's last vector, or null if that is too old for judging the node.</summary>
+    /// <remarks>It must be from within two of the witness's intervals. If it is older than two of ours, it must also be newer than the
+    /// node's last frame here, or it would describe a time at which the node was still sending.</remarks>
     public EquatableArray<Heard>? FreshVector(Instant now, NodeId witness, NodeId node) =>
         vectors.TryGetValue(witness, out var reported)
         && now - reported.At <= TimingOf(witness).HeartbeatEvery * 2
@@ -56,17 +63,17 @@ internal sealed partial class LinkTable
             ? reported.Vector
             : null;
 
-    /// <summary>The same as <see cref="IsSilentHere"/>, of another node by its own vector, not older than two beats.</summary>
+    /// <summary>Like <c>IsSilentHere</c>, but for another observer, judging by its fresh vector.</summary>
     public bool IsSilentAt(Instant now, NodeId witness, NodeId node) =>
         FreshVector(now, witness, node) is { } vector && HasListened(now, witness, node) && !Hears(vector, node);
 
-    /// <summary>Another process of a peer, or one with another map: it has listened for no time yet.</summary>
+    /// <summary>Restarts a peer's listening time after it has restarted or changed its topology, since its links may be new.</summary>
     public void ResetListening(NodeId peer) => listeningAt.Remove(peer);
 
     private Instant LastFrameAt(NodeId node) =>
         Instant.Max(HeardAt(node) ?? AddedAt(node), relayedAt.GetValueOrDefault(node));
 
-    // A peer that says nothing for two beats and the time of a probe may have been paused, and then it listened to nobody either.
+    // A gap of more than two intervals plus the probe time may mean that the peer was paused. It was not listening then, so start over.
     private void NoteListening(Instant now, NodeId peer)
     {
         var its = TimingOf(peer);

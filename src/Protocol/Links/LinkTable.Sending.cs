@@ -2,22 +2,21 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Which way a message goes, and which way next when nobody has acknowledged it (protocol.md 4).</summary>
+/// <summary>Chooses the route for a message, and another route if it is not acknowledged (protocol.md 4).</summary>
 internal sealed partial class LinkTable
 {
     private const int SmallSnapshotBatchesMax = 4;
-    private const int MessengersWanted = 2;
+    private const int RelaysWanted = 2;
 
-    /// <summary>Sends by the best road, or by all of them.</summary>
-    /// <returns>False: no road leads there now, and nothing has left.</returns>
+    /// <summary>Sends on the best link, or on all links, as <c>spread</c> asks. If no link is up, it also sends through peers.</summary>
+    /// <returns>False if there is no route and nothing was sent.</returns>
     public bool Send(Instant now, NodeId to, Message message, Spread spread, StepContext step) =>
         Send(now, to, message, spread, step, null);
 
-    /// <summary>Puts one frame on one link.</summary>
     public static void Emit(Instant now, Link link, Message message, StepContext step, bool rerouted = false) =>
         step.Emit(new Effect.Send(link.Id, link.Frame(now, message, step.Lineage(), rerouted, step.Process)));
 
-    /// <summary>The connection has ended: what it took and nobody acknowledged may never have come, and takes another road.</summary>
+    /// <summary>Reroutes the unacknowledged messages of a closed connection, because they may never have arrived.</summary>
     public void TakeElsewhere(Instant now, Link link, StepContext step) =>
         SendElsewhere(now, link, link.TakeOverdue(Instant.Never, TimeSpan.Zero), step);
 
@@ -38,15 +37,17 @@ internal sealed partial class LinkTable
             Emit(now, link, message, step, rerouted: except is not null);
         }
 
-        var wanted =
-            spread == Spread.Flood ? int.MaxValue
-            : routes.Exists(link => link.State == LinkState.Up) ? 0
-            : MessengersWanted;
+        var wanted = spread switch
+{
+Spread.Flood => int.MaxValue,
+_ when routes.Exists(link => link.State == LinkState.Up) => 0,
+_ => RelaysWanted,
+};
         return SendThroughPeers(now, to, message, wanted, step) || routes.Count > 0;
     }
 
-    /// <param name="wanted">So many peers are given it. A detour is taken first, and in any case.</param>
-    /// <returns>False: no peer was given it.</returns>
+    /// <param name="wanted">How many peers should relay the message. A known detour is used first, even if this is 0.</param>
+    /// <returns>False if no peer was asked to relay it.</returns>
     private bool SendThroughPeers(Instant now, NodeId to, Message message, int wanted, StepContext step)
     {
         var detour = relay.DetourTo(now, to);
@@ -68,7 +69,7 @@ internal sealed partial class LinkTable
         return sent > 0;
     }
 
-    /// <returns>False: that peer does not hear the addressee, or no sound link leads to it.</returns>
+    /// <returns>False if the peer does not hear the destination, or no link to the peer is up.</returns>
     private bool SendThrough(Instant now, NodeId peer, Message.Relayed wrapped, StepContext step)
     {
         if (
@@ -86,7 +87,8 @@ internal sealed partial class LinkTable
         return true;
     }
 
-    /// <summary>A follower answers where it was asked: the leader watches that road, and asks on another if nothing comes back.</summary>
+    /// <summary>A follower replies on the link that brought the request. The leader expects its acknowledgement there, and tries another
+    /// link if none comes.</summary>
     private Link? WayBack(NodeId to, Message message) =>
         message is Message.AppendEntriesReply
         && askedOn.TryGetValue(to, out var way)
@@ -94,7 +96,7 @@ internal sealed partial class LinkTable
             ? link
             : null;
 
-    /// <summary>The sound link that loses least; null: none is sound.</summary>
+    /// <summary>The link with the lowest loss among those that are up, or null if none is up.</summary>
     private Link? BestLink(NodeId to, Link? except)
     {
         Link? best = null;
@@ -112,7 +114,7 @@ internal sealed partial class LinkTable
         return best;
     }
 
-    /// <summary>All that are connected, sound or not.</summary>
+    /// <summary>The links that are up or suspect.</summary>
     private List<Link> UsableLinks(NodeId to, Link? except)
     {
         var usable = new List<Link>(2);
@@ -130,9 +132,11 @@ internal sealed partial class LinkTable
         return usable;
     }
 
-    /// <summary>Coarse, so that what goes over one road does not change roads with every lost beat.</summary>
+    /// <summary>Loss in steps of 10%, so that traffic does not switch links with every lost heartbeat.</summary>
     private static int LossBand(Link link) => link.Score.LossPermille / 100;
 
+    /// <summary>Handles an overdue acknowledgement: marks the link suspect, redials at most once a second, and reroutes the
+    /// messages.</summary>
     private void Suspect(Instant now, Link link, StepContext step)
     {
         var overdue = link.TakeOverdue(now, options.LinkAckWithin);
@@ -149,7 +153,8 @@ internal sealed partial class LinkTable
             step.Emit(new Effect.Relink(link.Id));
             if (wasSuspect)
             {
-                // For the connection that was dialled last: the peer may have had a map without us meanwhile, and a link that has ended takes nothing but a hello.
+                // Repeat the hello on the previously dialled connection. The peer may have dropped the link while its topology lacked us,
+                // and then it accepts nothing but a hello.
                 SayHello(link);
             }
         }
@@ -157,7 +162,8 @@ internal sealed partial class LinkTable
         SendElsewhere(now, link, overdue, step);
     }
 
-    /// <summary>Who is sent a snapshot refuses all that follows until it has it; and in a later term it is of no use.</summary>
+    /// <summary>Stops keeping a large snapshot for rerouting once it has arrived, or once the peer is in a later term.</summary>
+    /// <remarks>A follower rejects later requests until it has the snapshot, so accepting one proves that the snapshot arrived.</remarks>
     private void ForgetSnapshots(NodeId peer, Message.AppendEntriesReply reply)
     {
         foreach (var link in byPeer[peer])
@@ -174,7 +180,7 @@ internal sealed partial class LinkTable
 
     private void SendElsewhere(Instant now, Link link, List<Message> messages, StepContext step)
     {
-        // Only to a sound rail: it may be what holds this one up, and would do so to a peer that passes it on.
+        // Move a large snapshot only to a healthy direct link. It may be what is blocking this link, and would block a relay too.
         if (link.LargeSnapshot is { } snapshot && BestLink(link.Id.Peer, link) is { } other)
         {
             link.LargeSnapshot = null;
@@ -183,7 +189,7 @@ internal sealed partial class LinkTable
 
         foreach (var message in messages)
         {
-            // A beat that is late is worth nothing, and neither is a decision that has grown old; everything else takes another road.
+            // Do not reroute heartbeats, probes or old decisions, which are useless when late, or messages that are already being relayed.
             var isFresh = Freshness.DecidedAt(message) is not { } decided || now - decided < options.ElectionTimeoutMin;
             if (
                 isFresh

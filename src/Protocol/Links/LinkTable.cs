@@ -3,7 +3,8 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>All links of this node: who is let in, what goes which way, what is suspect (protocol.md 4, 7, 10).</summary>
+/// <summary>All links of this node: their health, the routing of messages, and what each peer hears (protocol.md 4, 7, 10).</summary>
+/// <remarks>Each heartbeat carries a "vector", which lists how long ago its sender last heard every node on every rail.</remarks>
 internal sealed partial class LinkTable
 {
     private readonly NodeId self;
@@ -28,7 +29,7 @@ internal sealed partial class LinkTable
         Follow(now, topology, []);
     }
 
-    /// <summary>Every link, in order of its id.</summary>
+    /// <summary>Every link, ordered by id.</summary>
     public IReadOnlyList<Link> All => all;
 
     public Link? Find(LinkId id)
@@ -47,7 +48,7 @@ internal sealed partial class LinkTable
         return null;
     }
 
-    /// <summary>What each peer said last of whom it hears, and when that came.</summary>
+    /// <summary>Each peer's last vector, and when it arrived.</summary>
     public IReadOnlyDictionary<NodeId, (EquatableArray<Heard> Vector, Instant At)> Vectors => vectors;
 
     public Instant NextWake
@@ -63,7 +64,7 @@ internal sealed partial class LinkTable
                 }
                 else if (link.IsUsable)
                 {
-                    // One that has come up since the last beat has its first one at once.
+                    // A link that has come up since the last heartbeat gets one at once.
                     wake = link.BeatNumber == clock.Number ? wake : Instant.Zero;
                     wake = Instant.Min(wake, link.AckDeadline(options.LinkAckWithin));
                 }
@@ -78,10 +79,10 @@ internal sealed partial class LinkTable
         }
     }
 
-    /// <summary>An acknowledgement waits this long for a frame to ride on; well before the peer would miss it.</summary>
+    /// <summary>How long an acknowledgement waits for an outgoing frame to carry it. This is well below the peer's timeout.</summary>
     private TimeSpan AckWaits => new(options.LinkAckWithin.Ticks / 10);
 
-    /// <summary>The last frame of a node on any rail, direct only; null: none in this process.</summary>
+    /// <summary>When the last direct frame from a node arrived on any rail, or null if none has.</summary>
     public Instant? HeardAt(NodeId node)
     {
         Instant? latest = null;
@@ -99,26 +100,26 @@ internal sealed partial class LinkTable
         return latest;
     }
 
-    /// <summary>When a node last lived, by what it has sent on any rail, direct only; null: nothing has come in this process.</summary>
+    /// <summary>The latest <c>Link.LivedAt</c> of the node's rails.</summary>
     public Instant? LivedAt(NodeId node) => byPeer.GetValueOrDefault(node)?.Max(static link => link.LivedAt);
 
-    /// <summary>The same, by more than a hello.</summary>
+    /// <summary>The latest <c>Link.SpokeAt</c> of the node's rails.</summary>
     public Instant? SpokeAt(NodeId node) => byPeer.GetValueOrDefault(node)?.Max(static link => link.SpokeAt);
 
     /// <summary>The shortest round trip to a node on any rail; null: none was measured.</summary>
     public TimeSpan? LeastRoundTrip(NodeId node) =>
         byPeer.GetValueOrDefault(node)?.Min(static link => link.Transit.LeastRoundTrip);
 
-    /// <summary>Heard on some rail within the silence time.</summary>
+    /// <summary>The node is this one, or was heard on some rail within its silence timeout.</summary>
     public bool IsHeard(Instant now, NodeId node) =>
         node == self || (HeardAt(node) is { } at && now - at <= TimingOf(node).SilentAfter);
 
-    /// <summary>A link on some rail is up: this node and that one have taken each other's hello.</summary>
+    /// <summary>On some rail, this node and that one have accepted each other's hello.</summary>
     public bool IsLinked(NodeId node) =>
         byPeer.TryGetValue(node, out var rails) && rails.Exists(static link => link.IsUsable);
 
-    /// <summary>Heard on some rail within the silence time, and what came last on it was not held on its way for as long as
-    /// it takes to miss a master.</summary>
+    /// <summary>The node was heard on some rail within the silence timeout, and that frame was delayed by less than an election
+    /// timeout.</summary>
     public bool IsHeardInTime(Instant now, NodeId node)
     {
         foreach (var link in byPeer.GetValueOrDefault(node) ?? [])
@@ -136,7 +137,6 @@ internal sealed partial class LinkTable
         return false;
     }
 
-    /// <summary>How a node looks from here.</summary>
     public NodeHealth HealthOf(Instant now, NodeId node)
     {
         if (node == self)
@@ -151,7 +151,7 @@ internal sealed partial class LinkTable
 
         if (list.Exists(link => link.IsRefused) && list.TrueForAll(link => link.State == LinkState.Down))
         {
-            // Nothing is open, and a live host says that nobody listens there: however lately it was heard, it has ended.
+            // No connection is open, and the host refuses new ones. So rasd has stopped, however recently we heard it.
             return NodeHealth.AgentDown;
         }
 
@@ -179,7 +179,7 @@ internal sealed partial class LinkTable
         return list.Exists(link => link.HeardAt is not null) ? NodeHealth.Unheard : NodeHealth.Unknown;
     }
 
-    /// <summary>What this node last heard of all others, for its heartbeats.</summary>
+    /// <summary>Builds our vector: for each link, how many milliseconds ago we heard the peer, or -1 if we never did.</summary>
     public EquatableArray<Heard> Vector(Instant now)
     {
         var vector = ImmutableArray.CreateBuilder<Heard>(all.Length);
@@ -198,7 +198,7 @@ internal sealed partial class LinkTable
         vectors[from] = (vector, now);
     }
 
-    /// <summary>Time in which this process did not run is charged to nobody.</summary>
+    /// <summary>Excludes a pause of this process from all timeouts, so that no peer looks silent because of it.</summary>
     public void OnPaused(Instant now, TimeSpan pause)
     {
         foreach (var link in all)
@@ -209,7 +209,7 @@ internal sealed partial class LinkTable
         ForgiveListening(now, pause);
     }
 
-    /// <summary>Acknowledges by itself what no other frame has acknowledged meanwhile.</summary>
+    /// <summary>Sends separate acknowledgements on links where no outgoing frame has carried them in time.</summary>
     public void Flush(Instant now, StepContext step)
     {
         for (var at = owing.Count - 1; at >= 0; at--)
@@ -229,7 +229,7 @@ internal sealed partial class LinkTable
         }
     }
 
-    /// <summary>A numbered frame with its acknowledgements came from an accepted peer.</summary>
+    /// <summary>Processes the sequence number and acknowledgements of a frame from an accepted peer.</summary>
     public void NoteFrame(Instant now, Link link, Frame frame, StepContext step)
     {
         link.NoteHeard(now);
@@ -256,8 +256,8 @@ internal sealed partial class LinkTable
         }
     }
 
-    /// <summary>What a relayed message is for here.</summary>
-    /// <returns>The inner message if it is for this node and not seen before; else null.</returns>
+    /// <summary>Delivers or forwards a relayed message.</summary>
+    /// <returns>The inner message if it is for this node and is not a duplicate, and otherwise null.</returns>
     public Message? Unwrap(Instant now, NodeId through, Message.Relayed relayed, StepContext step)
     {
         if (!relay.IsNew(relayed.Origin, relayed.Sequence))
@@ -270,7 +270,8 @@ internal sealed partial class LinkTable
         {
             if (relayed.Inner is Message.PreVote or Message.PreVoteReply)
             {
-                // Until vectors show who is cut off. By nothing else, or a storm of words would keep it open (ADR 65).
+                // The direct links may be cut before the vectors show it, so send the rest of the election through this relay too. Only
+                // pre-votes open a detour. If all messages did, a storm of reports would keep it open indefinitely.
                 relay.NoteDetour(relayed.Origin, through, now + options.SilentAfter);
             }
 

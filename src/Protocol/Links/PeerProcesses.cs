@@ -2,27 +2,29 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Which process of each peer is the latest, by the hellos that were let in. One may be held on its way, or read late, until the peer's
-/// next process is there, or the one after.</summary>
-/// <remarks>A node has one process at a time. So who answers a hello that left when another one was known already is the later of the two,
-/// whatever their clocks and tags say (ADR 46).</remarks>
+/// <summary>Tracks the latest process of each peer, so that a delayed hello from an earlier process cannot replace it.</summary>
+/// <remarks>A node runs one process at a time. If a process answers a hello that we sent after accepting process A, it is therefore later
+/// than A. This holds whatever their clocks and boot counters say.</remarks>
 internal sealed class PeerProcesses
 {
-    /// <summary>No connection holds a frame for longer. Where two were started as one node by mistake, the one that is left is asked again by then.</summary>
+    /// <summary>No connection delays a frame for longer. The limit also lets the survivor back in if two processes were started as one node
+    /// by mistake.</summary>
     private static readonly TimeSpan HeldAtMost = TimeSpan.FromMinutes(1);
 
     private readonly Dictionary<NodeId, Latest> latest = [];
     private readonly Dictionary<ulong, Instant> replacedAt = [];
 
-    /// <summary>A hello that answers our nonce is not of a process before the one that was let in last. An older version cannot show that.</summary>
+    /// <summary>For a hello that echoes our nonce: whether it is from the accepted process or a later one.</summary>
+    /// <remarks>A hello without <c>AnswersSentAt</c>, as from an older release, cannot prove this and is given the benefit of the
+    /// doubt.</remarks>
     public bool IsLatest(Message.Hello hello) =>
         !latest.TryGetValue(hello.Node, out var there)
         || there.Nonce == hello.Nonce
         || hello.AnswersSentAt is null
         || hello.AnswersSentAt >= there.LetInAt;
 
-    /// <summary>This hello was let in.</summary>
-    /// <param name="sentAt">By the peer's clock, which begins anew with each boot; null: not told.</param>
+    /// <summary>Records an accepted hello.</summary>
+    /// <param name="sentAt">By the peer's clock, which restarts with each boot. Null if the frame had no timestamp.</param>
     public void Note(Instant now, Message.Hello hello, Instant? sentAt)
     {
         var there = latest.GetValueOrDefault(hello.Node);
@@ -47,7 +49,9 @@ internal sealed class PeerProcesses
         latest[hello.Node] = new Latest(hello.Nonce, hello.Boot.Id, sentAt, now);
     }
 
-    /// <summary>It is known to be of a process that another one of its node has followed.</summary>
+    /// <summary>Whether the hello is known to come from a process that has been replaced.</summary>
+    /// <remarks>Within one boot, the peer's timestamps decide. Otherwise we rely on the nonces that we recently saw being
+    /// replaced.</remarks>
     public bool IsFormer(Instant now, Message.Hello hello, Instant? sentAt) =>
         latest.TryGetValue(hello.Node, out var there)
         && there.Nonce != hello.Nonce

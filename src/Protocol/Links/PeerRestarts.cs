@@ -2,7 +2,9 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>The recent processes of each peer. One in a restart loop never listens for a whole silence timeout, and waiting for that would hide every death.</summary>
+/// <summary>The recent processes of each peer, for detecting restart loops.</summary>
+/// <remarks>A verdict of silence waits until every peer that we hear has listened for a whole silence timeout. A peer in a restart loop
+/// never does, and would block every verdict. It is therefore not waited for, and its listening times are added up.</remarks>
 internal sealed class PeerRestarts
 {
     private const int ProcessesMax = 64;
@@ -59,7 +61,7 @@ internal sealed class PeerRestarts
     }
 
     /// <summary>How long a looping peer's processes have listened in total without any contact with a suspect.</summary>
-    /// <param name="lastSign">The suspect's last sign of life here; only later processes count.</param>
+    /// <param name="lastSign">When this node last heard the suspect. Only processes that started later count.</param>
     /// <returns>Null: the peer is not in such a loop, and the usual rules apply.</returns>
     public TimeSpan? ListenedInLoop(Instant now, NodeId peer, NodeId suspect, Instant lastSign, TimeSpan silentAfter)
     {

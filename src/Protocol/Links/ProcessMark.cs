@@ -1,8 +1,9 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>Tells the frames of one process of a node from those of the one before, which an older connection may still bring (ADR 46).</summary>
+/// <summary>Identifies the process that sent a frame, because an old connection may still deliver frames from the node's previous
+/// process.</summary>
 public readonly record struct ProcessMark(uint Value)
 {
-    /// <summary>Of the process that has this nonce in its hellos. Half of it will do, and every heartbeat pays for it.</summary>
+    /// <summary>Uses the low half of the process's nonce. That is distinct enough, and keeps every heartbeat small.</summary>
     public static ProcessMark Of(ulong nonce) => new(unchecked((uint)nonce));
 }

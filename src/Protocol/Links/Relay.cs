@@ -2,8 +2,8 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Numbers relayed messages and remembers the ones that came by, and the ways that an election has found.</summary>
-/// <param name="firstSequence">Random: a restarted process must not repeat numbers that peers have seen.</param>
+/// <summary>Numbers and deduplicates relayed messages, and remembers the detours that elections have found.</summary>
+/// <param name="firstSequence">Random, so that peers do not drop a restarted process's messages as duplicates.</param>
 internal sealed class Relay(NodeId self, ulong firstSequence)
 {
     private readonly Seen<(NodeId Origin, ulong Sequence)> seen = new(1024);
@@ -12,13 +12,13 @@ internal sealed class Relay(NodeId self, ulong firstSequence)
 
     public ulong NextSequence() => ++sequence;
 
-    /// <summary>False for what has come by before, or is our own.</summary>
+    /// <summary>False for a duplicate, or for a message that this node originated.</summary>
     public bool IsNew(NodeId origin, ulong number) => origin != self && seen.IsNew((origin, number));
 
-    /// <summary>Something of that node has come through this peer.</summary>
+    /// <summary>Remembers that a message from <c>to</c> arrived through a peer, which can probably relay our messages back.</summary>
     public void NoteDetour(NodeId to, NodeId through, Instant until) => detours[to] = (through, until);
 
-    /// <summary>The peer through which that node was reached lately; null: none.</summary>
+    /// <summary>The peer that recently relayed from that node, or null.</summary>
     public NodeId? DetourTo(Instant now, NodeId to) =>
         detours.TryGetValue(to, out var detour) && now < detour.Until ? detour.Through : null;
 }

@@ -1,16 +1,15 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>Remembers the newest things that came by, up to a limit.</summary>
+/// <summary>A set of the last <c>max</c> distinct items, for dropping duplicates.</summary>
 internal sealed class Seen<T>(int max)
     where T : notnull
 {
     private readonly HashSet<T> known = [];
     private readonly Queue<T> order = new();
 
-    /// <summary>It has come by, and not too long ago.</summary>
     public bool Contains(T item) => known.Contains(item);
 
-    /// <summary>False for what has come by before.</summary>
+    /// <summary>Adds the item. Returns false if it was already in the set.</summary>
     public bool IsNew(T item)
     {
         if (!known.Add(item))

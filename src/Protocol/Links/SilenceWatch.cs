@@ -59,8 +59,8 @@ internal sealed class SilenceWatch(
     /// <summary>It was asked, had its time to answer, and what had come here by then has been taken.</summary>
     public bool WasAskedInVain(NodeId node) =>
         suspicions.TryGetValue(node, out var suspicion)
-        && suspicion.RipeAt <= step.Now
-        && echo.TakenUpTo >= suspicion.RipeAt;
+        && suspicion.TimesOutAt <= step.Now
+        && echo.TakenUpTo >= suspicion.TimesOutAt;
 
     /// <summary>Suspects on whom the log has nothing yet and of whom only the others' word is missing.</summary>
     public NodeId[] Overdue()
@@ -140,7 +140,7 @@ internal sealed class SilenceWatch(
     {
         foreach (var suspicion in suspicions.Values)
         {
-            if (suspicion.RipeAt > takenUpTo)
+            if (suspicion.TimesOutAt > takenUpTo)
             {
                 suspicion.AskedAt = Instant.Min(suspicion.AskedAt + pause, step.Now);
             }
@@ -178,12 +178,12 @@ internal sealed class SilenceWatch(
             Ask(peer, suspicion);
         }
 
-        if (step.Now < suspicion.RipeAt)
+        if (step.Now < suspicion.TimesOutAt)
         {
-            return suspicion.RipeAt;
+            return suspicion.TimesOutAt;
         }
 
-        if (echo.TakenUpTo < suspicion.RipeAt && !echo.IsUnderway(suspicion.RipeAt))
+        if (echo.TakenUpTo < suspicion.TimesOutAt && !echo.IsUnderway(suspicion.TimesOutAt))
         {
             BeatToSelf();
         }
@@ -230,7 +230,7 @@ internal sealed class SilenceWatch(
     private sealed class Suspicion(TimeSpan probeWithin)
     {
         /// <summary>When it has had its time to answer.</summary>
-        public Instant RipeAt => AskedAt + probeWithin;
+        public Instant TimesOutAt => AskedAt + probeWithin;
 
         public ulong Number { get; set; }
 
