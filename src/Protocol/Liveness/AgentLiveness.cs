@@ -11,10 +11,10 @@ internal sealed class AgentLiveness(
     StepContext step
 ) : ILiveness
 {
-    /// <summary>An agent may have come back since an older observation.</summary>
+    /// <summary>Older observations are not used for a verdict, because the agent may have come back since.</summary>
     private static readonly TimeSpan ObservationLasts = AgentTiming.ObserveEvery * 2;
 
-    /// <summary>Another server's observation may have been under way this much longer than it seems.</summary>
+    /// <summary>How much older another server's observation may be than it appears, because of transit delay.</summary>
     private static readonly TimeSpan TransitDoubt = TimeSpan.FromSeconds(5);
 
     private readonly SortedList<NodeId, (AgentObservation Seen, Instant At)> observations = [];
@@ -52,7 +52,8 @@ internal sealed class AgentLiveness(
 
     public bool IsLinked(NodeId node) => false;
 
-    /// <summary>Silent: a majority of the servers misses it, no reachable one hears it, and a probe has timed out (S9).</summary>
+    /// <summary>An agent is silent if a majority of servers has lost it, no reachable server hears it, and a probe has timed out
+    /// (S9).</summary>
     public SilenceVerdict Silence(NodeId node)
     {
         var boots = BootsOf(node);
@@ -64,7 +65,7 @@ internal sealed class AgentLiveness(
             {
                 if (server.Id == self || peers.IsHeard(server.Id))
                 {
-                    // It may hear the agent.
+                    // This server is reachable but has no current observation of this boot. It may hear the agent, so wait for it.
                     return SilenceVerdict.Heard;
                 }
 
@@ -82,9 +83,13 @@ internal sealed class AgentLiveness(
             answers |= found is AgentState.Refused or AgentState.Accepted;
         }
 
-        return answers ? SilenceVerdict.AgentDown
-            : isUnreachable && missed > servers.Length / 2 && !IsHeard(node) ? SilenceVerdict.Silent
-            : SilenceVerdict.Heard;
+        if (answers)
+{
+return SilenceVerdict.AgentDown;
+}
+
+var isSilent = isUnreachable && missed > servers.Length / 2 && !IsHeard(node);
+return isSilent ? SilenceVerdict.Silent : SilenceVerdict.Heard;
     }
 
     public bool MayBeSilent(NodeId node)
@@ -128,7 +133,8 @@ internal sealed class AgentLiveness(
 
     public Instant? SpokeAt(NodeId node, BootIdentity boot) => LivedAt(node, boot);
 
-    /// <remarks>Each server compares its own observation with the panic too, and is asked before a proof is given.</remarks>
+    /// <remarks>Other servers' observations are backdated by <c>TransitDoubt</c>. That misses no sign of life, because each server also
+    /// compares its own observation with the panic, and is asked before a proof of death is given.</remarks>
     public Instant? SpokeNotBefore(NodeId node, BootIdentity boot) =>
         boot == AnnouncedBoot(node) ? LastHeard(node, TransitDoubt) : null;
 
@@ -138,7 +144,7 @@ internal sealed class AgentLiveness(
     private AgentObservation? Current(NodeId server) =>
         observations.TryGetValue(server, out var known) && step.Now - known.At <= ObservationLasts ? known.Seen : null;
 
-    /// <summary>The agent lived at this instant or later.</summary>
+    /// <summary>The latest instant at which any server heard the agent. Other servers' times are backdated by <c>othersDoubt</c>.</summary>
     private Instant? LastHeard(NodeId node, TimeSpan othersDoubt = default)
     {
         var boots = BootsOf(node);

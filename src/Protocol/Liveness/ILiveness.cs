@@ -8,7 +8,7 @@ internal interface ILiveness
     /// <summary>The nodes that may be silent. Every other node is known to be alive.</summary>
     IEnumerable<NodeId> Suspects();
 
-    /// <summary>The node gave a sign of life within its silence timeout. Pauses of this process do not count.</summary>
+    /// <summary>The node was heard within its silence timeout. Pauses of this process do not count.</summary>
     bool IsHeard(NodeId node);
 
     /// <summary>The node or its machine answers here or at a peer; null: this process has not listened for long enough.</summary>
@@ -23,10 +23,10 @@ internal interface ILiveness
     /// <summary>Whether the master's side of the cluster has lost the node.</summary>
     SilenceVerdict Silence(NodeId node);
 
-    /// <summary>False: <see cref="Silence"/> would not say silent. Cheaper to ask than that.</summary>
+    /// <summary>A cheap precheck. If it is false, <c>Silence</c> would not return <c>Silent</c>.</summary>
     bool MayBeSilent(NodeId node) => true;
 
-    /// <summary>A live node gives a sign at least this often.</summary>
+    /// <summary>The node's silence timeout. A live node is heard at least this often.</summary>
     TimeSpan SilentAfter(NodeId node);
 
     /// <summary>The longest silence timeout that the node, or an observer of it, uses.</summary>
@@ -44,12 +44,13 @@ internal interface ILiveness
     /// <summary>The node's current process; null: the node is not heard.</summary>
     ulong? ProcessOf(NodeId node);
 
-    /// <summary>The last sign of life in this boot; null: none.</summary>
+    /// <summary>The latest instant at which this boot is known to have been alive, or null.</summary>
     Instant? LivedAt(NodeId node, BootIdentity boot);
 
-    /// <summary>The same without hellos, whose age may be unknown. Only this refutes a report.</summary>
+    /// <summary>Like <c>LivedAt</c>, but ignoring hellos, whose age may be unknown. Only this can contradict a failure report.</summary>
     Instant? SpokeAt(NodeId node, BootIdentity boot);
 
-    /// <summary>The same, but never too late, for comparing it with the time of a panic.</summary>
+    /// <summary>A lower bound of <c>SpokeAt</c>, so that a delayed heartbeat from before a panic is not taken for one sent after
+    /// it.</summary>
     Instant? SpokeNotBefore(NodeId node, BootIdentity boot) => SpokeAt(node, boot);
 }

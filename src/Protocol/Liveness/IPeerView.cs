@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>What this node's links and the peers' heartbeats show of the other members. Decides who may vote.</summary>
+/// <summary>What this node's links and the peers' heartbeats show about the other members. Changes of the voters are based on it.</summary>
 internal interface IPeerView
 {
     /// <summary>Heard here within the silence timeout.</summary>
@@ -17,12 +17,12 @@ internal interface IPeerView
     /// <summary>This node has listened for the whole silence timeout and heard nothing of that node.</summary>
     bool IsSilentHere(NodeId node);
 
-    /// <summary>The same, at another observer.</summary>
+    /// <summary>Like <c>IsSilentHere</c>, according to another observer's last heartbeat.</summary>
     bool IsSilentAt(NodeId observer, NodeId node);
 
     /// <summary>The boot in the node's last hello; null: none.</summary>
     BootIdentity? AnnouncedBoot(NodeId node);
 
-    /// <summary>From the node's last hello.</summary>
+    /// <summary>The vote preference in the node's last hello.</summary>
     VotePreference PreferenceOf(NodeId node);
 }

@@ -5,7 +5,8 @@ namespace ClusterRas.Protocol;
 /// <summary>The liveness of cluster members, from this node's links and the peers' heartbeats (protocol.md 10).</summary>
 internal sealed class MemberLiveness(BackendContext context, SilenceWatch watch, Backend backend) : ILiveness
 {
-    /// <summary>Who has not read the newest map by then may never: its disk is full, or it is of an older version.</summary>
+    /// <summary>How long to wait for a peer to link to a newly added node. The peer may never apply the new topology, for example if its
+    /// disk is full or it runs an older release.</summary>
     private static readonly TimeSpan ReadsTopologyWithin = TimeSpan.FromSeconds(5);
 
     private readonly NodeIdentity identity = context.Identity;
@@ -48,7 +49,8 @@ internal sealed class MemberLiveness(BackendContext context, SilenceWatch watch,
     {
         if (node == self)
         {
-            // It has no link to itself, and while it is master nobody else refutes what was said of it.
+            // A node has no link to itself. While it is master, no other node can contradict a false report about it, so it must do so
+            // itself.
             return boot == identity.Boot ? step.Now : null;
         }
 
@@ -94,17 +96,24 @@ internal sealed class MemberLiveness(BackendContext context, SilenceWatch watch,
         );
     }
 
-    public bool? IsThere(NodeId node) =>
-        node == self
-        || watch.HasSignOf(node)
-        || links.IsHeardBySomebody(step.Now, node)
-        || links.HealthOf(step.Now, node) == NodeHealth.AgentDown
-            ? true
-        : links.IsSilentHere(step.Now, node) ? false
-        // A peer has passed on what it said.
-        : links.HasListened(step.Now) ? true
-        : null;
+    public bool? IsThere(NodeId node)
+{
+var answers = node == self || watch.HasSignOf(node) || links.IsHeardBySomebody(step.Now, node) || links.HealthOf(step.Now, node) == NodeHealth.AgentDown;
+if (answers)
+{
+return true;
+}
 
+if (links.IsSilentHere(step.Now, node))
+{
+return false;
+}
+
+// If we have listened for long enough and the node is still not silent, a peer has relayed a frame from it.
+return links.HasListened(step.Now) ? true : null;
+}
+
+    /// <summary>A node is silent only if our probe has failed, no peer hears it, and the back end confirms that (S9).</summary>
     public SilenceVerdict Silence(NodeId node)
     {
         var now = step.Now;
@@ -115,7 +124,7 @@ internal sealed class MemberLiveness(BackendContext context, SilenceWatch watch,
 
         var refused = links.HealthOf(now, node) == NodeHealth.AgentDown;
         var observers = new List<NodeId>();
-        // Also of those who are on their way out of the map: what they hear is heard (S9).
+        // This includes peers that are leaving the topology. If one of them hears the node, it is not silent (S9).
         foreach (var other in links.Peers)
         {
             if (other == node || !links.IsHeard(now, other))
@@ -126,6 +135,7 @@ internal sealed class MemberLiveness(BackendContext context, SilenceWatch watch,
             var silentAfter = links.TimingOf(node).SilentAfter;
             if (peers.Restarts.ListenedInLoop(now, other, node, watch.SignOf(node), silentAfter) is { } listened)
             {
+                // This peer is in a restart loop. Do not wait for it, but count it if its processes together have listened long enough.
                 if (listened > silentAfter)
                 {
                     observers.Add(other);
@@ -134,13 +144,13 @@ internal sealed class MemberLiveness(BackendContext context, SilenceWatch watch,
                 continue;
             }
 
-            // Who is out of the map goes by an old one: what it hears counts, and nobody waits for it to listen.
+            // A removed peer may still run with an old topology. It counts if it hears the node, but we do not wait for its evidence.
             var isWaitedFor = activeTopology.Has(other);
             if (links.FreshVector(now, other, node) is not { } vector)
             {
                 if (isWaitedFor)
                 {
-                    // We hear it but do not know what it hears: wait for its next beat.
+                    // The peer is alive, but its vector is stale. Wait for its next heartbeat.
                     return SilenceVerdict.Heard;
                 }
 
@@ -166,7 +176,8 @@ internal sealed class MemberLiveness(BackendContext context, SilenceWatch watch,
             {
                 if (isWaitedFor)
                 {
-                    // It has only just started, or has another map, and whom it has not heard may be heard by its next beat.
+                    // The peer has just started or has another topology, so it has not listened for long enough and may still hear the
+                    // node.
                     return SilenceVerdict.Heard;
                 }
 

@@ -11,7 +11,7 @@ internal sealed class PeerView(NodeIdentity self, DiskId disk, LinkTable links, 
 
     public LinkTable Links => links;
 
-    /// <summary>A peer that is heard already belongs to a cluster, so this is not the cluster's first start.</summary>
+    /// <summary>A peer that we hear already belongs to a cluster, so this is not the cluster's first start.</summary>
     public bool KnowsCluster => Hellos.Values.Any(peer => !peer.Cluster.IsNone && IsHeard(peer.Node));
 
     public bool IsHeard(NodeId node) => links.IsHeard(step.Now, node);
@@ -27,7 +27,7 @@ internal sealed class PeerView(NodeIdentity self, DiskId disk, LinkTable links, 
     public BootIdentity? AnnouncedBoot(NodeId node) =>
         node == self.Node ? self.Boot : Hellos.GetValueOrDefault(node)?.Boot;
 
-    /// <summary>Null: no hello has come.</summary>
+    /// <summary>The disk in the node's last hello, or null if none has arrived.</summary>
     public DiskId? AnnouncedDisk(NodeId node) => node == self.Node ? disk : Hellos.GetValueOrDefault(node)?.Disk;
 
     public VotePreference PreferenceOf(NodeId node) =>

@@ -6,9 +6,9 @@ internal enum SilenceVerdict
     /// <summary>Somebody hears it, or it is too early to say.</summary>
     Heard,
 
-    /// <summary>Nobody hears it, but its machine answers: the agent is down, not the node.</summary>
+    /// <summary>Nobody hears its rasd, but the machine answers. Only rasd is down.</summary>
     AgentDown,
 
-    /// <summary>A majority of voters and everyone we hear has not heard it for the silence time on any rail.</summary>
+    /// <summary>Neither a majority of voters nor any node that we hear has heard it on any rail for the silence timeout.</summary>
     Silent,
 }

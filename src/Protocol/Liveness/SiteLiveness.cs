@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Passes each question to the liveness of members or of agents, so that the incident logic knows no difference.</summary>
+/// <summary>Forwards each call to the liveness of members or of agents, so that the incident logic treats both alike.</summary>
 internal sealed class SiteLiveness(ILiveness members, ILiveness agents) : ILiveness
 {
     public IEnumerable<NodeId> Suspects() => members.Suspects().Concat(agents.Suspects());
