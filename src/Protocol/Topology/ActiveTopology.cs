@@ -2,54 +2,53 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>The map with which this process runs: the file's, until the log has one (protocol.md 15).</summary>
+/// <summary>The topology that this process runs with: the one in its file, until the log has committed one (protocol.md 15).</summary>
 internal sealed class ActiveTopology(NodeId self, Topology file)
 {
     private LogIndex read;
     private EquatableArray<string> proposed;
     private Topology? before;
 
-    /// <summary>The map itself; every rule that asks who there is asks here.</summary>
     public Topology Topology { get; private set; } = file;
 
-    /// <summary>Counts the maps that were applied; 0: none was.</summary>
+    /// <summary>How many topology changes have been applied.</summary>
     public long Version { get; private set; }
 
-    /// <summary>Digests of the maps before this one, oldest first.</summary>
+    /// <summary>Digests of the earlier topologies, oldest first.</summary>
     public EquatableArray<string> Ancestors { get; private set; }
 
-    /// <summary>Digests of other maps of this cluster that the log knows: those before this one, and those that may have come after it.</summary>
+    /// <summary>Digests of this cluster's other topologies: the ancestors, and those that were in the log at startup but not known to be
+    /// committed.</summary>
     public EquatableArray<string> Kin =>
         proposed.Count == 0 && Ancestors.Count <= TopologyRecord.AncestorsMax
             ? Ancestors
             : new([.. Ancestors.Concat(proposed).TakeLast(TopologyRecord.AncestorsMax)]);
 
-    /// <summary>Nodes that earlier maps had.</summary>
+    /// <summary>Nodes that have been removed from the topology.</summary>
     public EquatableArray<FormerNode> Former { get; private set; }
 
-    /// <summary>Of <see cref="Topology"/>: 64 hex digits.</summary>
+    /// <summary>The topology's digest as 64 hex digits.</summary>
     public string Digest => Topology.Digest.ToString();
 
-    /// <summary>The newest map that this node has read does not have it; it goes by its file, to be told whether it was added again.</summary>
+    /// <summary>The newest topology known here lacks this node. After a restart the node runs with its file, to learn whether it was added
+    /// again.</summary>
     public bool IsTakenOut { get; private set; }
 
-    /// <summary>This node is in the map.</summary>
     public bool HasSelf => Has(self);
 
-    /// <summary>The node is in the map.</summary>
     public bool Has(NodeId node) => Topology.FindNode(node) is not null;
 
-    /// <summary>By the map, or by an earlier one; its number where none has it.</summary>
+    /// <summary>The name of a current or removed node, or its id if it is neither.</summary>
     public string Name(NodeId node) => FormerNode.NameOf(node, Topology, Former);
 
-    /// <summary>The node that words are about, if the map before this one had it and this one has not; null: no such node.</summary>
+    /// <summary>The report's victim if the last topology change removed that node, and otherwise null.</summary>
     public NodeId? FormerVictim(EventReport report) =>
         before is not null && Correlation.Victim(report, before) is { } node && !Has(node) ? node : null;
 
-    /// <summary>Takes over what the committed log says.</summary>
-    /// <param name="record">Of the committed book.</param>
-    /// <param name="problem">Why its map cannot be read; null: it can, or it is the one in force.</param>
-    /// <returns>True: another map is in force now.</returns>
+    /// <summary>Switches to the newest committed topology.</summary>
+    /// <param name="record">From the committed state.</param>
+    /// <param name="problem">Why that topology cannot be parsed. Null if it can, or if there is no new one.</param>
+    /// <returns>True if a new topology is now active.</returns>
     public bool Take(TopologyRecord record, out string? problem)
     {
         problem = null;
@@ -70,13 +69,13 @@ internal sealed class ActiveTopology(NodeId self, Topology file)
         return true;
     }
 
-    /// <summary>At a start: the ledger's map goes before the file's.</summary>
-    /// <remarks>Where the ledger's has this node not, the file is believed: the node may have been added again since, with a new map
-    /// or with an old one. The others judge that by the links that they have, and by the digest. But not while it has a seat: who
-    /// votes, and may become master, goes by the log (S10).</remarks>
-    /// <param name="appended">Maps in the ledger of which it is not known that they are committed. They are no reason to run with them; but
-    /// who does run with one is of this cluster, and without him it may never be known.</param>
-    /// <param name="hasVote">By the ledger, this node is a voter.</param>
+    /// <summary>Chooses the topology at startup. The ledger's takes precedence over the file's (M7).</summary>
+    /// <remarks>The exception is a node that the ledger's topology lacks. It uses its file, because it may have been added again while it
+    /// was down. Its peers then decide by their links and its digest whether to admit it. A node that is still a voter gets no exception:
+    /// it could become master, so it must follow the log (S10).</remarks>
+    /// <param name="appended">Topology changes in the ledger that are not known to be committed. We do not run with them, but we accept
+    /// peers that do (M4), because without those peers we may never learn of the commit.</param>
+    /// <param name="hasVote">The ledger lists this node as a voter.</param>
     public TopologyFileStatus Begin(
         TopologyRecord record,
         IEnumerable<EntryPayload.TopologyChanged> appended,
@@ -112,7 +111,8 @@ internal sealed class ActiveTopology(NodeId self, Topology file)
         return TopologyFileStatus.Removed;
     }
 
-    /// <summary>Why the map that a peer runs with is none of this cluster; null: it is this one, or one of those that either log knows.</summary>
+    /// <summary>Why a peer's topology belongs to another cluster. Null if it equals ours, or if either node knows the other's digest
+    /// (M4).</summary>
     public string? WhyForeign(Message.Hello hello)
     {
         var ours = Digest;
@@ -125,12 +125,12 @@ internal sealed class ActiveTopology(NodeId self, Topology file)
             + "apply the new one with rasctl topology apply";
     }
 
-    /// <summary>A peer runs with another map and knows this one, so its own may be newer (M8).</summary>
-    /// <remarks>One that runs with this map may name it among the others, too, and has nothing to tell.</remarks>
+    /// <summary>The peer runs with a different topology and knows ours, so its topology may be newer (M8).</summary>
+    /// <remarks>The digests must differ, because a peer that runs with our topology may also list it among its related digests.</remarks>
     public bool MayBeBehind(Message.Hello hello) =>
         hello.TopologyDigest != Digest && hello.RelatedDigests.Contains(Digest);
 
-    /// <summary>The map of a text; null, with the first problem: it is none.</summary>
+    /// <summary>Parses a topology. If it is invalid, returns null and its first problem.</summary>
     public static Topology? Read(string text, out string? problem)
     {
         problem = null;
@@ -146,6 +146,6 @@ internal sealed class ActiveTopology(NodeId self, Topology file)
         }
     }
 
-    /// <summary>Enough of a digest to tell maps apart by eye.</summary>
+    /// <summary>Abbreviates a digest for messages.</summary>
     public static string Short(string digest) => digest[..Math.Min(12, digest.Length)];
 }

@@ -2,10 +2,10 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>A node that an earlier map had: incidents about it stay, and are told by its name.</summary>
+/// <summary>A node that was removed from the topology. Its name is kept because its incidents remain.</summary>
 public readonly record struct FormerNode(NodeId Node, string Name)
 {
-    /// <summary>The node's name by the map, or by an earlier one; its number where none has it.</summary>
+    /// <summary>The name of a current or removed node, or its id if it is neither.</summary>
     public static string NameOf(NodeId node, Topology topology, EquatableArray<FormerNode> former)
     {
         if (topology.FindNode(node) is { } known)

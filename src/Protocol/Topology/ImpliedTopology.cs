@@ -2,14 +2,13 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>A map that must be committed, since the log goes on in a way that stands on it.</summary>
-/// <remarks>A disk may know less of what is committed than its node did. Voters who all have forgotten the map that brought them together have no links to
-/// each other, and without each other they never hear of it again.</remarks>
+/// <summary>Finds topology changes that must be committed, because later log entries could not otherwise exist.</summary>
+/// <remarks>The commit index on disk can lag. After a restart, all voters might thus fall back to a topology in which they have no links to
+/// each other. They could then never elect a master and learn that the newer topology was committed.</remarks>
 internal static class ImpliedTopology
 {
-    /// <summary>The newest such map of the log.</summary>
-    /// <param name="file">Perhaps the map of before the first one in the log.</param>
-    /// <returns>Its entry; 0: nothing is proved.</returns>
+    /// <param name="file">The topology file, which may be the parent of the first change in the log.</param>
+    /// <returns>The index of the newest change that is provably committed, or 0 if there is none.</returns>
     public static LogIndex In(StoredState stored, Topology file)
     {
         LogIndex proven = default,
@@ -20,7 +19,7 @@ internal static class ImpliedTopology
             switch (entry.Payload)
             {
                 case EntryPayload.TopologyChanged change:
-                    // A master lets one map be on its way at a time (M2).
+                    // A master allows only one uncommitted change at a time (M2), so this one proves that the previous one was committed.
                     proven = newest;
                     var isAfter =
                         change.Ancestors.Count > 0 && topologies.Newest?.Digest.ToString() == change.Ancestors[^1];
@@ -31,7 +30,7 @@ internal static class ImpliedTopology
                     when topologies is ({ } before, { } now)
                         && before.FindNode(node) is null
                         && now.FindNode(node) is not null:
-                    // Only who is in the map in force is given a seat.
+                    // Only a node in the active topology can become a voter, so the change that added this node was committed.
                     proven = newest;
                     break;
                 default:

@@ -2,14 +2,14 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>A member's id belongs to its name for good, because incidents, orders and proofs are kept by id.</summary>
+/// <summary>A member's id stays paired with its name forever, because incidents, orders and proofs are stored by id.</summary>
 public static class MemberIds
 {
     /// <summary>What an operator can do when <see cref="Unused"/> finds nothing.</summary>
     public const string NoneLeft =
         "all 32 member ids have been used; give the machine the name and id of a removed member, whose history it then continues, or add it as an agent";
 
-    /// <summary>An id that is not among these; null: there is none.</summary>
+    /// <summary>An id that is not in <c>used</c>, or null if all are taken.</summary>
     /// <remarks>Gaps are filled last, because a caller without the ledger may not know every removed member.</remarks>
     public static int? Unused(IEnumerable<int> used)
     {
@@ -23,7 +23,7 @@ public static class MemberIds
             .FirstOrDefault();
     }
 
-    /// <summary>Why a node of <paramref name="next"/> may not have its id; null: all may.</summary>
+    /// <summary>Why <c>next</c> is refused for changing or reusing an id. Null if all its ids are allowed.</summary>
     internal static string? WhyNot(Topology now, EquatableArray<FormerNode> former, Topology next)
     {
         List<FormerNode> known = [.. now.Nodes.Select(static node => new FormerNode(node.Id, node.Name)), .. former];

@@ -2,8 +2,8 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Judges as master whether another map may take the place of the present one, and appends it (protocol.md 15).</summary>
-/// <remarks>One change at a time, and none while the control group changes: what is refused changes nothing (S10).</remarks>
+/// <summary>Validates a proposed topology on the master, and appends it to the log (protocol.md 15).</summary>
+/// <remarks>Only one change runs at a time, and none while the voters are changing. A refused change has no effect (S10).</remarks>
 internal sealed class TopologyChanger(
     ActiveTopology activeTopology,
     IReplicatedLog raft,
@@ -11,8 +11,9 @@ internal sealed class TopologyChanger(
     ITopologyRules? backendRules
 )
 {
-    /// <summary>A wish, for the first time or again. It holds the text, the parent as only ancestor, and the warrant.</summary>
-    /// <returns>Why it is refused; empty: appended, or so already.</returns>
+    /// <summary>Handles a new or retransmitted proposal. It holds the text, the audit details, and its parent's digest as the only
+    /// ancestor.</summary>
+    /// <returns>The reason for a refusal. Empty if the change was appended, now or earlier.</returns>
     public MasterReply OnProposal(EntryPayload.TopologyChanged proposal)
     {
         if (states.Appended.Audit.FindTopology(proposal) is not null)

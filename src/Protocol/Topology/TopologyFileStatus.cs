@@ -1,20 +1,22 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>What the file that a node was started with is to the maps in its ledger (protocol.md 15).</summary>
+/// <summary>How a node's topology file relates to the topologies in its ledger at startup (protocol.md 15).</summary>
 public enum TopologyFileStatus
 {
-    /// <summary>The ledger has no map, or this very one: the node runs with it.</summary>
+    /// <summary>The ledger has no topology, or the same one. The node runs with the file.</summary>
     InForce,
 
-    /// <summary>An earlier map of this cluster: the node runs with the newer one of its ledger.</summary>
+    /// <summary>The file is an earlier topology of this cluster. The node runs with the ledger's newer one.</summary>
     Outdated,
 
-    /// <summary>The ledger does not know it: the node runs with its ledger's, and may learn that the file is a newer one.</summary>
+    /// <summary>The ledger does not know the file. The node runs with the ledger's topology, and may learn later that the file is
+    /// newer.</summary>
     Unknown,
 
-    /// <summary>The ledger's map has this node not: it runs with the file, and is let in only where it was added again.</summary>
+    /// <summary>The ledger's topology lacks this node. It runs with the file, and peers admit it only if it has been added again.</summary>
     Removed,
 
-    /// <summary>The ledger's map has this node not, but it has still a seat: it runs with its ledger's until that is taken.</summary>
+    /// <summary>The node was removed from the topology but is still a voter. It runs with the ledger's topology until it loses its
+    /// vote.</summary>
     Leaving,
 }

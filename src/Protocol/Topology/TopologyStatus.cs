@@ -2,14 +2,13 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>The version of the map with which a peer runs, by its last heartbeat.</summary>
+/// <summary>The topology version that a peer reported in its last heartbeat.</summary>
 public readonly record struct PeerTopologyVersion(NodeId Node, long Version);
 
-/// <summary>The map that a node runs with.</summary>
-/// <param name="Topology">The map itself.</param>
-/// <param name="Version">Counts the maps that were applied; 0: the one that the cluster was started with.</param>
-/// <param name="Former">Nodes that earlier maps had.</param>
-/// <param name="Peers">What the peers run with, as far as they were heard in this process; by node.</param>
+/// <summary>The topology that a node runs with.</summary>
+/// <param name="Version">How many changes have been applied. 0 is the topology that the cluster started with.</param>
+/// <param name="Former">Nodes that have been removed.</param>
+/// <param name="Peers">The versions of the peers that this process has heard, ordered by node.</param>
 public sealed record TopologyStatus(
     Topology Topology,
     long Version,
