@@ -2,9 +2,9 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Asks through the store whether nodes that are missed on the links are alive, and answers such questions.</summary>
-/// <remarks>The wait starts when the question is committed and ends with a read. So neither an unavailable store, nor this
-/// node's broken watch, nor its own pause makes another node look absent.</remarks>
+/// <summary>Asks through the store whether nodes that are silent on the links are alive, and answers such questions from others.</summary>
+/// <remarks>The wait for an answer starts when the question is committed, and ends with a read of the store. An unavailable store, a broken
+/// watch or a pause of this process therefore cannot make another node look absent.</remarks>
 internal sealed class RollCall(NodeId self, ProtocolOptions options, StepContext step, StoreSession session)
 {
     private readonly SortedSet<NodeId> wanted = [];
@@ -13,11 +13,12 @@ internal sealed class RollCall(NodeId self, ProtocolOptions options, StepContext
     private Round? round;
     private bool owesAnswer;
 
-    /// <summary>From when a read would end the current round.</summary>
+    /// <summary>A read that is sent at or after this instant ends the current round.</summary>
     public Instant ReadAt => round?.EndsAt ?? Instant.Never;
 
-    /// <summary>True if the node did not answer a question asked after its last sign of life. Otherwise it is asked.</summary>
-    /// <param name="answerLasts">It is not asked again for so long after an answer.</param>
+    /// <summary>True if the node left a question unanswered that was asked after <c>heardAt</c>. Otherwise queues a question if one is
+    /// needed.</summary>
+    /// <param name="answerLasts">After an answer, the node is not asked again for this long.</param>
     public bool IsAbsent(NodeId node, Instant heardAt, TimeSpan answerLasts)
     {
         Instant? answeredAt = signalledAt.TryGetValue(node, out var at) ? at : null;
@@ -42,6 +43,7 @@ internal sealed class RollCall(NodeId self, ProtocolOptions options, StepContext
         round = null;
     }
 
+    /// <summary>Writes one signal, which both asks our queued questions and answers those of other nodes.</summary>
     public void Flush(bool maySignal, StoreCandidates candidates)
     {
         owesAnswer &= maySignal;
@@ -71,7 +73,7 @@ internal sealed class RollCall(NodeId self, ProtocolOptions options, StepContext
         }
         else if (round is { EndsAt: null } && round.Asks == signal.Asks)
         {
-            // A store that was slow for the question is slow for the answer.
+            // Our question is committed, so start the wait. Extend it if the write was slow, because the answer will be slow too.
             var took = Instant.Min(step.Now, round.AskedAt + StoreSession.BackOffMax) - round.AskedAt;
             round = round with
             {

@@ -21,7 +21,7 @@ internal sealed class StoreBackend : Backend
     /// <summary>No embedded cluster has this value, so the two back ends ignore each other's masters.</summary>
     public override Lineage Lineage => new(2);
 
-    // Includes this node, which may be the only survivor.
+    // The master and its standbys. This node is included too, because it may be the only survivor.
     public override List<NodeId> ReportTargets() =>
         [
             .. log.Leader is { } leader ? [leader] : Array.Empty<NodeId>(),

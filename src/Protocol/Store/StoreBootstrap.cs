@@ -1,6 +1,7 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>Decides whether a node may write the first entry to an empty store: not after a lost ledger, unless an operator orders it (B8).</summary>
+/// <summary>Decides whether a node may write the first entry to an empty store. After a lost ledger, that needs an operator's order
+/// (B8).</summary>
 internal sealed class StoreBootstrap(BackendContext context)
 {
     private readonly BootstrapGuard guard = new(context);

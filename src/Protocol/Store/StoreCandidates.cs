@@ -2,21 +2,22 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Who should be master next. With an external store any node can; the order only avoids needless races.</summary>
+/// <summary>Orders the candidates for master. With an external store any node can be master, and the order only avoids needless
+/// races.</summary>
 internal sealed class StoreCandidates(BackendContext context)
 {
-    /// <summary>So many nodes hold copies of reports and campaign in turn; the rest campaign together.</summary>
+    /// <summary>This many nodes hold copies of reports and campaign one after another. The rest campaign together.</summary>
     private const int Standbys = 4;
 
     private readonly NodeIdentity self = context.Identity;
     private readonly ActiveTopology activeTopology = context.ActiveTopology;
     private readonly PeerView peers = context.Peers;
 
-    /// <summary>The control nodes first.</summary>
+    /// <summary>All nodes, with those of the topology's <c>control</c> list first.</summary>
     public IEnumerable<NodeId> InOrder =>
         activeTopology.Topology.ControlGroup.Union(activeTopology.Topology.Nodes.Select(node => node.Id));
 
-    /// <summary>See <see cref="StoreSignal.Reach"/>.</summary>
+    /// <summary>How many nodes this node has two-way contact with, itself included.</summary>
     public int Reach => activeTopology.Topology.Nodes.Count(node => IsReached(node.Id));
 
     /// <summary>This node is in the topology and understands the whole log.</summary>
@@ -28,12 +29,21 @@ internal sealed class StoreCandidates(BackendContext context)
 
     public bool IsLeaving(NodeId node) => context.States.Committed.Group.IsStopping(node) || !activeTopology.Has(node);
 
-    /// <summary>Why a node should not become master; null: it may.</summary>
-    public string? Obstacle(NodeId node) =>
-        !IsReached(node) || (node != self.Node && !peers.IsLinked(node)) ? "it does not answer the master"
-        : IsReported(node) ? "it is reported to be going down"
-        : IsLeaving(node) ? "it is being drained or removed"
-        : null;
+    /// <summary>Why a node should not become master, or null if it may.</summary>
+    public string? Obstacle(NodeId node)
+{
+if (!IsReached(node) || (node != self.Node && !peers.IsLinked(node)))
+{
+return "it does not answer the master";
+}
+
+if (IsReported(node))
+{
+return "it is reported to be going down";
+}
+
+return IsLeaving(node) ? "it is being drained or removed" : null;
+}
 
     public IEnumerable<NodeId> StandbysOf(NodeId? master) =>
         InOrder.Where(node => node != master && Obstacle(node) is null).Take(Standbys);
@@ -42,7 +52,8 @@ internal sealed class StoreCandidates(BackendContext context)
     public int Rank(NodeId? master) =>
         Obstacle(self.Node) is null ? StandbysOf(master).TakeWhile(node => node != self.Node).Count() : Standbys + 1;
 
-    /// <summary>This node is not in a majority partition, and the signal's sender is in a larger one.</summary>
+    /// <summary>This node reaches at most half of the nodes, and the signal's sender reaches more nodes than we do and is not
+    /// leaving.</summary>
     public bool IsOutreachedBy(StoreSignal signal) =>
         Reach is var reach
         && reach * 2 <= activeTopology.Topology.Nodes.Length

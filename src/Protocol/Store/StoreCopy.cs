@@ -3,7 +3,7 @@ namespace ClusterRas.Protocol;
 /// <summary>This node's copy of the store's committed entries, in memory and in its ledger. No ack waits for it.</summary>
 internal sealed class StoreCopy
 {
-    // A write has up to 120 entries, and the ledger's queue counts entries.
+    // The ledger's queue counts entries, and one write can have 120. So limit the queued entries as well as the queued writes.
     private const int EntriesPerWriteAllowed = 16;
 
     private const string Reimport =
@@ -21,7 +21,8 @@ internal sealed class StoreCopy
         (this.options, this.step, State) = (options, step, stored.HardState);
         Log = new RaftLog(stored);
 
-        // The embedded Raft may have left uncommitted entries. They stay on disk until the store's log replaces them.
+        // After a migration from the embedded Raft, the ledger may end with uncommitted entries. Ignore them, but leave them on disk until
+        // the store's log replaces them.
         var committed = LogIndex.Max(Log.SnapshotIndex, stored.CommitIndex);
         hasUnconfirmedTail = Log.LastIndex.Value > committed.Value;
         if (hasUnconfirmedTail)
@@ -41,7 +42,7 @@ internal sealed class StoreCopy
         || snapshotWritten.Value > step.Persisted.Value;
 
     /// <summary>Why what was read does not continue this copy; null: it does.</summary>
-    /// <param name="topology">The digest of this node's topology.</param>
+    /// <summary>Why the store's log does not continue this node's copy, or null if it does.</summary>
     public string? Mismatch(StoreRequest.Read read, StoreEvent.Loaded loaded, string topology)
     {
         if (loaded.Head is not { } head)
@@ -54,19 +55,23 @@ internal sealed class StoreCopy
         var entries = (loaded.Snapshot?.Entries ?? []).Concat(loaded.Entries);
         if (State.Cluster.IsNone)
         {
-            return
+            var isRelated =
                 head.Topology.Length == 0
                 || head.Topology == topology
                 || entries.Any(entry =>
                     entry.Payload is EntryPayload.TopologyChanged change && change.Ancestors.Contains(topology)
-                )
-                ? null
-                : "etcd holds a cluster of this name with another topology: use its topology file, or another cluster name";
+                );
+return isRelated ? null
+ : "etcd holds a cluster of this name with another topology: use its topology file, or another cluster name";
         }
 
-        return head.Cluster != State.Cluster
-                ? $"etcd holds cluster {head.Cluster} under this name, but this node belongs to {State.Cluster}: check etcd_prefix and the data directory"
-            : head.LastIndex.Value < read.From.Value || head.Serial < read.Known?.Serial || entries.Any(Contradicts)
+        if (head.Cluster != State.Cluster)
+{
+return $"etcd holds cluster {head.Cluster} under this name, but this node belongs to {State.Cluster}: check etcd_prefix and the data directory";
+}
+
+var lacksChanges = head.LastIndex.Value < read.From.Value || head.Serial < read.Known?.Serial || entries.Any(Contradicts);
+return lacksChanges
                 ? $"etcd lacks changes that this node has committed (up to entry {read.From}), as after a restore: {Reimport}"
             : null;
     }
@@ -123,6 +128,7 @@ internal sealed class StoreCopy
         unwrittenEntries += entries;
     }
 
+    /// <summary>The store's entry differs from ours in term or time, or it skips over the index of our last entry.</summary>
     private bool Contradicts(Entry entry) =>
         (Log.TermAt(entry.Index) is { } term && term != entry.Term)
         || (Log.Find(entry.Index) is { } own && own.UnixMs != entry.UnixMs)

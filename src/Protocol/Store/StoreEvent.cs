@@ -1,10 +1,8 @@
 namespace ClusterRas.Protocol;
 
 /// <summary>What a node learns from the external store.</summary>
-public abstract record StoreEvent
+public closed record StoreEvent
 {
-    private StoreEvent() { }
-
     /// <summary>Some node's swap was committed. These events may be lost, repeated or late.</summary>
     public sealed record Changed(StoreHead Head, EquatableArray<Entry> Entries) : StoreEvent;
 

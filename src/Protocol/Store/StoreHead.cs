@@ -9,7 +9,7 @@ public sealed record StoreHead(ClusterId Cluster, long Serial, Term Term, LogInd
     /// <summary>Null after a migration.</summary>
     public NodeId? Master { get; init; }
 
-    /// <summary>Tells the master's process from earlier and later ones on its node.</summary>
+    /// <summary>Distinguishes the master's process from earlier and later ones on the same node.</summary>
     public ulong Process { get; init; }
 
     /// <summary>The node that the master asks to take over.</summary>
@@ -18,25 +18,23 @@ public sealed record StoreHead(ClusterId Cluster, long Serial, Term Term, LogInd
     /// <summary>The digest of the master's topology; empty after a migration.</summary>
     public string Topology { get; init; } = "";
 
-    /// <summary>What replaces the start of the log.</summary>
+    /// <summary>The snapshot that replaces the start of the log.</summary>
     public StoreSnapshot Snapshot { get; init; }
 }
 
-/// <summary>Names a snapshot in the store. Default: none.</summary>
-/// <param name="Hash">Of its bytes.</param>
+/// <summary>Identifies a snapshot in the store by its last index and the hash of its bytes. The default value means no snapshot.</summary>
 public readonly record struct StoreSnapshot(LogIndex LastIndex, UInt128 Hash);
 
-/// <summary>A node's sign of life in the store. Written only when somebody is missed on the links.</summary>
+/// <summary>Shows through the store that a node is alive. Signals are written only when some node is silent on the links.</summary>
 /// <param name="Asks">The nodes that should answer with a signal.</param>
 /// <param name="Reach">How many nodes it has two-way contact with, itself included.</param>
 /// <param name="Revision">Its position among the store's writes; 0 until it is written.</param>
 public sealed record StoreSignal(NodeId Node, EquatableArray<NodeId> Asks, int Reach, long Revision = 0);
 
-/// <summary>How one node stands with the external store.</summary>
-/// <param name="Problem">Why it cannot use the store; null: it can.</param>
+/// <param name="Problem">Why this node cannot use the external store, or null if it can.</param>
 public sealed record StoreStatus(string? Problem)
 {
-    /// <summary>The answer to a quorum recovery.</summary>
+    /// <summary>The reason given for refusing a quorum recovery.</summary>
     public const string NoRecovery =
         "this cluster runs on etcd: it has no voters to recover, and any node that reaches etcd can be master";
 }

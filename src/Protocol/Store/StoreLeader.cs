@@ -24,7 +24,8 @@ internal sealed class StoreLeader(
     /// <summary>The newest snapshot that was stored in this term.</summary>
     public StoreSnapshot Uploaded { get; set; }
 
-    /// <summary>The upload in flight is of this term. Another master may have deleted parts of an earlier one.</summary>
+    /// <summary>An upload was started in this term. One from an earlier term is ignored, because another master may have deleted parts of
+    /// it.</summary>
     public bool HasSentUpload { get; private set; }
 
     public NodeId? Successor => transfer is var (node, until) && step.Now < until ? node : null;
@@ -61,7 +62,7 @@ internal sealed class StoreLeader(
             return false;
         }
 
-        // The node that was tried last may have no access to the store.
+        // Take the candidates in rotation, because the one that was tried last may have no access to the store.
         TransferTo(fit[(fit.FindIndex(node => node == transfer?.Node) + 1) % fit.Count]);
         return true;
     }
@@ -74,7 +75,7 @@ internal sealed class StoreLeader(
             return;
         }
 
-        // The two sides notice a cut at different times.
+        // The two sides notice a partition at different times. Hand over only if the signals continue for a whole silence timeout.
         var since = outreached is var (first, last) && step.Now - last <= options.SilentAfter * 3 ? first : step.Now;
         outreached = (since, step.Now);
         if (step.Now - since >= options.SilentAfter && MayRetryTransfer)
@@ -83,12 +84,13 @@ internal sealed class StoreLeader(
         }
     }
 
-    /// <summary>Sends what the store lacks. A repeat expects the same head as the failed attempt, so at most one is applied.</summary>
+    /// <summary>Writes what the store still lacks. A retry expects the same head as the failed attempt, so at most one of them is
+    /// applied.</summary>
     public void Flush(StoreHead head, Snapshot? snapshot, string topology)
     {
         var stored = Uploaded.LastIndex.Value > head.Snapshot.LastIndex.Value ? Uploaded : head.Snapshot;
 
-        // One at a time: the swap that names a snapshot deletes all others.
+        // Start no upload until the head names the last one, because the swap that names a snapshot deletes all others.
         var needsUpload = stored == head.Snapshot && snapshot?.LastIndex.Value > stored.LastIndex.Value;
         if (session.ShouldSend(StoreOperation.Upload, needsUpload))
         {

@@ -39,7 +39,7 @@ internal sealed class StoreLog : ILogReplica
     private Instant? pausedAt;
     private Instant heardAt;
 
-    // The master's last sign of life or the start of the term, not counting this process's pauses.
+    // When the master was last heard or the term began, moved forward by this process's pauses.
     private Instant waitingSince;
     private Instant nextBeat;
     private Message.AppendEntries? lastBeat;
@@ -75,17 +75,34 @@ internal sealed class StoreLog : ILogReplica
     public int CommittedInMemory => copy.Log.Count;
     public EquatableArray<Entry> Uncommitted => [.. leader?.Uncommitted ?? []];
 
-    public Instant? LeaderHeardAt =>
-        IsLeader ? step.Now
-        : Leader is null ? null
-        : heardAt;
+    public Instant? LeaderHeardAt
+{
+get
+{
+if (IsLeader)
+{
+return step.Now;
+}
 
-    public Instant NextWake =>
-        IsLeader ? nextBeat
-        : backlog is not null && !copy.IsBacklogged ? step.Now
-        : Instant.Max(waitingSince + MissedBeats, step.Now + (options.BeatEvery / 4));
+return Leader is null ? null : heardAt;
+}
+}
 
-    // More than a master has uncommitted, so only a node that catches up needs several steps.
+    public Instant NextWake
+{
+get
+{
+if (IsLeader)
+{
+return nextBeat;
+}
+
+var canApplyBacklog = backlog is not null && !copy.IsBacklogged;
+return canApplyBacklog ? step.Now : Instant.Max(waitingSince + MissedBeats, step.Now + (options.BeatEvery / 4));
+}
+}
+
+    // This is more than a master can have uncommitted, so only a node that is catching up needs several steps.
     private int EntriesPerStepMax => 2 * options.UnpersistedMax;
 
     private TimeSpan MissedBeats => options.BeatEvery * 1.5;
@@ -106,7 +123,7 @@ internal sealed class StoreLog : ILogReplica
 
     public IEnumerable<Entry> EntriesUpTo(LogIndex last) => copy.Log.UpTo(last);
 
-    /// <summary>Peers read the log from the store.</summary>
+    /// <summary>No entry has to be kept for a lagging peer, because peers read the log from the store.</summary>
     public bool IsAwaited(LogIndex last) => false;
 
     public void Compact(Snapshot snapshot) => copy.Compact(snapshot);
@@ -123,8 +140,8 @@ internal sealed class StoreLog : ILogReplica
     public IEnumerable<(NodeId Node, string? Obstacle, bool IsBehind)> Successors(bool isBegun) =>
         candidates.InOrder.Select(node => (node, candidates.Obstacle(node), false));
 
-    /// <summary>On the master: a node that was last heard then does not answer through the store either.</summary>
-    /// <remarks>After an outage of the store, nodes first get time to reconnect.</remarks>
+    /// <summary>On the master: whether a node that was last heard at <c>lastHeardAt</c> also fails to answer through the store.</summary>
+    /// <remarks>It is false shortly after a store failure, so that nodes have time to reconnect.</remarks>
     public bool IsAbsent(NodeId node, Instant lastHeardAt) =>
         !(step.Now - session.FailedAt < StoreSession.BackOffMax * 3)
         && rollCall.IsAbsent(node, lastHeardAt, options.SilentAfter);
@@ -142,6 +159,7 @@ internal sealed class StoreLog : ILogReplica
         return true;
     }
 
+    /// <summary>Whether a read sent at or after <c>then</c> has confirmed that this node is master. If not, it schedules one.</summary>
     public bool HasLedAt(Instant then)
     {
         readDue = confirmedAt >= then ? readDue : step.Now;
@@ -158,7 +176,7 @@ internal sealed class StoreLog : ILogReplica
         }
     }
 
-    /// <summary>The master's heartbeat. With it even a node that cannot reach the store knows where to send reports.</summary>
+    /// <summary>Handles the master's beat, from which even a node that cannot reach the store learns where to send reports.</summary>
     public void OnMessage(NodeId from, Message message)
     {
         if (message is not Message.AppendEntries beat || beat.Term.Value < Term.Value || session.Mismatch is not null)
@@ -168,6 +186,7 @@ internal sealed class StoreLog : ILogReplica
 
         if (beat.Term != Term || lastBeat?.CommitIndex.Value > CommitIndex.Value)
         {
+            // The watch has not delivered this term, or a commit that the previous beat announced, so read the store.
             readDue = step.Now;
         }
 
@@ -190,6 +209,7 @@ internal sealed class StoreLog : ILogReplica
                 Advance(changed.Head, changed.Entries);
                 break;
             case StoreEvent.Changed or StoreEvent.Missed:
+                // We have missed at least one change. Read the store before writing to it again.
                 missedAt = step.Now;
                 break;
             case StoreEvent.Loaded loaded when read is var (request, sentAt):
@@ -245,7 +265,7 @@ internal sealed class StoreLog : ILogReplica
             nextBeat = step.Now + options.BeatEvery;
             var beat = new Message.AppendEntries(Term, disk, CommitIndex, copy.Log.LastTerm, CommitIndex, 0, []);
 
-            // Without heartbeats, a node that can still write to the store takes over.
+            // A stalled master stops sending beats, so that a node that can still write to the store takes over.
             foreach (var peer in IsStalled ? [] : peers)
             {
                 step.Send(peer, beat);
@@ -257,6 +277,7 @@ internal sealed class StoreLog : ILogReplica
     {
         if (leader is null)
         {
+            // This only clears the failure of an upload from when this node was master.
             _ = session.ShouldSend(StoreOperation.Upload, isNeeded: false);
             if (session.ShouldSend(StoreOperation.Swap, ShouldCampaign()) && missedAt is null)
             {
@@ -268,7 +289,7 @@ internal sealed class StoreLog : ILogReplica
             leader.Flush(head!, copy.Log.Snapshot, Digest);
         }
 
-        // A signal from the head's master means that it still leads.
+        // Others take a signal from the head's master to mean that it still leads, so a master that has stepped down must not signal.
         rollCall.Flush(maySignal: head is not null && (IsLeader || head.Master != self), candidates);
         var endsRollCall = step.Now >= rollCall.ReadAt;
         if (
@@ -297,7 +318,7 @@ internal sealed class StoreLog : ILogReplica
 
         if (head is null)
         {
-            // A wiped node must hear its peers first, or it would bootstrap an emptied store.
+            // A wiped node must first have time to hear its peers, or it would bootstrap a new cluster in a store that has lost its data.
             return Cluster.IsNone
                 && session.Mismatch is null
                 && waited >= options.SilentAfter + (options.SeatDelay * candidates.Rank(null))
@@ -309,6 +330,8 @@ internal sealed class StoreLog : ILogReplica
             return true;
         }
 
+        // Candidates go in turn. If the master has reported its own failure, missed beats are enough. Otherwise it may only be cut off from
+        // us, so it must also fail to answer through the store.
         waited -= options.SeatDelay * candidates.Rank(master);
         return lastBeat?.Term == head.Term && candidates.IsReported(master)
             ? waited >= MissedBeats
@@ -356,6 +379,7 @@ internal sealed class StoreLog : ILogReplica
         }
         else if (loaded.Head is { } ahead && AreTooMany(loaded.Entries))
         {
+            // Catch up over several steps (ApplyBacklog). Without a head, this node cannot campaign meanwhile.
             StepDown();
             EnterTerm(ahead.Term);
             Adopt(ahead);
@@ -387,7 +411,7 @@ internal sealed class StoreLog : ILogReplica
         }
         else
         {
-            // The head is old by now.
+            // Catching up took several steps, so this head may be stale. Read the store again.
             (backlog, missedAt) = (null, step.Now);
             Advance(next, entries);
         }
@@ -423,7 +447,7 @@ internal sealed class StoreLog : ILogReplica
             listener.OnCommitted(fresh);
         }
 
-        // Never twice in a term: a write from before a step-down may still be applied.
+        // Become master at most once per term. A write sent before we stepped down may be applied late, and its head still names us.
         if (next.Process == process && next.Term == Term && Term.Value > ledIn.Value)
         {
             ledIn = Term;
@@ -459,7 +483,7 @@ internal sealed class StoreLog : ILogReplica
         }
     }
 
-    /// <summary>Drops the uncommitted entries. Those that the store has taken after all come back like any other master's.</summary>
+    /// <summary>Drops the uncommitted entries. Any that the store did commit are read back later, like another master's entries.</summary>
     private void StepDown()
     {
         var wasLeader = IsLeader;

@@ -17,7 +17,7 @@ public enum StoreOperation
 }
 
 /// <summary>A request to the external store. Each ends with one <see cref="StoreEvent.Finished"/>, after its result.</summary>
-public abstract record StoreRequest(StoreOperation Operation)
+public closed record StoreRequest(StoreOperation Operation)
 {
     /// <summary>A linearizable read; results in <see cref="StoreEvent.Loaded"/>.</summary>
     /// <param name="Known">If the head equals this, the log is not read.</param>

@@ -12,12 +12,12 @@ internal sealed class StoreSession(ProtocolOptions options, StepContext step)
     ];
     private (string? Problem, Instant At) logged;
 
-    /// <summary>Why the store's log cannot be this node's; null: it is.</summary>
+    /// <summary>Why the store's log does not continue this node's copy, or null if it does.</summary>
     public string? Mismatch { get; set; }
 
     public string? Problem => Array.Find(slots, static slot => slot.Problem is not null).Problem ?? Mismatch;
 
-    /// <summary>Null: there is no problem.</summary>
+    /// <summary>When the current problem began, or null if there is none.</summary>
     public Instant? FailingSince { get; private set; }
 
     /// <summary>When a request last failed.</summary>
@@ -26,7 +26,7 @@ internal sealed class StoreSession(ProtocolOptions options, StepContext step)
     public bool CanSend(StoreOperation operation) =>
         slots[(int)operation] is { IsBusy: false } slot && step.Now >= slot.RetryAt;
 
-    /// <summary>Whether to send a write now. The failure of one that is no longer needed is forgotten.</summary>
+    /// <summary>Whether to send a write now. If it is no longer needed, its last failure and back-off are cleared.</summary>
     public bool ShouldSend(StoreOperation operation, bool isNeeded)
     {
         if (!isNeeded && !slots[(int)operation].IsBusy)
@@ -52,7 +52,7 @@ internal sealed class StoreSession(ProtocolOptions options, StepContext step)
         FailedAt = isGood ? FailedAt : step.Now;
     }
 
-    /// <summary>Logs the start and end of a problem, and now and then a changed reason.</summary>
+    /// <summary>Logs the start and end of a problem. A changed reason is logged at most once per <c>LogEvery</c>.</summary>
     public void NoteProblem()
     {
         var problem = Problem;
