@@ -239,8 +239,8 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
         {
             var shift = sequence - ackHighest;
             var olderBits = shift >= 64 ? 0 : ackBits << (int)shift;
-var previousHighestBit = shift > 64 || ackHighest == 0 ? 0 : 1UL << (int)(shift - 1);
-ackBits = olderBits | previousHighestBit;
+            var previousHighestBit = shift > 64 || ackHighest == 0 ? 0 : 1UL << (int)(shift - 1);
+            ackBits = olderBits | previousHighestBit;
             ackHighest = sequence;
         }
         else if (ackHighest - sequence is > 0 and <= 64)

@@ -38,11 +38,11 @@ internal sealed partial class LinkTable
         }
 
         var wanted = spread switch
-{
-Spread.Flood => int.MaxValue,
-_ when routes.Exists(link => link.State == LinkState.Up) => 0,
-_ => RelaysWanted,
-};
+        {
+            Spread.Flood => int.MaxValue,
+            _ when routes.Exists(link => link.State == LinkState.Up) => 0,
+            _ => RelaysWanted,
+        };
         return SendThroughPeers(now, to, message, wanted, step) || routes.Count > 0;
     }
 

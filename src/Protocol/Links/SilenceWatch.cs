@@ -2,10 +2,11 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Whom this node misses, and what it does about it before anybody is called silent (protocol.md 10).</summary>
-/// <remarks>The master suspects, and asks the suspect through peers and over every rail whether it lives. Everybody else tells the
-/// master at once whom it misses, instead of with its next beat.</remarks>
-/// <param name="process">A number that no other process has: what the one before has asked may be answered yet.</param>
+/// <summary>Detects missing heartbeats, and probes a node before it can be declared unresponsive (protocol.md 10).</summary>
+/// <remarks>The master probes a suspect on every rail and through peers. Any other node sends the master its vector as soon as it misses a
+/// peer, so that the verdict need not wait for its next heartbeat.</remarks>
+/// <param name="process">A number unique to this process. Probe numbers start there, so a late reply to the previous process matches
+/// none.</param>
 internal sealed class SilenceWatch(
     LinkTable links,
     SelfLink echo,
@@ -21,51 +22,52 @@ internal sealed class SilenceWatch(
     private ulong number = process;
     private bool wasMaster;
 
-    /// <summary>This node is master, and what it says stands.</summary>
+    /// <summary>This node is master and has committed an entry in its term.</summary>
     public required Func<bool> IsMaster { get; init; }
 
-    /// <summary>The log has an open claim that this node is silent.</summary>
+    /// <summary>The log already records that node's silence, in an open incident or in one that an operator has closed.</summary>
     public required Func<NodeId, bool> IsKnown { get; init; }
 
     /// <inheritdoc cref="BackendContext.ProbeGrace"/>
     public required Func<NodeId, TimeSpan> ProbeGrace { get; init; }
 
-    /// <summary>Tells the master now whom this node hears.</summary>
+    /// <summary>Sends the master our vector at once.</summary>
     public required Action SendVector { get; init; }
 
-    /// <summary>Sends a heartbeat to this node itself.</summary>
     public required Action BeatToSelf { get; init; }
 
     public Instant NextWake { get; private set; } = step.Now;
 
-    /// <summary>The last frame of a node, or its answer to a probe, whatever way that came; its link's or this process's beginning if there is none.</summary>
+    /// <summary>When we last got a direct frame or a probe reply from the node. Without either, when we began to listen for it.</summary>
     public Instant SignOf(NodeId node)
     {
         var heard = links.HeardAt(node) ?? Instant.Max(startedAt, links.AddedAt(node));
         return answers.TryGetValue(node, out var answer) ? Instant.Max(heard, answer.At) : heard;
     }
 
-    /// <summary>A node has given a sign within its silence time.</summary>
+    /// <summary>We have heard from the node within its silence timeout.</summary>
     public bool HasSignOf(NodeId node) => step.Now - SignOf(node) <= links.TimingOf(node).SilentAfter;
 
-    /// <summary>When the last probe that a node has answered in this life left: it lived after that; null: none.</summary>
+    /// <summary>When we sent the last probe that this boot answered, or null if it answered none. The boot was alive after that
+    /// instant.</summary>
     public Instant? AnswerOf(NodeId node, BootIdentity boot) =>
         answers.TryGetValue(node, out var answer) && answer.Boot == boot ? answer.ProbedAt : null;
 
-    /// <summary>Who was asked for this node; empty: nobody could be, or it is not suspected.</summary>
+    /// <summary>The peers that relayed the probe to this node. Empty if none could, or if the node is not suspected.</summary>
     public EquatableArray<NodeId> AskedFor(NodeId node) =>
         suspicions.TryGetValue(node, out var suspicion) ? suspicion.Through : default;
 
-    /// <summary>It was asked, had its time to answer, and what had come here by then has been taken.</summary>
+    /// <summary>The probe has timed out, and we have processed everything that arrived before the timeout, so no reply is still
+    /// queued.</summary>
     public bool WasAskedInVain(NodeId node) =>
         suspicions.TryGetValue(node, out var suspicion)
         && suspicion.TimesOutAt <= step.Now
         && echo.TakenUpTo >= suspicion.TimesOutAt;
 
-    /// <summary>Suspects on whom the log has nothing yet and of whom only the others' word is missing.</summary>
+    /// <summary>Suspects whose probe has timed out and whose silence is not in the log yet. Only the other observers' agreement is missing.</summary>
     public NodeId[] Overdue()
     {
-        // Asked for with each heartbeat, and a dead node is a suspect for as long as it is dead: nothing is allocated for that one.
+        // This runs on every heartbeat, and a dead node stays a suspect. Avoid allocating when every silence is already in the log.
         NodeId[] overdue = [];
         for (var at = 0; at < suspicions.Count; at++)
         {
@@ -79,10 +81,11 @@ internal sealed class SilenceWatch(
         return overdue;
     }
 
-    /// <summary>Looks who is missed; does nothing before it is time.</summary>
+    /// <summary>Checks all peers for missing heartbeats, if a check is due or this node's role has changed.</summary>
     public void Wake()
     {
-        // A new master is ready only when its first entry is committed, and has whom it misses to ask then.
+        // A new master becomes ready only with its first commit. It must then probe the missing nodes at once, without waiting for
+        // NextWake.
         var isMaster = IsMaster();
         if (step.Now < NextWake && isMaster == wasMaster)
         {
@@ -104,7 +107,8 @@ internal sealed class SilenceWatch(
         NextWake = Instant.Max(next, step.Now + TimeSpan.FromMilliseconds(1));
     }
 
-    /// <summary>There are other links now. Whoever has none is not listened for, and so not silent, whatever he was asked.</summary>
+    /// <summary>Drops the suspects to which we no longer have a link. We are not listening for them, so their silence means
+    /// nothing.</summary>
     public void Follow()
     {
         foreach (var node in suspicions.Keys.Except(links.Peers).ToArray())
@@ -113,15 +117,14 @@ internal sealed class SilenceWatch(
         }
     }
 
-    /// <summary>Another master: what it knows of us is as old as our last beat.</summary>
+    /// <summary>The new master has only our last regular heartbeat, so report the missing peers again.</summary>
     public void OnMasterChanged()
     {
         missed.Clear();
         NextWake = step.Now;
     }
 
-    /// <summary>A suspect has answered.</summary>
-    /// <param name="via">From whom the frame came.</param>
+    /// <param name="via">The peer that delivered the reply. It differs from <c>from</c> if the reply was relayed.</param>
     public void OnReply(NodeId from, Message.LivenessReply reply, NodeId via)
     {
         if (!suspicions.TryGetValue(from, out var suspicion) || suspicion.Number != reply.Number)
@@ -134,8 +137,8 @@ internal sealed class SilenceWatch(
         step.Note(new DiagnosticEvent.SuspicionRefuted(from, via == from ? null : via));
     }
 
-    /// <summary>Time in which this process did not run, or did not take what had come, is charged to nobody.</summary>
-    /// <param name="takenUpTo">What had come before this has been taken all the same: who was given up by then had its time.</param>
+    /// <summary>Extends the timeouts by the time for which this process was paused or behind with its receive queue.</summary>
+    /// <param name="takenUpTo">Input up to this instant has been processed, so probes that timed out before it are not extended.</param>
     public void OnPaused(TimeSpan pause, Instant takenUpTo = default)
     {
         foreach (var suspicion in suspicions.Values)
@@ -152,7 +155,8 @@ internal sealed class SilenceWatch(
         }
     }
 
-    /// <returns>When to look again.</returns>
+    /// <summary>On the master: starts, repeats or ends the probing of one peer.</summary>
+    /// <returns>When to check it again.</returns>
     private Instant Suspect(NodeId peer)
     {
         var (sign, timing) = (SignOf(peer), links.TimingOf(peer));
@@ -174,7 +178,8 @@ internal sealed class SilenceWatch(
         }
         else if (step.Now - suspicion.AskedAt > timing.SilentAfter && links.IsHeardBySomebody(step.Now, peer))
         {
-            // Somebody hears it. It may answer through that one, and else the old question is no proof once nobody does.
+            // Another peer hears the suspect, so probe again: it may reply through that peer. The old probe also must not count as evidence
+            // later, when that peer stops hearing it.
             Ask(peer, suspicion);
         }
 
@@ -183,6 +188,7 @@ internal sealed class SilenceWatch(
             return suspicion.TimesOutAt;
         }
 
+        // A reply may still be in our receive queue. The return of this heartbeat will show that the queue has been drained.
         if (echo.TakenUpTo < suspicion.TimesOutAt && !echo.IsUnderway(suspicion.TimesOutAt))
         {
             BeatToSelf();
@@ -198,7 +204,8 @@ internal sealed class SilenceWatch(
         suspicion.Through = links.Ask(step.Now, peer, new Message.LivenessProbe(suspicion.Number), step);
     }
 
-    /// <returns>When to look again.</returns>
+    /// <summary>On other nodes: notifies the master, once, when a peer's silence timeout expires.</summary>
+    /// <returns>When to check it again.</returns>
     private Instant Miss(NodeId peer)
     {
         if (links.HeardAt(peer) is not { } heard)
@@ -206,7 +213,7 @@ internal sealed class SilenceWatch(
             return Instant.Never;
         }
 
-        // Vectors count whole milliseconds.
+        // Vectors hold whole milliseconds. Wait one more, so that the reported age is above the timeout.
         var missedAt = heard + links.TimingOf(peer).SilentAfter + TimeSpan.FromMilliseconds(1);
         if (step.Now < missedAt)
         {
@@ -222,22 +229,21 @@ internal sealed class SilenceWatch(
         return Instant.Never;
     }
 
-    /// <summary>A probe was answered.</summary>
-    /// <param name="At">When the answer came; what this process slept since is not counted.</param>
-    /// <param name="ProbedAt">When the probe left, by the clock.</param>
+    /// <param name="At">When the reply arrived, moved forward by our pauses since then.</param>
+    /// <param name="ProbedAt">When the probe was really sent.</param>
     private readonly record struct Answer(Instant At, BootIdentity Boot, Instant ProbedAt);
 
     private sealed class Suspicion(TimeSpan probeWithin)
     {
-        /// <summary>When it has had its time to answer.</summary>
+        /// <summary>When the probe times out.</summary>
         public Instant TimesOutAt => AskedAt + probeWithin;
 
         public ulong Number { get; set; }
 
-        /// <summary>When it was asked last; moved by what this process has slept since, which is not charged to it.</summary>
+        /// <summary>When the last probe was sent, moved forward by our pauses so that they do not shorten the timeout.</summary>
         public Instant AskedAt { get; set; }
 
-        /// <summary>The same by the clock: whoever answers lived after that.</summary>
+        /// <summary>When the last probe was really sent. A reply proves that the node was alive after this.</summary>
         public Instant ProbedAt { get; set; }
 
         public EquatableArray<NodeId> Through { get; set; }

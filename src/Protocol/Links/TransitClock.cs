@@ -1,14 +1,10 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>
-/// How long frames of one road were held on their way: by a network that keeps what it cannot deliver, or in the
-/// sockets of a process that was stopped.
-/// </summary>
-/// <remarks>
-/// The clocks of two nodes have nothing to do with each other, but their difference is as steady as their drift. The
-/// quickest frame shows the smallest difference; by what another exceeds it, that one was held longer. Drift makes old
-/// measures worthless, so they are dropped after at most two periods.
-/// </remarks>
+/// <summary>Estimates how long the frames on one link were delayed, for example by retransmissions or in the socket of a stopped
+/// process.</summary>
+/// <remarks>Two nodes' clocks are unrelated, but their offset is nearly constant. The fastest frame has the smallest difference between
+/// arrival time and send time, and any excess over that is delay. If the smallest difference is 500 s and a frame shows 503 s, it was
+/// delayed by 3 s. Clocks drift, so the minimum is forgotten after at most two periods.</remarks>
 internal sealed class TransitClock
 {
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(5);
@@ -20,22 +16,22 @@ internal sealed class TransitClock
     private TimeSpan last;
     private Instant? firstSentAt;
 
-    /// <summary>The last frame had left by the time of the first, the hello with which the peer answered this process: it was meant for the one before.</summary>
+    /// <summary>The last frame was sent no later than the peer's first accepted hello, so it was meant for our previous process.</summary>
     public bool IsLastFromBefore { get; private set; }
 
-    /// <summary>How long the last frame was held; zero: none has come.</summary>
+    /// <summary>The delay of the last frame, or zero if none has arrived.</summary>
     public TimeSpan LastHeld { get; private set; }
 
-    /// <summary>The shortest that was measured with this boot of the peer; null: none was.</summary>
+    /// <summary>The shortest round trip measured with this boot of the peer, or null.</summary>
     public TimeSpan? LeastRoundTrip { get; private set; }
 
-    /// <summary>By so much longer it may have been: the quickest frame may itself have taken a whole round trip. Zero: none is known.</summary>
+    /// <summary>How much <c>LastHeld</c> may underestimate the delay, since the fastest frame may itself have taken a whole round
+    /// trip.</summary>
     public TimeSpan Doubt => LeastRoundTrip ?? TimeSpan.Zero;
 
-    /// <summary>
-    /// The peer has said in which boot it is. A machine that loses its power closes nothing: its next boot may come on what
-    /// still looks like the same connection, and against the clock of the one before all its frames would look held.
-    /// </summary>
+    /// <summary>Resets the measurements if the peer has rebooted.</summary>
+    /// <remarks>A machine that loses power closes no connection, so its next boot can appear on what looks like the same one. Its clock has
+    /// restarted, and all its frames would otherwise look delayed.</remarks>
     public void Meet(BootId boot)
     {
         if (peerBoot != boot)
@@ -46,9 +42,8 @@ internal sealed class TransitClock
         }
     }
 
-    /// <summary>Takes one frame.</summary>
-    /// <param name="sentAt">By the clock of the sender.</param>
-    /// <returns>How much longer than the quickest one it has been on its way.</returns>
+    /// <param name="sentAt">When the frame was sent, by the sender's clock.</param>
+    /// <returns>How much longer this frame took than the fastest one.</returns>
     public TimeSpan Note(Instant now, Instant sentAt)
     {
         IsLastFromBefore = sentAt <= firstSentAt;
@@ -56,7 +51,7 @@ internal sealed class TransitClock
         var difference = now - sentAt;
         if (now >= periodEnds)
         {
-            // A peer may have been away for hours.
+            // Keep the last period's minimum only if it is recent. The peer may have been away for hours.
             (leastBefore, least) = (now < periodEnds + Period ? least : null, null);
             LeastRoundTrip = leastBefore is null ? null : LeastRoundTrip;
             periodEnds = now + Period;
@@ -68,10 +63,10 @@ internal sealed class TransitClock
         return LastHeld;
     }
 
-    /// <summary>
-    /// The last frame answers one that had left so long ago, so it cannot have been held for longer. Where it looks so, the peer's clock has stood
-    /// still: a virtual machine that was stopped or moved goes on where it was.
-    /// </summary>
+    /// <summary>Limits the delay of the last frame, which answers one that we sent <c>roundTrip</c> ago and so cannot be older than
+    /// that.</summary>
+    /// <remarks>If it looks older, the peer's clock has stood still, as in a suspended or migrated VM, and the offset is
+    /// corrected.</remarks>
     public void Bound(TimeSpan roundTrip)
     {
         LeastRoundTrip = Min(LeastRoundTrip, roundTrip);

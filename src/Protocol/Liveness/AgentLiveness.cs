@@ -84,12 +84,12 @@ internal sealed class AgentLiveness(
         }
 
         if (answers)
-{
-return SilenceVerdict.AgentDown;
-}
+        {
+            return SilenceVerdict.AgentDown;
+        }
 
-var isSilent = isUnreachable && missed > servers.Length / 2 && !IsHeard(node);
-return isSilent ? SilenceVerdict.Silent : SilenceVerdict.Heard;
+        var isSilent = isUnreachable && missed > servers.Length / 2 && !IsHeard(node);
+        return isSilent ? SilenceVerdict.Silent : SilenceVerdict.Heard;
     }
 
     public bool MayBeSilent(NodeId node)

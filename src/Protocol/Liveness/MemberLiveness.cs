@@ -97,21 +97,25 @@ internal sealed class MemberLiveness(BackendContext context, SilenceWatch watch,
     }
 
     public bool? IsThere(NodeId node)
-{
-var answers = node == self || watch.HasSignOf(node) || links.IsHeardBySomebody(step.Now, node) || links.HealthOf(step.Now, node) == NodeHealth.AgentDown;
-if (answers)
-{
-return true;
-}
+    {
+        var answers =
+            node == self
+            || watch.HasSignOf(node)
+            || links.IsHeardBySomebody(step.Now, node)
+            || links.HealthOf(step.Now, node) == NodeHealth.AgentDown;
+        if (answers)
+        {
+            return true;
+        }
 
-if (links.IsSilentHere(step.Now, node))
-{
-return false;
-}
+        if (links.IsSilentHere(step.Now, node))
+        {
+            return false;
+        }
 
-// If we have listened for long enough and the node is still not silent, a peer has relayed a frame from it.
-return links.HasListened(step.Now) ? true : null;
-}
+        // If we have listened for long enough and the node is still not silent, a peer has relayed a frame from it.
+        return links.HasListened(step.Now) ? true : null;
+    }
 
     /// <summary>A node is silent only if our probe has failed, no peer hears it, and the back end confirms that (S9).</summary>
     public SilenceVerdict Silence(NodeId node)

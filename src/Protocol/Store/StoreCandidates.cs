@@ -31,19 +31,19 @@ internal sealed class StoreCandidates(BackendContext context)
 
     /// <summary>Why a node should not become master, or null if it may.</summary>
     public string? Obstacle(NodeId node)
-{
-if (!IsReached(node) || (node != self.Node && !peers.IsLinked(node)))
-{
-return "it does not answer the master";
-}
+    {
+        if (!IsReached(node) || (node != self.Node && !peers.IsLinked(node)))
+        {
+            return "it does not answer the master";
+        }
 
-if (IsReported(node))
-{
-return "it is reported to be going down";
-}
+        if (IsReported(node))
+        {
+            return "it is reported to be going down";
+        }
 
-return IsLeaving(node) ? "it is being drained or removed" : null;
-}
+        return IsLeaving(node) ? "it is being drained or removed" : null;
+    }
 
     public IEnumerable<NodeId> StandbysOf(NodeId? master) =>
         InOrder.Where(node => node != master && Obstacle(node) is null).Take(Standbys);

@@ -61,18 +61,20 @@ internal sealed class StoreCopy
                 || entries.Any(entry =>
                     entry.Payload is EntryPayload.TopologyChanged change && change.Ancestors.Contains(topology)
                 );
-return isRelated ? null
- : "etcd holds a cluster of this name with another topology: use its topology file, or another cluster name";
+            return isRelated
+                ? null
+                : "etcd holds a cluster of this name with another topology: use its topology file, or another cluster name";
         }
 
         if (head.Cluster != State.Cluster)
-{
-return $"etcd holds cluster {head.Cluster} under this name, but this node belongs to {State.Cluster}: check etcd_prefix and the data directory";
-}
+        {
+            return $"etcd holds cluster {head.Cluster} under this name, but this node belongs to {State.Cluster}: check etcd_prefix and the data directory";
+        }
 
-var lacksChanges = head.LastIndex.Value < read.From.Value || head.Serial < read.Known?.Serial || entries.Any(Contradicts);
-return lacksChanges
-                ? $"etcd lacks changes that this node has committed (up to entry {read.From}), as after a restore: {Reimport}"
+        var lacksChanges =
+            head.LastIndex.Value < read.From.Value || head.Serial < read.Known?.Serial || entries.Any(Contradicts);
+        return lacksChanges
+            ? $"etcd lacks changes that this node has committed (up to entry {read.From}), as after a restore: {Reimport}"
             : null;
     }
 

@@ -76,31 +76,33 @@ internal sealed class StoreLog : ILogReplica
     public EquatableArray<Entry> Uncommitted => [.. leader?.Uncommitted ?? []];
 
     public Instant? LeaderHeardAt
-{
-get
-{
-if (IsLeader)
-{
-return step.Now;
-}
+    {
+        get
+        {
+            if (IsLeader)
+            {
+                return step.Now;
+            }
 
-return Leader is null ? null : heardAt;
-}
-}
+            return Leader is null ? null : heardAt;
+        }
+    }
 
     public Instant NextWake
-{
-get
-{
-if (IsLeader)
-{
-return nextBeat;
-}
+    {
+        get
+        {
+            if (IsLeader)
+            {
+                return nextBeat;
+            }
 
-var canApplyBacklog = backlog is not null && !copy.IsBacklogged;
-return canApplyBacklog ? step.Now : Instant.Max(waitingSince + MissedBeats, step.Now + (options.BeatEvery / 4));
-}
-}
+            var canApplyBacklog = backlog is not null && !copy.IsBacklogged;
+            return canApplyBacklog
+                ? step.Now
+                : Instant.Max(waitingSince + MissedBeats, step.Now + (options.BeatEvery / 4));
+        }
+    }
 
     // This is more than a master can have uncommitted, so only a node that is catching up needs several steps.
     private int EntriesPerStepMax => 2 * options.UnpersistedMax;
