@@ -3,14 +3,14 @@ using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Codec;
 
-/// <summary>The bytes of what an entry says, as our vocabulary. Refusals go to the check; never throws.</summary>
+/// <summary>Decodes an entry's payload. It never throws: invalid input is reported through the <see cref="FieldCheck"/>.</summary>
 internal static class PayloadReader
 {
-    /// <summary>An unknown type is kept as its bytes; a known one in other bytes than ours is refused.</summary>
+    /// <summary>A payload of an unknown type is kept as bytes. A known type is refused unless its encoding is canonical.</summary>
     public static EntryPayload Read(ReadOnlySpan<byte> bytes, ref FieldCheck check) =>
         Read(bytes, ref check, out _, out _);
 
-    /// <summary>With the entry's time and skipped indexes. Those of an unknown type stay in its bytes.</summary>
+    /// <summary>Also reads the entry's time and skipped indexes. For an unknown type, those stay inside its bytes.</summary>
     public static Entry ReadEntry(LogIndex index, Term term, ReadOnlySpan<byte> bytes, ref FieldCheck check)
     {
         var payload = Read(bytes, ref check, out var unixMs, out var skipped);
@@ -54,7 +54,7 @@ internal static class PayloadReader
 
         skipped = (long)wire.Skipped;
 
-        // The hash chain goes over these bytes, and whoever passes the entry on writes them anew.
+        // The hash chain covers these bytes, and a node that passes the entry on encodes it again, so both encodings must be identical.
         if (check.Refusal is null && !EntryCodec.EncodeDated(payload, unixMs, skipped).AsSpan().SequenceEqual(bytes))
         {
             check.Refuse($"{wire.PayloadCase} has unknown fields or a non-canonical encoding");

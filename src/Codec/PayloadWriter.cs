@@ -5,7 +5,7 @@ using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Codec;
 
-/// <summary>What an entry says, as a generated message.</summary>
+/// <summary>Converts an entry's payload to its protobuf message.</summary>
 internal static class PayloadWriter
 {
     public static V1.EntryPayload Write(EntryPayload payload) =>

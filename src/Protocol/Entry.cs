@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>One entry of the replicated log. It is the same bytes on every disk.</summary>
+/// <summary>One entry of the replicated log. Every node stores the same bytes for it.</summary>
 public sealed record Entry(LogIndex Index, Term Term, EntryPayload Payload)
 {
     /// <summary>The master's wall clock at the append, for display only; null in the logs of release 0.1.0, or without a clock.</summary>
@@ -24,42 +24,42 @@ public sealed record Entry(LogIndex Index, Term Term, EntryPayload Payload)
     }
 }
 
-/// <summary>What an entry says. Entries of a newer version are kept as <see cref="Unknown"/> and passed on.</summary>
+/// <summary>The content of an entry. A few cases are only requests to the master and never reach the log.</summary>
 public closed record EntryPayload
 {
-    /// <summary>Most nodes that one entry names.</summary>
+    /// <summary>The most nodes that one entry can name.</summary>
     public const int NodesMax = Limits.AgentCountMax + Limits.NodeCountMax;
 
-    /// <summary>A new master's first entry: commits what older terms left.</summary>
-    /// <remarks>As a request it appends nothing, and is granted once the asker has all that the master had committed.</remarks>
+    /// <summary>A new master's first entry. As in Raft, committing it also commits the entries of earlier terms.</summary>
+    /// <remarks>As a request it is a read barrier: it appends nothing, and completes once the caller has everything that the master had
+    /// committed.</remarks>
     public sealed record NoOp : EntryPayload;
 
     /// <summary>The first entry of a cluster: its id and first control group (B2, B3).</summary>
-    /// <param name="Voters">All seeded control nodes. One without a disk was missing: its seat says nothing until it is taken away.</param>
-    /// <param name="Audit">An operator had it founded without them; null: nobody was missing.</param>
+    /// <param name="Voters">All seed voters. One without a disk id was missing at bootstrap: it counts towards the group's size but cannot
+    /// vote, until it is removed.</param>
+    /// <param name="Audit">The operator who bootstrapped without the missing voters; null for an automatic bootstrap.</param>
     public sealed record Bootstrapped(ClusterId Cluster, EquatableArray<Voter> Voters, AuditDetails? Audit = null)
         : EntryPayload
     {
         /// <summary>The operator has given up a lost ledger. From feature level 10.</summary>
         public bool StartsEmpty { get; init; }
 
-        /// <summary>Who was missing.</summary>
         public IEnumerable<NodeId> Missing() =>
             Voters.Where(static voter => voter.Disk.IsNone).Select(static voter => voter.Node);
     }
 
-    /// <summary>A node is up in this life.</summary>
+    /// <summary>Registers a node's boot.</summary>
     public sealed record Joined(NodeId Node, BootIdentity Boot, DiskId Disk) : EntryPayload;
 
-    /// <summary>An incident begins. Its id is this entry's index.</summary>
-    /// <param name="Victim">Whom it is about.</param>
-    /// <param name="Boot">The life it ends; boot zero: not registered yet (F2) or unknown.</param>
-    /// <param name="SurvivedIncidents">Number of claims that this life survived before: 0 for the first.</param>
-    /// <param name="Kind">First kind; grows with later reports.</param>
-    /// <param name="Report">The word that opened it; null: declared silent by the master.</param>
-    /// <param name="AgeMs">Age of the word when the master appended this.</param>
-    /// <param name="LeftMs">What was left of its window then; null: no window.</param>
-    /// <param name="Handlers">The handlers of this incident, frozen (H2).</param>
+    /// <summary>Opens an incident. The incident's id is this entry's index.</summary>
+    /// <param name="Boot">The boot that failed. Its id is zero if the boot is unknown or not registered yet (F2).</param>
+    /// <param name="SurvivedIncidents">How many earlier incidents this boot has survived.</param>
+    /// <param name="Kind">The initial kind. Later reports can escalate it.</param>
+    /// <param name="Report">The first report; null if the master declared the node unresponsive.</param>
+    /// <param name="AgeMs">The report's age when the master appended this entry.</param>
+    /// <param name="LeftMs">How much of the window remained at that time; null if there is no window.</param>
+    /// <param name="Handlers">The incident's handlers. Later declarations do not change the list (H2).</param>
     public sealed record Opened(
         NodeId Victim,
         BootIdentity Boot,
@@ -96,7 +96,7 @@ public closed record EntryPayload
         public const int IncidentsMax = 256;
     }
 
-    /// <summary>A further word on an incident; stored even when it is closed (F4).</summary>
+    /// <summary>A further report for an incident. It is stored even if the incident is closed (F4).</summary>
     public sealed record Reported(IncidentId Incident, EventReport Report, long AgeMs, long? LeftMs) : EntryPayload;
 
     /// <summary>The handlers' verdict (H4).</summary>
@@ -107,7 +107,7 @@ public closed record EntryPayload
         EquatableArray<HandlerResult> Results
     ) : EntryPayload;
 
-    /// <summary>What became of one answer at its witness. Nothing else may be told as "acked".</summary>
+    /// <summary>What a witness did with the answer to one report. Only this entry can mark an incident as acked.</summary>
     /// <param name="LeftMs">What was left of the window at the release, by the witness's clock; null: no window.</param>
     public sealed record Released(
         IncidentId Incident,
@@ -117,33 +117,33 @@ public closed record EntryPayload
         long? LeftMs
     ) : EntryPayload;
 
-    /// <summary>The victim of an open incident has also fallen silent on our own links.</summary>
+    /// <summary>The heartbeats of an open incident's victim have stopped too.</summary>
     public sealed record FellSilent(IncidentId Incident, BootIdentity Boot) : EntryPayload;
 
-    /// <summary>What the master knew when it found a node silent: who had heard it last, when, and over which rail.</summary>
-    /// <param name="Asked">Peers through whom the node was asked in vain whether it lives.</param>
-    /// <param name="Contacts">Of the master, and of every node that it heard then; in order of node and DIE.</param>
+    /// <summary>The evidence on which the master declared a node unresponsive: who last heard it, when, and on which rail.</summary>
+    /// <param name="Asked">The peers through which the master probed the node without getting an answer.</param>
+    /// <param name="Contacts">The last contacts of the master and of every node that the master could hear, sorted by node and rail.</param>
     public sealed record SilenceSeen(
         IncidentId Incident,
         EquatableArray<NodeId> Asked,
         EquatableArray<LastContact> Contacts
     ) : EntryPayload;
 
-    /// <summary>An incident ends.</summary>
-    /// <param name="By">Who said so, for the audit; empty: the protocol.</param>
+    /// <param name="By">The operator who closed the incident; empty if it closed automatically.</param>
     public sealed record Closed(IncidentId Incident, CloseReason Reason, string By) : EntryPayload
     {
         /// <summary>The operator's reason, for the audit log.</summary>
         public string Why { get; init; } = "";
 
-        /// <summary>A random number, by which an operator's server tells its own entry from an equal one; zero below feature level 9.</summary>
+        /// <summary>A random number that lets the requesting server tell its own entry from an identical one; zero below feature level
+        /// 9.</summary>
         public ulong Request { get; init; }
     }
 
-    /// <summary>The control group from here on: one seat more or fewer than before (G1). Counts from when it is appended.</summary>
-    /// <param name="Voters">All seats in seat order, so that a snapshot needs the newest change only.</param>
-    /// <param name="Changed">Whose seat came or went.</param>
-    /// <param name="Incident">The incident that a removal follows (G3); null: another cause.</param>
+    /// <summary>Adds or removes exactly one voter (G1). It takes effect when it is appended, not when it is committed.</summary>
+    /// <param name="Voters">All voters in order, so that a snapshot needs only the newest change.</param>
+    /// <param name="Changed">The voter that is added or removed.</param>
+    /// <param name="Incident">The incident that caused a removal (G3); null for any other cause.</param>
     public sealed record GroupChanged(
         EquatableArray<Voter> Voters,
         Voter Changed,
@@ -151,34 +151,35 @@ public closed record EntryPayload
         IncidentId? Incident
     ) : EntryPayload
     {
-        /// <summary>True: a seat came; false: one went.</summary>
         public bool IsAddition => Voters.Contains(Changed);
 
-        /// <summary>It differs from the group before by the one seat that it names.</summary>
+        /// <summary>The new group differs from the old one by <see cref="Changed"/> and nothing else.</summary>
         public bool IsOneStepFrom(EquatableArray<Voter> before) =>
             IsAddition
                 ? Voters.Count == before.Count + 1 && !before.Contains(Changed) && before.All(Voters.Contains)
                 : Voters.Count == before.Count - 1 && before.Contains(Changed) && Voters.All(before.Contains);
     }
 
-    /// <summary>A node's disk is lost with all that it promised (B4, B5): it votes no more under its old name.</summary>
-    /// <param name="New">The disk it has now; the old one again: that disk went back.</param>
+    /// <summary>A voter has lost its disk, and with it the votes and entries that it had acknowledged. The old disk id may not vote again
+    /// (B4, B5).</summary>
+    /// <param name="New">The node's present disk. It equals the old one if that disk was rolled back.</param>
     public sealed record DiskLost(NodeId Node, DiskId Old, DiskId New) : EntryPayload;
 
-    /// <summary>A live node is to give up its seat, since somebody will stop it (G5). Void once it starts anew.</summary>
-    /// <param name="IsOff">The plan is taken back.</param>
+    /// <summary>Drains a running node, so that it gives up its vote before someone stops it (G5). The drain ends when the node reboots.</summary>
+    /// <param name="IsOff">Cancels the drain.</param>
     public sealed record StopPlanned(NodeId Node, BootIdentity Boot, bool IsOff, AuditDetails Audit) : EntryPayload;
 
-    /// <summary>An operator, or a node that is stopped, wishes another master. What comes of it is the next term's.</summary>
-    /// <param name="To">The wished one; null: whoever can.</param>
+    /// <summary>An operator, or a master that is stopping, asks to transfer the master role. The entry does not say whether that
+    /// succeeded.</summary>
+    /// <param name="To">The requested successor; null for any suitable voter.</param>
     public sealed record HandoverAsked(NodeId? To, AuditDetails Audit) : EntryPayload;
 
-    /// <summary>A majority of the group is lost, and an operator has one survivor go on alone, with what its log holds.</summary>
-    /// <remarks>The only change of the group that nobody votes for. What it may break: docs/internals/adr/0012-recovery.md.</remarks>
+    /// <summary>Quorum recovery: a majority of voters is lost, and an operator lets one survivor continue alone with its own log.</summary>
+    /// <remarks>This is the only membership change that needs no majority. For its risks, see docs/internals/adr/0012-recovery.md.</remarks>
     /// <param name="Epoch">One more than the recovery before; 1 for the first.</param>
-    /// <param name="BaseTerm">Term of the entry before this one: what comes later than (this, that index) may be lost.</param>
-    /// <param name="Survivor">The only seat from here on; others are seated as followers are.</param>
-    /// <param name="Lost">Seats whose disks are declared lost: they take part no more.</param>
+    /// <param name="BaseTerm">The term of the preceding entry. Anything that the old group wrote after that entry may be lost.</param>
+    /// <param name="Survivor">The only voter from here on. Other nodes are promoted in the usual way (G4).</param>
+    /// <param name="Lost">The voters whose disks are declared lost. Those disks never take part again.</param>
     public sealed record Recovered(
         long Epoch,
         Term BaseTerm,
@@ -198,12 +199,13 @@ public closed record EntryPayload
     /// <summary>An admin gives up the ledger whose loss the servers have noticed. From feature level 10.</summary>
     public sealed record LedgerLossAccepted(AuditDetails Audit) : EntryPayload;
 
-    /// <summary>The cluster's map from here on, whole: who there is and where (protocol.md 15). Counts when it is committed.</summary>
-    /// <remarks>As a wish it has version 0, no former nodes, and the map that it was made for as its only ancestor.</remarks>
-    /// <param name="Version">Counts the maps that were applied, from 1. The one of the first start is version 0.</param>
-    /// <param name="Ancestors">Digests of earlier maps, oldest first; the last one is that of the map before.</param>
-    /// <param name="Text">The map, as a topology file.</param>
-    /// <param name="Former">Nodes that earlier maps had and this one has not, by id.</param>
+    /// <summary>Replaces the whole topology. It takes effect when it is committed (M1).</summary>
+    /// <remarks>In a request, the version is 0, there are no former nodes, and the only ancestor is the topology that the caller
+    /// edited.</remarks>
+    /// <param name="Version">Counts the applied changes from 1. The topology that the cluster started with is version 0.</param>
+    /// <param name="Ancestors">The digests of earlier topologies, oldest first. The last is that of the topology being replaced.</param>
+    /// <param name="Text">The content of the topology file.</param>
+    /// <param name="Former">The nodes that were in an earlier topology but are not in this one, sorted by id.</param>
     public sealed record TopologyChanged(
         long Version,
         EquatableArray<string> Ancestors,
@@ -212,28 +214,30 @@ public closed record EntryPayload
         AuditDetails Audit
     ) : EntryPayload;
 
-    /// <summary>A handler is declared, or declared anew.</summary>
+    /// <summary>Declares a handler, or replaces its declaration (H1).</summary>
     public sealed record HandlerDeclared(HandlerDeclaration Handler) : EntryPayload;
 
-    /// <summary>A handler is not wanted any more.</summary>
+    /// <summary>Removes a handler's declaration.</summary>
     public sealed record HandlerDropped(string Name) : EntryPayload
     {
         /// <summary>The operator who dropped it, from feature level 9. With it, this is an audit entry.</summary>
         public AuditDetails? Audit { get; init; }
     }
 
-    /// <summary>Notices go to this channel too, of incidents that come after this entry.</summary>
+    /// <summary>Declares a notification channel. It is notified only of incidents that come after this entry.</summary>
     public sealed record ChannelDeclared(string Name) : EntryPayload
     {
-        /// <summary>Replaces the channel's topics, from feature level 9. Null: they stay. Empty: the channel was removed.</summary>
+        /// <summary>Replaces the channel's topics, from feature level 9. Null leaves them unchanged, and an empty list removes the
+        /// channel.</summary>
         public EquatableArray<ChannelTopic>? Topics { get; init; }
     }
 
-    /// <summary>How far the notice of one incident to one channel has come.</summary>
-    /// <param name="Attempt">1 for the first start, then one more with each; with another stage: starts so far, 0 for none.</param>
-    /// <param name="By">The node that sends it, or found out.</param>
-    /// <param name="Process">Which process of that node: the one that comes after it must not take its start for its own.</param>
-    /// <param name="Detail">For people; empty: nothing to say.</param>
+    /// <summary>Records the progress of one notification about one incident to one channel.</summary>
+    /// <param name="Attempt">For a start, the attempt's number from 1. For a final stage, the number of attempts made, which may be 0.</param>
+    /// <param name="By">The node that sends the notification, or that recorded its outcome.</param>
+    /// <param name="Process">Identifies that node's process, so that a restarted rasd does not mistake its predecessor's attempt for its
+    /// own.</param>
+    /// <param name="Detail">Text for the operator; may be empty.</param>
     public sealed record Notified(
         IncidentId Incident,
         string Channel,
@@ -249,11 +253,11 @@ public closed record EntryPayload
         public int NoteCount { get; init; }
     }
 
-    /// <summary>An operator wants no notices of these for a time. The incidents are the same without.</summary>
-    /// <param name="Node">Whose incidents; null: everybody's.</param>
-    /// <param name="Kinds">Of these kinds; empty: of all.</param>
+    /// <summary>Suppresses the notifications of matching incidents for a time. The incidents are still recorded and handled.</summary>
+    /// <param name="Node">The first node that it covers; null covers all nodes.</param>
+    /// <param name="Kinds">The kinds that it covers; empty covers all kinds.</param>
     /// <param name="UntilUnixMs">Its end, by the wall clock.</param>
-    /// <param name="IsMaintenance">Work on the node was announced.</param>
+    /// <param name="IsMaintenance">It is a maintenance window.</param>
     public sealed record Muted(
         NodeId? Node,
         EquatableArray<EventKind> Kinds,
@@ -268,22 +272,22 @@ public closed record EntryPayload
         /// <summary>The nodes that it names, ascending; empty: it covers every node.</summary>
         public EquatableArray<NodeId> AllNodes => Node is { } first ? [first, .. MoreNodes] : [];
 
-        /// <summary>This incident falls under it, while it lasts.</summary>
+        /// <summary>The incident matches its nodes and kinds. The caller checks whether the mute has expired.</summary>
         public bool Covers(Incident incident) =>
             Includes(incident.Victim) && (Kinds.Count == 0 || Kinds.Contains(incident.Kind));
 
-        /// <summary>It names this node, or none.</summary>
+        /// <summary>True if it names this node, or names no node and so applies to all.</summary>
         public bool Includes(NodeId node) => Node is null || Node == node || MoreNodes.AsSpan().BinarySearch(node) >= 0;
     }
 
-    /// <summary>A mute ends before its time.</summary>
-    /// <param name="Mute">Its entry.</param>
+    /// <summary>Ends a mute early.</summary>
+    /// <param name="Mute">The index of the mute's entry.</param>
     public sealed record Unmuted(LogIndex Mute, AuditDetails Audit) : EntryPayload
     {
         /// <summary>From feature level 9: the nodes for which it ends, ascending; empty: all. It continues for the others.</summary>
         public EquatableArray<NodeId> Nodes { get; init; }
 
-        /// <summary>It names this node, or none.</summary>
+        /// <summary>True if it names this node, or names no node and so applies to all.</summary>
         public bool Includes(NodeId node) => Nodes.Count == 0 || Nodes.AsSpan().BinarySearch(node) >= 0;
     }
 
@@ -294,10 +298,9 @@ public closed record EntryPayload
     /// <param name="Replaces">The entry of the current version, or zero. The master checks it, so a late copy cannot undo an update.</param>
     public sealed record Attached(IncidentId Incident, Attachment Attachment, LogIndex Replaces) : EntryPayload;
 
-    /// <summary>An action on a node, for the audit only.</summary>
+    /// <summary>Records an action on a node in the audit log, and changes nothing else.</summary>
     public sealed record Audited(string Action, NodeId Node, string Detail, AuditDetails Audit) : EntryPayload
     {
-        /// <summary>Further nodes.</summary>
         public EquatableArray<NodeId> MoreNodes { get; init; }
     }
 
@@ -334,7 +337,7 @@ public closed record EntryPayload
         public AgentTerms Terms { get; init; }
     }
 
-    /// <summary>A request, never an entry: the master appends <see cref="AgentRegistered"/> and <see cref="Joined"/> as needed.</summary>
+    /// <summary>Only a request. The master appends <see cref="AgentRegistered"/> and <see cref="Joined"/> as needed.</summary>
     /// <param name="Source">The IP address that the agent's call came from.</param>
     /// <param name="After">The entry of the node's current boot when the call was accepted; zero: it had none.</param>
     /// <param name="Holder">The node whose credential the caller holds; null: it has only a join token.</param>
@@ -367,10 +370,10 @@ public closed record EntryPayload
     /// <summary>These agents are no longer monitored, and their names are free.</summary>
     public sealed record AgentsRemoved(EquatableArray<NodeId> Nodes, AuditDetails Audit) : EntryPayload
     {
-        /// <summary>The master removed them, so it is not in the audit log.</summary>
+        /// <summary>The master removed them because they expired. No operator did it, so it is not an audit entry.</summary>
         public bool IsExpiry { get; init; }
 
-        /// <summary>The <see cref="Ordered"/> entry that it carries out, and that the audit log has instead; zero: none.</summary>
+        /// <summary>The <see cref="Ordered"/> entry that this one carries out, which is audited in its place; zero if there is none.</summary>
         public LogIndex Order { get; init; }
     }
 
@@ -382,19 +385,20 @@ public closed record EntryPayload
         AuditDetails Audit
     ) : EntryPayload
     {
-        /// <summary>The <see cref="Ordered"/> entry that it carries out, and that the audit log has instead; zero: none.</summary>
+        /// <summary>The <see cref="Ordered"/> entry that this one carries out, which is audited in its place; zero if there is none.</summary>
         public LogIndex Order { get; init; }
     }
 
     /// <summary>These agents are expected, and have not joined yet.</summary>
-    /// <param name="First">The id of the first; the others follow. Zero in a request for new nodes, since the master assigns the ids. Those of expected agents correct their addresses.</param>
+    /// <param name="First">The id of the first node; the others have consecutive ids. A request for new nodes has zero, because the master
+    /// assigns the ids. A request with the ids of agents that are already expected corrects their addresses.</param>
     public sealed record NodesDeclared(NodeId First, EquatableArray<DeclaredNode> Nodes, AuditDetails Audit)
         : EntryPayload
     {
         /// <summary>Most nodes of one entry.</summary>
         public const int NodesPerEntryMax = 4096;
 
-        /// <summary>No operator asks for it, so the master leaves out the names of removed agents.</summary>
+        /// <summary>The request is automatic, so the master leaves out the names of removed agents instead of adding them again.</summary>
         public bool KeepsRemovals { get; init; }
 
         /// <summary>In the order of <see cref="Nodes"/>.</summary>
@@ -403,25 +407,27 @@ public closed record EntryPayload
     }
 
     /// <summary>A condition has a new count or reason, or is cleared.</summary>
-    /// <param name="Condition">Whole, so that a snapshot needs only the latest change.</param>
+    /// <param name="Condition">The complete condition, so that a snapshot needs only the latest change.</param>
     /// <param name="By">The operator who cleared it; empty: none did.</param>
     public sealed record ConditionChanged(IncidentId Incident, Condition Condition, bool IsCleared, string By)
         : EntryPayload;
 
-    /// <summary>A node's request about its own condition, never an entry: the master appends <see cref="Opened"/> or <see cref="ConditionChanged"/>.</summary>
+    /// <summary>Only a request, from a node about its own condition. The master appends <see cref="Opened"/> or
+    /// <see cref="ConditionChanged"/>.</summary>
     /// <param name="After">The commit index at which it was made. It is refused if the condition has changed since.</param>
     public sealed record ConditionRequested(NodeId Node, Condition Condition, bool IsCleared, LogIndex After)
         : EntryPayload;
 
-    /// <summary>A request, never an entry: the master appends <see cref="Ordered"/>.</summary>
+    /// <summary>Only a request. The master appends <see cref="Ordered"/>.</summary>
     /// <param name="After">The commit index at which it was made.</param>
     public sealed record OrderRequested(Order Order, LogIndex After) : EntryPayload;
 
     /// <summary>The master's decision on an order. Once it is committed, this master or a later one carries it out.</summary>
-    /// <param name="Order">With only the nodes, joins, incident or issue that change, or those that the refusal is about.</param>
+    /// <param name="Order">The order, reduced to the nodes, joins, incident or issue that it changes, or to those that caused the
+    /// refusal.</param>
     public sealed record Ordered(Order Order, OrderRefusal Refusal) : EntryPayload
     {
-        /// <summary>Of a removal: the nodes whose quarantine it ends.</summary>
+        /// <summary>For a removal, the nodes whose quarantine it ends.</summary>
         public EquatableArray<NodeId> Quarantined { get; init; }
 
         /// <summary>It is accepted and changes something, so it is the order's audit entry.</summary>
@@ -435,15 +441,15 @@ public closed record EntryPayload
             );
     }
 
-    /// <summary>Every entry that the latest order needs is before this one.</summary>
+    /// <summary>Marks the latest order as carried out: all its entries precede this one.</summary>
     public sealed record OrderDone : EntryPayload;
 
-    /// <summary>An entry of a version that this one does not know; its bytes as they came.</summary>
+    /// <summary>An entry written by a newer release. Its bytes are stored and replicated unchanged.</summary>
     public sealed record Unknown(EquatableArray<byte> Bytes) : EntryPayload;
 }
 
 /// <summary>The log up to an index, with every entry dropped that no longer matters. Replaying it gives the state.</summary>
-/// <param name="LastIndex">The last index that it stands for.</param>
+/// <param name="LastIndex">The last index that the snapshot covers.</param>
 /// <param name="LastTerm">That entry's term.</param>
 /// <param name="Entries">What is retained, in order, with the original indices.</param>
 public sealed record Snapshot(LogIndex LastIndex, Term LastTerm, EquatableArray<Entry> Entries);

@@ -1,24 +1,25 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>How much of a frame an entry takes at most. The core encodes nothing; the codec's tests hold this against their bytes.</summary>
+/// <summary>An upper bound on an entry's encoded size, for batching. The core cannot encode entries, so the codec's tests check the
+/// bound.</summary>
 public static class EntrySize
 {
-    /// <summary>Of all entries of one message: the 4 MiB that a link carries, less what is around them.</summary>
+    /// <summary>The limit for all entries of one message: a link's 4 MiB, less room for the message's other fields.</summary>
     public const int BatchBytesMax = (4 * 1024 * 1024) - 4096;
 
-    // Numbers, ids, two free texts, or something short of each node. The longest batch of such entries fits.
+    // The allowance for any entry. It covers numbers, ids, two free texts, or a few bytes for each member. A batch with the maximum number
+    // of such entries still fits in a message.
     private const int PlainBytes = 4000;
 
-    // A name or a digest, and some numbers.
+    // The allowance for one list item: a name or digest, and a few numbers.
     private const int ItemBytes = 128;
     private const int NumberBytes = 10;
     private const int CharacterBytes = 3;
 
-    /// <summary>No more than 32 entries without a text or a list: a copy of them holds up no rail.</summary>
+    /// <summary>The entries are no larger than 32 plain ones, so sending an extra copy of them does not delay a rail.</summary>
     public static bool AreSmall(EquatableArray<Entry> entries) =>
         entries.Sum(static entry => (long)BytesAtMost(entry.Payload)) <= 32 * PlainBytes;
 
-    /// <summary>Its encoding has no more.</summary>
     public static int BytesAtMost(EntryPayload payload) =>
         PlainBytes
         + payload switch

@@ -1,7 +1,8 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>The keys that were written in an immutable collection, so that a reader need not scan it for what is new.</summary>
-/// <remarks>Newest first. It starts over after <see cref="CountMax"/> writes, and is compared by reference.</remarks>
+/// <summary>The keys recently written to an immutable collection, so that a reader can find what changed without scanning it.</summary>
+/// <remarks>A linked list, newest first, compared by reference. To bound its memory it starts over after <see cref="CountMax"/> writes, and
+/// a reader then has to scan once.</remarks>
 internal sealed class ChangeList<TKey>
 {
     public const int CountMax = 2048;

@@ -3,7 +3,6 @@ namespace ClusterRas.Protocol;
 /// <summary>The state derived from the log, shared by the parts of one <see cref="NodeMachine"/>.</summary>
 internal sealed class StateVersions
 {
-    /// <summary>Of the committed entries.</summary>
     public ClusterState Committed { get; set; } = ClusterState.Empty;
 
     /// <summary>Includes the uncommitted entries. Valid only on the leader.</summary>
