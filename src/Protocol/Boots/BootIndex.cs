@@ -10,7 +10,6 @@ public sealed class BootIndex
 
     private BootIndex(ImmutableDictionary<(NodeId, BootId), BootRecord> records) => this.records = records;
 
-    /// <summary>No boot is described.</summary>
     public static BootIndex Empty { get; } = new([]);
 
     internal IEnumerable<LogIndex> Retained => records.Values.Select(static record => record.Index);
@@ -21,15 +20,20 @@ public sealed class BootIndex
     /// <summary>The boot that an incident is about; null: it was not described.</summary>
     public BootRecord? Of(Incident incident) => Of(incident.Victim, incident.Boot.Id);
 
-    /// <returns>Why the master refuses the request; empty: it is in the log.</returns>
+    /// <returns>The reason for a refusal; empty if the description is in the log.</returns>
     internal static MasterReply Decide(
         ClusterState appended,
         EntryPayload.BootDescribed request,
         Func<EntryPayload, bool> propose
-    ) =>
-        appended.NodeBoots.GetValueOrDefault(request.Node)?.Current.Id != request.Boot ? "the boot is not registered"
-        : appended.Boots.Holds(request) || propose(request) ? ""
-        : MasterReply.Outdated;
+    )
+    {
+        if (appended.NodeBoots.GetValueOrDefault(request.Node)?.Current.Id != request.Boot)
+        {
+            return "the boot is not registered";
+        }
+
+        return appended.Boots.Holds(request) || propose(request) ? "" : MasterReply.Outdated;
+    }
 
     internal bool Holds(EntryPayload.BootDescribed request) =>
         Of(request.Node, request.Boot)?.Details == request.Details;

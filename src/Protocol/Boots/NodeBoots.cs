@@ -2,12 +2,11 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>A node's lives as the log knows them.</summary>
-/// <param name="Current">The life it is in.</param>
-/// <param name="Previous">The one before; null: none known.</param>
-/// <param name="JoinedAt">When this process saw the current life registered. Local.</param>
-/// <param name="CurrentIndex">The entry that registered it.</param>
-/// <param name="PreviousIndex">The entry of the life before.</param>
+/// <summary>A node's current and previous boot, as registered by <see cref="EntryPayload.Joined"/>.</summary>
+/// <param name="Previous">Null if the log has no earlier boot.</param>
+/// <param name="JoinedAt">When this process applied the current boot's registration. It differs between nodes.</param>
+/// <param name="CurrentIndex">The entry that registered the current boot.</param>
+/// <param name="PreviousIndex">The entry that registered the previous boot.</param>
 public sealed record NodeBoots(
     BootIdentity Current,
     BootIdentity? Previous,
@@ -16,27 +15,28 @@ public sealed record NodeBoots(
     LogIndex? PreviousIndex
 )
 {
-    /// <summary>The disk with which the current life has registered: it keeps the count of tags.</summary>
+    /// <summary>The disk that the current boot registered with. The boot counter is stored there, so it restarts with a new disk.</summary>
     public DiskId Disk { get; init; }
 
-    /// <summary>The newest map without this node; null: it has said since that it is there.</summary>
+    /// <summary>The newest topology change that lists this node as removed; null if there is none, or the node has rejoined since.</summary>
     public LogIndex? LeftAt { get; init; }
 
-    /// <summary>The entry by which it was there again in the same life; null: there is none.</summary>
+    /// <summary>The entry with which the node rejoined during the same boot, if it did.</summary>
     public LogIndex? ReturnedAt { get; init; }
 
-    /// <summary>The map in force when it said last that it is there; null: none was applied yet.</summary>
-    /// <remarks>Without it a snapshot may have an older one just there, which was without this node and is kept for another's sake.</remarks>
+    /// <summary>The topology change that was in force when the node last joined; null if there had been none.</summary>
+    /// <remarks>A snapshot must keep that entry. It may also keep an older topology without this node, for another node's sake, and a
+    /// replay would otherwise register this node under that one and mark it as removed.</remarks>
     public LogIndex? JoinedUnder { get; private init; }
 
     internal IEnumerable<LogIndex> Retained =>
         new[] { CurrentIndex, PreviousIndex, LeftAt, ReturnedAt, JoinedUnder }.OfType<LogIndex>();
 
-    /// <summary>Both lives have this tag, each from another disk.</summary>
+    /// <summary>Both boots have this counter, which happens when a new disk restarts it.</summary>
     internal bool ShareBootCounter(int bootCounter) =>
         Current.Counter == bootCounter && Previous?.Counter == bootCounter;
 
-    /// <summary>These lives of a node, once it has said under this map that it is there.</summary>
+    /// <summary>This record after the node has joined under the given topology.</summary>
     public NodeBoots Under(TopologyRecord topologyRecord, NodeId node) =>
         this with
         {

@@ -3,7 +3,7 @@ namespace ClusterRas.Protocol;
 /// <summary>Whether the automatic actions of an incident may start.</summary>
 public enum HoldState
 {
-    /// <summary>They may.</summary>
+    /// <summary>The actions may start.</summary>
     None = 0,
 
     /// <summary>Not yet: the master waits to see whether more nodes go silent.</summary>
@@ -13,8 +13,9 @@ public enum HoldState
     Held = 2,
 }
 
-/// <summary>What the log says about the hold on one incident's automatic actions.</summary>
-/// <param name="LiftedAt">The entry that ended the hold; null: there was none, or it stands.</param>
+/// <summary>The hold on one incident's automatic actions (H6). It keeps handlers from acting on many nodes that become unresponsive
+/// together.</summary>
+/// <param name="LiftedAt">The entry that ended the hold; null if there was no hold, or it is still in force.</param>
 public readonly record struct ActionHold(HoldState State, LogIndex? LiftedAt = null)
 {
     /// <summary>The open incidents that wait for an operator, oldest first.</summary>
@@ -28,7 +29,7 @@ public readonly record struct ActionHold(HoldState State, LogIndex? LiftedAt = n
     /// <summary>A hold that has been lifted never returns.</summary>
     internal ActionHold Lifted(LogIndex at) => State == HoldState.None ? this : new(HoldState.None, at);
 
-    /// <summary>A snapshot keeps the entry for as long as it keeps the incident.</summary>
+    /// <summary>Applies a hold decision, and adds its entry to those that a snapshot keeps with the incident.</summary>
     internal static Incident Apply(Incident incident, LogIndex index, bool isHeld) =>
         !incident.IsOpen || incident.Hold.State == HoldState.None
             ? incident

@@ -3,40 +3,40 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>One stored word of an incident.</summary>
-/// <param name="Index">Its entry.</param>
-/// <param name="AgeMs">Age when the master appended it.</param>
-/// <param name="LeftMs">What was left of its window then; null: no window.</param>
+/// <summary>One stored report of an incident.</summary>
+/// <param name="AgeMs">The report's age when the master appended it.</param>
+/// <param name="LeftMs">How much of the window remained at that time; null if there is no window.</param>
 public sealed record RecordedReport(LogIndex Index, EventReport Report, long AgeMs, long? LeftMs);
 
-/// <summary>What the master made of all words about one claim. A function of the committed log, but for the three instants.</summary>
+/// <summary>One failure or event, with all reports about it.</summary>
+/// <remarks>It is a function of the committed log, except for the <see cref="Instant"/> properties, which each node computes from its own
+/// clock.</remarks>
 public sealed partial record Incident
 {
-    /// <summary>Most words stored of one incident; the rest are answered all the same.</summary>
+    /// <summary>The most reports that an incident stores. Further reports are still answered.</summary>
     public const int EvidenceMax = 64;
 
     /// <summary>Log index of the entry that opened it.</summary>
     public required IncidentId Id { get; init; }
 
-    /// <summary>Term of that entry.</summary>
+    /// <summary>The term of the entry that opened it.</summary>
     public required Term OpenedIn { get; init; }
 
-    /// <summary>Whom it is about.</summary>
     public required NodeId Victim { get; init; }
 
-    /// <summary>The life it ends. Boot zero: not registered (yet).</summary>
+    /// <summary>The boot that failed. Its id is zero while that boot is not registered.</summary>
     public required BootIdentity Boot { get; init; }
 
-    /// <summary>Claims that this life survived before.</summary>
+    /// <summary>How many earlier incidents this boot has survived.</summary>
     public required int SurvivedIncidents { get; init; }
 
-    /// <summary>What is claimed; only grows (silent, reboot, panic).</summary>
+    /// <summary>It can only escalate: from silent to reboot to panic.</summary>
     public required EventKind Kind { get; init; }
 
-    /// <summary>The handlers, frozen when it opened: of its kind then, and of those into which it may grow.</summary>
+    /// <summary>The handlers that were declared when it opened, for its kind and for the kinds to which it can escalate (H2).</summary>
     public required EquatableArray<HandlerDeclaration> Handlers { get; init; }
 
-    /// <summary>The words, in order of the log; empty: declared silent and nobody has said anything.</summary>
+    /// <summary>In log order. Empty if the node was declared unresponsive and no report has come.</summary>
     public ImmutableList<RecordedReport> Reports { get; init; } = [];
 
     /// <summary>The panic message or other report text: the first of the current kind, else the first of any kind; empty: none.</summary>
@@ -70,10 +70,10 @@ public sealed partial record Incident
     /// <summary>It is open, and its automatic actions wait for an operator.</summary>
     public bool IsHeld => IsOpen && Hold.State == HoldState.Held;
 
-    /// <summary>It has as many words as are stored.</summary>
     public bool IsFull => Reports.Count >= EvidenceMax;
 
-    /// <summary>It stores one more word of this kind: while there is room, and always if that makes it graver, for handlers may be called by it.</summary>
+    /// <summary>Whether a further report of this kind is stored. A full incident still stores one that escalates it, because that can start
+    /// handlers.</summary>
     public bool Stores(EventKind kind) => !IsFull || (IsOpen && kind != Kind && Kind.MayBecome(kind));
 
     /// <summary>The verdict so far: recorded, until the handlers' answer is committed.</summary>
@@ -82,35 +82,34 @@ public sealed partial record Incident
     /// <summary>The handlers' 64-bit result.</summary>
     public ulong Result { get; init; }
 
-    /// <summary>True once the handlers' answer is committed.</summary>
+    /// <summary>The handlers' verdict is committed.</summary>
     public bool IsAnswered { get; init; }
 
-    /// <summary>What each handler answered.</summary>
     public EquatableArray<HandlerResult> Results { get; init; }
 
-    /// <summary>What became of the answers at their witnesses.</summary>
+    /// <summary>What each witness did with its answer.</summary>
     public ImmutableList<ReleaseRecord> Releases { get; init; } = [];
 
-    /// <summary>The victim fell silent on our own links: before any words, or after them.</summary>
+    /// <summary>The victim's heartbeats stopped, before or after any report.</summary>
     public bool FellSilent { get; init; }
 
     /// <summary>It was recorded only after the node had booted again: see <see cref="UncleanEnd"/>. A late report still escalates its kind.</summary>
     public bool IsFoundAtBoot { get; init; }
 
-    /// <summary>Nobody saw this boot end: it ended while the servers were shut down.</summary>
+    /// <summary>The boot ended unobserved while the servers were shut down, so it is presumed to have shut down too (F7).</summary>
     public bool IsPresumedShutdown
     {
         get => field || (Reports is [{ Report: var only }] && EventDetail.TextOf(only) == Shutdowns.PresumedText);
         init;
     }
 
-    /// <summary>What its silence was found by; null: it was not, or by a master of an older version.</summary>
+    /// <summary>The evidence that the node was unresponsive; null if it was not, or if an older release recorded the incident.</summary>
     public SilenceRecord? Silence { get; init; }
 
     /// <summary>Why it ended; null: it is open.</summary>
     public CloseReason? Closed { get; init; }
 
-    /// <summary>Who closed it; empty: the protocol.</summary>
+    /// <summary>The operator who closed it; empty if it closed automatically.</summary>
     public string ClosedBy { get; init; } = "";
 
     /// <summary>The entry that closed it; null: open.</summary>
@@ -124,65 +123,68 @@ public sealed partial record Incident
 
     private EquatableArray<(LogIndex Index, long? UnixMs)> EntryTimes { get; init; }
 
-    /// <summary>Registrations, beside the one that closed it, without which its entries would tell another story: they are kept as long as it is.</summary>
+    /// <summary>Further entries, such as boot registrations and hold decisions, that a replay needs to rebuild this incident. A snapshot
+    /// keeps them for as long as it keeps the incident.</summary>
     public EquatableArray<LogIndex> DependsOn { get; init; }
 
-    /// <summary>When the claim was first made, as this node's clock reckons it. Local: not part of the replicated state.</summary>
+    /// <summary>When the event happened, on this node's clock.</summary>
     public Instant OccurredAt { get; init; }
 
-    /// <summary>When its first word was said, as this node's clock reckons it; null: nobody has said anything. Local.</summary>
+    /// <summary>When the first report was made, on this node's clock; null if there is no report.</summary>
     public Instant? FirstReportedAt { get; init; }
 
-    /// <summary>When its present kind was said last, as this node's clock reckons it. Local.</summary>
+    /// <summary>When its current kind was last reported, on this node's clock.</summary>
     public Instant KindReportedAt { get; init; }
 
-    /// <summary>If it is true, the life that it is about is heard no more after this. Local.</summary>
+    /// <summary>If the failure is real, the boot cannot be heard after this time on this node's clock.</summary>
     internal Instant DeadBy => KindReportedAt + Correlation.Slack;
 
-    /// <summary>The log has it that its victim lived on after an operator had closed it.</summary>
+    /// <summary>The master heard the same boot again after an operator had closed the incident.</summary>
     public bool IsOutlived { get; init; }
 
-    /// <summary>When an operator closed it, as this node's clock reckons it; null: none did, or its victim has lived on since. Local.</summary>
+    /// <summary>When an operator closed it, on this node's clock; null if none did, or if the boot has been heard since.</summary>
     public Instant? DismissedAt { get; init; }
 
-    /// <summary>When its shortest window ends, as this node's clock reckons it; null: no window. Local.</summary>
+    /// <summary>When the earliest of its reports' windows ends, on this node's clock; null if none has a window.</summary>
     public Instant? WindowEnds { get; init; }
 
-    /// <summary>True while it has not ended.</summary>
     public bool IsOpen => Closed is null;
 
-    /// <summary>Closed for good: whatever handlers still do, nobody waits for it any more, and none is started for it.</summary>
+    /// <summary>It is closed, so no handler starts for it and nobody waits for one. A noted event does not count: it closes at once, but
+    /// its handlers still run.</summary>
     public bool IsOver => Closed is not (null or CloseReason.Noted);
 
-    /// <summary>Opened as a drill, and nobody has said anything in earnest since: it ends nothing.</summary>
-    /// <remarks>Masters of older versions put real words to a drill, and drills to what was real.</remarks>
+    /// <summary>A drill opened it and all its reports are drills, so it does not mark the node as failed.</summary>
+    /// <remarks>All reports are checked because older releases could merge drills and real reports into one incident.</remarks>
     public bool IsDrill =>
         Reports.Count > 0
         && Reports[0].Index == Id.Index
         && Reports.TrueForAll(static reported => reported.Report.IsDrill);
 
-    /// <summary>The handlers whose kind has come; nobody waits for any other, nor misses him.</summary>
+    /// <summary>The handlers that are due to run. Those for a kind that the incident has not reached are neither awaited nor recorded as
+    /// absent.</summary>
     public IEnumerable<HandlerDeclaration> Called => Handlers.Where(handler => CalledAt(handler) is not null);
 
     /// <summary>The handlers that would be called but for a hold.</summary>
     public IEnumerable<HandlerDeclaration> HeldHandlers =>
         Handlers.Where(handler => Hold.State != HoldState.None && KindCameAt(handler) is not null);
 
-    /// <summary>The verdict waits for somebody.</summary>
+    /// <summary>The verdict must wait for at least one required handler.</summary>
     public bool RequiresHandlers => Called.Any(handler => handler.Required);
 
-    /// <summary>True when some waiter took the answer.</summary>
+    /// <summary>At least one witness has delivered an ack.</summary>
     public bool IsAcked => Releases.Exists(release => release.Outcome == ReleaseOutcome.Acked);
 
-    /// <summary>Somebody said that the life ends (silence alone is not a word). A power-off counts once it was let go.</summary>
+    /// <summary>A report says that the boot is ending; missed heartbeats alone do not count. A power-off counts only once it has been
+    /// granted.</summary>
     public bool IsFailureReported =>
         (Kind.IsFatal() && Reports.Count > 0)
         || (
             Kind == EventKind.PowerOff
-            && Releases.Exists(release => release.Outcome == ReleaseOutcome.Acked && LetsGo(release.Verdict))
+            && Releases.Exists(release => release.Outcome == ReleaseOutcome.Acked && GrantsPowerOff(release.Verdict))
         );
 
-    /// <summary>The node went down, or is taken to be down: it is no drill, and nothing shows that this boot went on.</summary>
+    /// <summary>The node went down or is assumed to be down: this is not a drill, and nothing shows that the boot survived.</summary>
     public bool IsOutage() =>
         !IsDrill
         && !IsOutlived
@@ -197,7 +199,8 @@ public sealed partial record Incident
             || (record.Attachment.Type == AttachmentTypes.StackTrace && Kind == EventKind.Silent)
         );
 
-    /// <summary>Only netconsole says that it panicked, and the node has not outlived that. For display: it proves nothing.</summary>
+    /// <summary>Only netconsole shows a panic, and the boot has not been heard since. Netconsole is not authenticated, so this is for
+    /// display only.</summary>
     public bool IsUnauthenticatedPanic() =>
         Kind == EventKind.Silent
         && IsOutage()
@@ -222,24 +225,32 @@ public sealed partial record Incident
         return IsOutage() && IsCrash() && !isTest;
     }
 
-    /// <summary>The entry from which this handler may start; null: its kind has not come yet, or a hold stands.</summary>
-    public LogIndex? CalledAt(HandlerDeclaration handler) =>
-        Hold.State != HoldState.None || KindCameAt(handler) is not { } came ? null
-        : Hold.LiftedAt is { } lifted && lifted.CompareTo(came) > 0 ? lifted
-        : came;
+    /// <summary>The entry from which this handler may start; null while the incident is on hold or has not reached the handler's kind.</summary>
+    public LogIndex? CalledAt(HandlerDeclaration handler)
+    {
+        if (Hold.State != HoldState.None || KindCameAt(handler) is not { } came)
+        {
+            return null;
+        }
+
+        return Hold.LiftedAt is { } lifted && lifted.CompareTo(came) > 0 ? lifted : came;
+    }
 
     private LogIndex? KindCameAt(HandlerDeclaration handler)
     {
-        var kind =
-            Reports.Count == 0 ? Kind
-            : Reports[0].Index == Id.Index ? Reports[0].Report.Kind
-            : EventKind.Silent;
+        // Start from the kind that it opened with. If the first report came in a later entry, it opened as silent.
+        var kind = Kind;
+        if (Reports.Count > 0)
+        {
+            kind = Reports[0].Index == Id.Index ? Reports[0].Report.Kind : EventKind.Silent;
+        }
+
         if (handler.Kinds.Contains(kind))
         {
             return Id.Index;
         }
 
-        // What was said after it had closed changed nothing.
+        // Replay the escalations. Stop at the current kind, because reports that came after the incident closed did not escalate it.
         foreach (var reported in Reports.TakeWhile(_ => kind != Kind))
         {
             if (reported.Report.Kind != kind && kind.MayBecome(reported.Report.Kind))
@@ -268,7 +279,8 @@ public sealed partial record Incident
             ClosedUnixMs = ClosedAt == entry.Index ? unixMs : ClosedUnixMs,
         };
 
-    /// <summary>An answer that came before that of the handlers is a veto where one of them is required.</summary>
-    private bool LetsGo(Verdict verdict) =>
+    /// <summary>Whether an answer grants a power-off. "Recorded" means that the handlers had not finished, which counts as a veto if any of
+    /// them is required. Otherwise a non-zero result is a veto.</summary>
+    private bool GrantsPowerOff(Verdict verdict) =>
         verdict == Verdict.Recorded ? !Handlers.Any(static handler => handler.Required) : Result == 0;
 }

@@ -1,7 +1,6 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>What became of one answer at its witness, as committed.</summary>
-/// <param name="Index">Its entry.</param>
+/// <summary>What a witness did with the answer to one report: see <see cref="EntryPayload.Released"/>.</summary>
 public sealed record ReleaseRecord(
     LogIndex Index,
     ReportId Report,
@@ -12,7 +11,7 @@ public sealed record ReleaseRecord(
 
 public sealed partial record Incident
 {
-    /// <summary>The incident after one more answer was given, or was not.</summary>
+    /// <summary>Records the outcome of one answer. A repeat of the same outcome changes nothing.</summary>
     internal Incident After(LogIndex index, EntryPayload.Released released)
     {
         if (Releases.Exists(known => known.Report == released.Report && known.Outcome == released.Outcome))
@@ -27,7 +26,8 @@ public sealed partial record Incident
             ),
         };
 
-        // A power-off that was vetoed, or that nobody waits for any more, ends nothing. Who missed an answer may go at the next.
+        // If a power-off was vetoed, or its requester has stopped waiting, the node keeps running and the incident closes as noted. If the
+        // answer only failed to arrive, the incident stays open, because the next answer may still grant the power-off.
         var isMissed = released.Outcome is ReleaseOutcome.Overtaken or ReleaseOutcome.Failed;
         return Kind == EventKind.PowerOff && IsOpen && !next.IsFailureReported && !isMissed
             ? next with

@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>One incident with the log entries that give it when they are replayed alone. Immutable.</summary>
+/// <summary>One incident, together with the log entries that rebuild it when they are replayed on their own. Immutable.</summary>
 public sealed class ReplayableIncident
 {
     private readonly ClusterState state;
@@ -41,8 +41,8 @@ public sealed class ReplayableIncident
             : throw new FormatException($"The entries open {state.Incidents.Count} incidents.");
     }
 
-    /// <summary>The story of each incident in a book, oldest first.</summary>
-    /// <param name="entries">All that made the book.</param>
+    /// <summary>Each incident of a state with its entries, oldest first.</summary>
+    /// <param name="entries">All entries from which the state was built.</param>
     public static IEnumerable<ReplayableIncident> AllOf(ClusterState state, IReadOnlyCollection<Entry> entries)
     {
         var byIndex = entries.ToDictionary(static entry => entry.Index);
@@ -96,8 +96,9 @@ public sealed class ReplayableIncident
         return new(next, next.Incidents[Incident.Id], entries.Append(narrowed));
     }
 
-    /// <summary>With the changes up to an entry that another copy of this incident has, and this one lacks.</summary>
-    /// <param name="guessed">The indexes at which this copy may have a guessed ending. There, the other copy counts.</param>
+    /// <summary>Merges in the entries up to <paramref name="upTo"/> that another copy of this incident has and this one lacks.</summary>
+    /// <param name="guessed">The indexes at which this copy may have a closing entry that was guessed instead of read from the log. The
+    /// other copy's entries replace those.</param>
     public ReplayableIncident WithChangesOf(ReplayableIncident other, long upTo, IReadOnlySet<long> guessed)
     {
         var opened = Incident.Id.Index.Value;
@@ -108,7 +109,8 @@ public sealed class ReplayableIncident
         return Of([.. all.OrderBy(static entry => entry.Index.Value)]);
     }
 
-    /// <summary>One entry can name 20,000 nodes, and is part of the story of each.</summary>
+    /// <summary>Reduces an entry to this incident. One entry can name 20,000 nodes, and each of their incidents would otherwise store the
+    /// whole list.</summary>
     private Entry Narrowed(Entry entry) =>
         entry.Payload switch
         {

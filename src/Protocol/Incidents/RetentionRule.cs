@@ -1,7 +1,7 @@
 namespace ClusterRas.Protocol;
 
 /// <summary>Chooses the closed incidents that a snapshot drops (docs/guides/concepts.md).</summary>
-/// <remarks>Replicas compact at different times. The result does not depend on that, and the rule changes only with the feature level.</remarks>
+/// <remarks>Nodes compact at different times but must keep the same incidents, so the rule may change only with the feature level.</remarks>
 public static class RetentionRule
 {
     // The log of an older release is replayed with its own rule, up to the entry that raises the level to this one.
@@ -10,10 +10,11 @@ public static class RetentionRule
     // One more closed incident is retained for each agent, as far as a snapshot has room.
     private const int ForAgentsMax = 10_000;
 
-    // The newest twentieth stays whoever holds it: retries, late evidence and the quarantine rule look for recent incidents.
+    // The newest twentieth is kept whichever nodes it is about, because retries, late evidence and the quarantine rule look for recent
+    // incidents.
     private const int RecentDivisor = 20;
 
-    /// <summary>The newest closed outage before which a snapshot may have dropped others; null: it has dropped none.</summary>
+    /// <summary>The outage from which on the retained outages are known to be complete; null if none can have been dropped.</summary>
     /// <param name="closedMax">The cluster's <see cref="ProtocolOptions.ClosedIncidentsMax"/>.</param>
     public static Incident? OldestCertain(ClusterState state, int closedMax)
     {
@@ -23,7 +24,8 @@ public static class RetentionRule
         return new[] { byAge, byShare }.MaxBy(static one => one?.Id.Index.Value);
     }
 
-    /// <summary>The entry that changes the rule applies the old one a last time, so that all replicas go on from the same incidents.</summary>
+    /// <summary>The entry that switches to the new rule applies the old rule one last time, so that all nodes continue from the same
+    /// incidents.</summary>
     internal static IEnumerable<IncidentId> DroppedBy(Entry entry, ClusterState before, int closedMax) =>
         entry.Payload is EntryPayload.FeatureLevelRaised { Level: >= FairFromLevel } && !IsFair(before)
             ? Dropped(before, Limit(before, closedMax))
@@ -89,7 +91,7 @@ public static class RetentionRule
     {
         if (!IsFair(state))
         {
-            // Each sort has half, and what the other leaves.
+            // The old rule: outages and noted events each get half of the limit, plus whatever the other does not use.
             var outagesKept = Math.Min(outages.Count, Math.Max(limit / 2, limit - noted.Count));
             return outages.SkipLast(outagesKept).Concat(noted.SkipLast(limit - outagesKept));
         }
@@ -100,7 +102,7 @@ public static class RetentionRule
         return InOrderOfKeeping(older).Skip(shared);
     }
 
-    /// <summary>The panics that stay even if they are surplus. The list is oldest first.</summary>
+    /// <summary>The panics that are kept even if they are over the limit. The list is oldest first.</summary>
     private static IEnumerable<Incident> KeptPanics(ClusterState state, List<Incident> panics, int limit)
     {
         if (!IsFair(state))
@@ -117,7 +119,8 @@ public static class RetentionRule
     private static IEnumerable<Incident> InOrderOfKeeping(IEnumerable<Incident> incidents) =>
         FairShare.Order(incidents.OrderByDescending(static one => one.Id.Index.Value), HolderOf);
 
-    /// <summary>A node's outages and its noted events are two holders, so that its memory faults do not evict its reboots.</summary>
+    /// <summary>The key by which <see cref="FairShare"/> divides the limit. A node's outages and its noted events have separate shares, so
+    /// that its memory faults do not evict its reboots.</summary>
     private static (int Node, bool IsNoted) HolderOf(Incident incident) =>
         (incident.Victim.Value, incident.Closed == CloseReason.Noted);
 
@@ -130,7 +133,7 @@ public static class RetentionRule
             return null;
         }
 
-        // Only a node that holds a whole share can have lost any.
+        // Only a node that has used its whole share can have lost an incident.
         var recent = limit / RecentDivisor;
         var share = Math.Max(1, (limit - (2 * recent)) / Math.Max(1, closed.DistinctBy(HolderOf).Count()));
         var lastOfShare = outages

@@ -6,7 +6,7 @@ public static class Shutdowns
     /// <summary>The master's own report about an agent that went down during a shutdown of the servers.</summary>
     public const string PresumedText = "went down while the servers were shut down";
 
-    /// <summary>The cause that a verified BMC gives to a silence if it finds the power off soon afterwards.</summary>
+    /// <summary>The cause given to an unresponsive node if its verified BMC soon afterwards shows that the power is off.</summary>
     public const string PoweredOffCause = "Powered off";
 
     /// <summary><see cref="ShutdownKind.Reboot"/> for an incident of any other kind.</summary>
@@ -19,7 +19,7 @@ public static class Shutdowns
         var kind = ShutdownKind.Reboot;
         foreach (var text in texts)
         {
-            // The kernel reports after logind, and knows better.
+            // The kernel's report comes after logind's and says what really happened, so it wins.
             if (OfKernel(text) is { } final)
             {
                 return final;

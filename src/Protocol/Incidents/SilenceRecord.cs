@@ -2,13 +2,12 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>What stands behind the word "silent" of an incident.</summary>
-/// <param name="Index">Its entry.</param>
-/// <param name="Asked">Peers through whom the node was asked in vain whether it lives.</param>
-/// <param name="Contacts">Who had heard it last, over which rail.</param>
+/// <summary>The evidence on which the master declared a node unresponsive.</summary>
+/// <param name="Asked">The peers through which the master probed the node without getting an answer.</param>
+/// <param name="Contacts">When each observer last heard the node, on each rail.</param>
 public sealed record SilenceRecord(LogIndex Index, EquatableArray<NodeId> Asked, EquatableArray<LastContact> Contacts)
 {
-    /// <summary>The latest of them all; null: nobody had heard it in this process.</summary>
+    /// <summary>The most recent contact; null if no observer had heard the node since its own rasd started.</summary>
     public LastContact? Last
     {
         get

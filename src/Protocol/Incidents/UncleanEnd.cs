@@ -6,18 +6,19 @@ namespace ClusterRas.Protocol;
 /// <remarks>The result is a <see cref="EventKind.Silent"/> incident without handlers that its own entry closes, so nothing acts on the live node.</remarks>
 public static class UncleanEnd
 {
-    /// <summary>Names the attachment that says how the next boot knows of it.</summary>
+    /// <summary>The name of the attachment that says how the next boot detected the unclean end.</summary>
     public const string Evidence = "end";
 
     /// <summary>The request for the master.</summary>
-    /// <param name="ageMs">Since the boot was last known to run.</param>
+    /// <param name="ageMs">The time since the boot was last known to be running.</param>
     public static EntryPayload.Opened Request(NodeId node, BootIdentity ended, long ageMs) =>
         new(node, ended, 0, EventKind.Silent, null, ageMs, null, []) { IsFoundAtBoot = true };
 
     /// <summary>The incident that records the end of this boot; null: none.</summary>
     public static Incident? Find(ClusterState state, NodeId node, BootIdentity ended)
     {
-        // Boot counters restart with each empty data directory.
+        // Boot counters restart with an empty data directory. An incident that has only the counter therefore does not match if it was
+        // already closed when this boot registered.
         var boots = state.NodeBoots.GetValueOrDefault(node);
         var registered = boots?.Previous?.Id == ended.Id ? boots?.PreviousIndex?.Value : null;
         return state
@@ -43,11 +44,28 @@ public static class UncleanEnd
     )
     {
         var (node, ended) = (request.Victim, request.Boot);
-        return ended.Id == default || !appended.NodeBoots.TryGetValue(node, out var boots) ? "the boot is unknown"
-            : ended.Id == boots.Current.Id ? "the boot has not ended"
-            : node.IsAgent && boots.Previous is null ? "this is the node's first boot; its disk may be a copy"
-            : Find(appended, node, ended) is not null ? ""
-            : propose(Request(node, ended, request.AgeMs) with { SurvivedIncidents = survivedIncidents }) ? ""
+        if (ended.Id == default || !appended.NodeBoots.TryGetValue(node, out var boots))
+        {
+            return "the boot is unknown";
+        }
+
+        if (ended.Id == boots.Current.Id)
+        {
+            return "the boot has not ended";
+        }
+
+        if (node.IsAgent && boots.Previous is null)
+        {
+            return "this is the node's first boot; its disk may be a copy";
+        }
+
+        if (Find(appended, node, ended) is not null)
+        {
+            return "";
+        }
+
+        return propose(Request(node, ended, request.AgeMs) with { SurvivedIncidents = survivedIncidents })
+            ? ""
             : MasterReply.Outdated;
     }
 }
