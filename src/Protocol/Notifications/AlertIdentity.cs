@@ -30,7 +30,7 @@ public static class AlertIdentity
     public static IEnumerable<(string Name, string Value)> LabelsOf(SiteDirectory site, NodeId node) =>
         site.LabelsOf(node).Select(static label => (NameOf(label.Key), label.Value));
 
-    /// <summary>Adds the labels to a start entry's detail, as far as they fit.</summary>
+    /// <summary>Adds as many labels as fit to a start entry's detail, beginning with rack and team.</summary>
     public static string Append(string detail, IncidentId storm, IEnumerable<(string Name, string Value)> labels)
     {
         var text = $"{detail}{Marker}{Storm}={storm}";
@@ -57,7 +57,7 @@ public static class AlertIdentity
             )
             ?.Detail;
 
-    /// <param name="detail">Of a start entry.</param>
+    /// <param name="detail">The detail of a start entry.</param>
     public static bool IsLowered(string? detail) => detail?.Contains(Lowered, StringComparison.Ordinal) == true;
 
     private static string NameOf(string key)

@@ -2,7 +2,7 @@ namespace ClusterRas.Protocol;
 
 /// <summary>A class of messages that a channel takes, such as those of panics.</summary>
 /// <param name="Name">A DNS label. Apart from bookmarks, only the notifier gives it a meaning.</param>
-/// <param name="Since">The channel takes what follows this entry, so widening it does not send the past.</param>
+/// <param name="Since">The topic applies only after this entry, so adding it to a channel does not send old incidents.</param>
 public readonly record struct ChannelTopic(string Name, LogIndex Since)
 {
     public const string BookmarkPrefix = "bookmark-";

@@ -6,7 +6,7 @@ namespace ClusterRas.Protocol;
 /// <summary>Mutes by their end and by node, so that a lookup costs the same however many have expired or cover other nodes. Immutable.</summary>
 internal sealed record MuteIndex
 {
-    // A mute of more nodes is searched instead: indexing it would stall the core.
+    // A mute with more nodes goes into Wide, which every lookup searches. Indexing each of its nodes would stall the core.
     private const int IndexedNodesMax = 256;
 
     public static readonly MuteIndex Empty = new();
@@ -21,13 +21,13 @@ internal sealed record MuteIndex
     private ImmutableDictionary<NodeId, ImmutableSortedSet<Key>> ByNode { get; init; } =
         ImmutableDictionary<NodeId, ImmutableSortedSet<Key>>.Empty;
 
-    /// <summary>All mutes, the one that ends first at the front.</summary>
+    /// <summary>All mutes, earliest end first.</summary>
     public IEnumerable<LogIndex> ByEnd() => All.Reverse().Select(static key => key.Index);
 
-    /// <summary>The mutes that end after this time, the one that ends last at the front.</summary>
+    /// <summary>The mutes that end after this time, latest end first.</summary>
     public IEnumerable<LogIndex> EndingAfter(long unixMs) => EndingAfter(All, unixMs);
 
-    /// <summary>Of those, the ones that name this node or may cover it, in no order.</summary>
+    /// <summary>The mutes that end after this time and may cover the node, in no order. The caller must check each one.</summary>
     public IEnumerable<LogIndex> Candidates(NodeId node, long unixMs) =>
         EndingAfter(Wide, unixMs).Concat(ByNode.TryGetValue(node, out var own) ? EndingAfter(own, unixMs) : []);
 

@@ -5,7 +5,7 @@ namespace ClusterRas.Protocol;
 /// <summary>The master's decision on a request to start or end a mute or a maintenance window (docs/guides/notifications.md).</summary>
 public static class MuteRules
 {
-    // A request whose end is later by at most this part of its length is a retry, not an extension.
+    // A request that would extend a mute by at most 1% of its length is a retry. Repeating "mute for 2 h" a few seconds later adds no entry.
     private const int RetryDivisor = 100;
 
     /// <summary>The caller's mute that already does what this request asks for; null: none.</summary>
@@ -16,7 +16,7 @@ public static class MuteRules
         return found.Count == 0 ? null : found.MaxBy(static one => one.Mute.UntilUnixMs).Index;
     }
 
-    /// <summary>The entry that the master made of this request; null: none, so it has changed nothing.</summary>
+    /// <summary>The entry that the master made from this request, which may name fewer nodes; null if the request changed nothing.</summary>
     public static EntryPayload.Unmuted? EntryOf(ClusterState state, EntryPayload.Unmuted request) =>
         state
             .Audit.Entries.Select(static entry => entry.Payload)
@@ -31,7 +31,7 @@ public static class MuteRules
         !rules.Mutes.TryGetValue(request.Mute, out var mute)
         || (request.Nodes.Count > 0 && !request.Nodes.Any(mute.Includes));
 
-    /// <summary>The entry names only the nodes that the mute still covers.</summary>
+    /// <summary>Ends a mute. The entry names only the requested nodes that the mute still covers.</summary>
     /// <returns>Why the request is refused; empty: it is appended, or needs no entry.</returns>
     internal static MasterReply Decide(
         ClusterState appended,
@@ -68,13 +68,14 @@ public static class MuteRules
             return "";
         }
 
-        // The request has the time of the server that took it, which needs no clock here.
+        // Refuse to evict a mute that is still active. The request carries the time at which a server took it, so no clock is needed here.
         var dropped = rules.DroppedFor(request, appended.FeatureLevel);
         if (dropped.Any(index => rules.Mutes[index].UntilUnixMs > request.Audit.UnixMs))
         {
             return Full;
         }
 
+        // The new mute extends the caller's shorter ones, so end those.
         var refusal = append(request);
         foreach (var (shorter, _) in refusal.IsRefused ? [] : Alike(rules, request))
         {

@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Which turn of an incident people are told of.</summary>
+/// <summary>The point in an incident's course that a notification reports.</summary>
 public enum NotificationMoment
 {
     /// <summary>It is committed.</summary>
@@ -24,35 +24,30 @@ public enum NotificationMoment
     Annotated = 19,
 }
 
-/// <summary>How far one notice has come. All but the first are final.</summary>
+/// <summary>The progress of one notification. Every stage except <see cref="Started"/> is final.</summary>
 public enum NotificationStage
 {
     /// <summary>A node is about to send it.</summary>
     Started = 1,
 
-    /// <summary>The receiver has taken it.</summary>
+    /// <summary>The receiver accepted it.</summary>
     Sent = 2,
 
-    /// <summary>It was tried as often as its channel wants, in vain.</summary>
+    /// <summary>Every attempt that the channel allows has failed.</summary>
     Failed = 3,
 
-    /// <summary>Who started it is gone, and it may not be started twice.</summary>
+    /// <summary>The process that started it is gone, and the channel does not allow a second start. It may or may not have arrived.</summary>
     Unknown = 4,
 
-    /// <summary>An operator wanted none of this.</summary>
+    /// <summary>An operator muted it.</summary>
     Muted = 5,
 
-    /// <summary>A graver incident of the same node hides it.</summary>
+    /// <summary>A more severe incident of the same node suppresses it.</summary>
     Inhibited = 6,
 }
 
-/// <summary>What is known of one notice of one incident to one channel, as committed.</summary>
-/// <param name="Index">Its entry.</param>
-/// <param name="Channel">To whom.</param>
-/// <param name="Attempt">Starts so far: 2 and more may be repeats of what the receiver has.</param>
-/// <param name="By">The node that sends it, or found out.</param>
-/// <param name="Process">Which process of that node.</param>
-/// <param name="Detail">For people; empty: nothing to say.</param>
+/// <summary>One committed step of a notification: see <see cref="EntryPayload.Notified"/>.</summary>
+/// <param name="Attempt">The number of attempts so far. From the second on, the receiver may get a duplicate.</param>
 public sealed record NotificationRecord(
     LogIndex Index,
     string Channel,
@@ -67,10 +62,8 @@ public sealed record NotificationRecord(
     /// <summary>How many notes the incident had when the message was made.</summary>
     public int NoteCount { get; init; }
 
-    /// <summary>Nothing comes after it.</summary>
     public bool IsFinal => Stage != NotificationStage.Started;
 
-    /// <summary>The record that this entry makes.</summary>
     public static NotificationRecord Of(LogIndex index, EntryPayload.Notified notified) =>
         new(
             index,
@@ -86,16 +79,16 @@ public sealed record NotificationRecord(
             NoteCount = notified.NoteCount,
         };
 
-    /// <summary>It says what this wish says.</summary>
+    /// <summary>This record was made from an entry equal to the proposal.</summary>
     public bool IsOf(EntryPayload.Notified proposal) => this == Of(Index, proposal);
 }
 
 public sealed partial record Incident
 {
-    /// <summary>Whom people were told by of this incident, in order of the log.</summary>
+    /// <summary>The steps of all notifications about this incident, in log order.</summary>
     public EquatableArray<NotificationRecord> Notifications { get; init; } = [];
 
-    /// <summary>The newest record of one notice; null: nobody has begun it.</summary>
+    /// <summary>The latest step of one notification; null if it has not started.</summary>
     public NotificationRecord? FindNotification(string channel, NotificationMoment moment)
     {
         for (var at = Notifications.Count - 1; at >= 0; at--)
@@ -109,7 +102,10 @@ public sealed partial record Incident
         return null;
     }
 
-    /// <summary>Why this may not be the next record of its notice; empty: it may. A notice is started by one at a time, and ends once.</summary>
+    /// <summary>Why this step is not allowed next; empty if it is.</summary>
+    /// <remarks>Attempts are numbered consecutively, so when two nodes propose the same attempt only the first may send it. A notification
+    /// ends only once, except that new notes start another <see cref="NotificationMoment.Annotated"/> one after the last has
+    /// ended.</remarks>
     public string WhyNot(EntryPayload.Notified next)
     {
         var last = FindNotification(next.Channel, next.Moment);
@@ -124,8 +120,13 @@ public sealed partial record Incident
             last = null;
         }
 
-        return last is { IsFinal: true } ? $"the notification to {next.Channel} has already ended: {last.Stage}"
-            : next.Stage != NotificationStage.Started || next.Attempt == (last?.Attempt ?? 0) + 1 ? ""
+        if (last is { IsFinal: true })
+        {
+            return $"the notification to {next.Channel} has already ended: {last.Stage}";
+        }
+
+        return next.Stage != NotificationStage.Started || next.Attempt == (last?.Attempt ?? 0) + 1
+            ? ""
             : $"attempt {last?.Attempt ?? 0} of the notification to {next.Channel} belongs to another node";
     }
 }

@@ -3,28 +3,30 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>To which channels notices go, and what operators want none of, as the log has it.</summary>
-/// <remarks>No clock decides here when a mute is over: whoever is about to send reads it (docs/internals/adr/0007).</remarks>
+/// <summary>The part of <see cref="ClusterState"/> that holds the notification channels and the mutes.</summary>
+/// <remarks>Expired mutes stay in the state, because applying an entry must not depend on a clock. The sender compares a mute's end with
+/// its own clock (docs/internals/adr/0007).</remarks>
 public sealed record NotificationRules
 {
-    /// <summary>Mutes that are kept. One more drops the one that ends first, so the master refuses it while that one is active.</summary>
+    /// <summary>The most mutes that are kept. A further one evicts the mute that ends first, so the master refuses it while that mute is
+    /// active.</summary>
     public const int MutesMax = 25_000;
 
-    /// <summary>Likewise for the nodes that they name, which bounds a snapshot.</summary>
+    /// <summary>The most nodes that all mutes together can name. It is enforced like <see cref="MutesMax"/>, and bounds a snapshot's
+    /// size.</summary>
     public const int MutedNodesMax = 400_000;
 
     /// <summary>The limit in logs up to release 0.4.0, which are replayed with it.</summary>
     public const int EarlyMutesMax = 64;
 
-    /// <summary>Of an empty log.</summary>
     public static readonly NotificationRules Empty = new();
 
-    /// <summary>The mutes that nobody has taken back, by their entries; also those whose end has passed.</summary>
+    /// <summary>The mutes that no operator has ended, including expired ones, by the index of their entry.</summary>
     /// <remarks>Each names only the nodes for which it has not been ended.</remarks>
     public ImmutableSortedDictionary<LogIndex, EntryPayload.Muted> Mutes { get; private init; } =
         ImmutableSortedDictionary<LogIndex, EntryPayload.Muted>.Empty;
 
-    /// <summary>The channels, by name, each with the entry from which on it is told of incidents.</summary>
+    /// <summary>The channels by name, each with the entry after which it is notified of incidents.</summary>
     public ImmutableSortedDictionary<string, LogIndex> Channels { get; init; } =
         ImmutableSortedDictionary.Create<string, LogIndex>(StringComparer.Ordinal);
 
@@ -45,7 +47,7 @@ public sealed record NotificationRules
 
     private PartialEnds Ends { get; init; } = PartialEnds.Empty;
 
-    /// <summary>What a master has last recorded for this channel; null: nothing.</summary>
+    /// <summary>The channel's last recorded topics; null if none were recorded.</summary>
     public EquatableArray<ChannelTopic>? TopicsOf(string channel) =>
         Topics.TryGetValue(channel, out var topics) ? topics.All : default(EquatableArray<ChannelTopic>?);
 
@@ -57,7 +59,7 @@ public sealed record NotificationRules
         Channels.ContainsKey(declared.Name)
         && (declared.Topics is not { } topics || topics.Equals(TopicsOf(declared.Name)));
 
-    /// <summary>The mutes that end after this time, the one that ends last at the front.</summary>
+    /// <summary>The mutes that end after this time, latest end first.</summary>
     public IEnumerable<(LogIndex Index, EntryPayload.Muted Mute)> Active(long unixMs) =>
         Index.EndingAfter(unixMs).Select(index => (index, Mutes[index]));
 
@@ -74,15 +76,15 @@ public sealed record NotificationRules
     public bool IsInMaintenance(NodeId node, long unixMs) =>
         Covering(node, unixMs).Any(static one => one.Mute.IsMaintenance);
 
-    /// <summary>The mute that this incident falls under, of those that end last; null: none.</summary>
-    /// <param name="nowUnixMs">By the wall clock of who asks.</param>
+    /// <summary>The active mute that covers this incident, if any. Of several, it is the one that ends last, and then the oldest.</summary>
+    /// <param name="nowUnixMs">The caller's wall clock.</param>
     public (LogIndex Index, EntryPayload.Muted Mute)? Find(Incident incident, long nowUnixMs)
     {
         var found = Covering(incident.Victim, nowUnixMs).Where(one => one.Mute.Covers(incident)).ToList();
         return found.Count == 0 ? null : found.MaxBy(static one => (one.Mute.UntilUnixMs, -one.Index.Value));
     }
 
-    /// <summary>The entry of this very mute; null: not there.</summary>
+    /// <summary>The entry of the mute that equals this proposal, if any.</summary>
     public LogIndex? IndexOf(EntryPayload.Muted proposal)
     {
         var before = proposal.UntilUnixMs - 1;
@@ -92,7 +94,6 @@ public sealed record NotificationRules
             .FirstOrDefault();
     }
 
-    /// <summary>The record after one more entry.</summary>
     public NotificationRules Apply(Entry entry, int level) =>
         entry.Payload switch
         {
@@ -103,13 +104,13 @@ public sealed record NotificationRules
             _ => this,
         };
 
-    /// <summary>The mutes that must go to make room for one more, the one that ends first at the front.</summary>
+    /// <summary>The mutes that must be evicted to make room for one more, earliest end first.</summary>
     internal IEnumerable<LogIndex> DroppedFor(EntryPayload.Muted mute, int level)
     {
         var (countMax, nodesMax) =
             level < FeatureLevels.Archive ? (EarlyMutesMax, int.MaxValue) : (MutesMax, MutedNodesMax);
 
-        // The limits bound a snapshot, which has each mute as it began, and its partial ends.
+        // A snapshot holds each mute with all its original nodes, plus the entries that ended it for some of them, so those count too.
         var count = Mutes.Count + Ends.Total.Entries + 1;
         var nodes = Index.NodeCount + Ends.Total.Nodes + mute.AllNodes.Count;
         foreach (var index in Index.ByEnd())
@@ -137,7 +138,7 @@ public sealed record NotificationRules
     {
         var dropped = DroppedFor(mute, level).ToList();
 
-        // Only in the logs of earlier releases does the new mute end before one that must go.
+        // If the new mute ends before the one that it would evict, drop the new one. Only the logs of earlier releases contain this case.
         if (dropped is [var first, ..] && mute.UntilUnixMs < Mutes[first].UntilUnixMs)
         {
             return this;
