@@ -4,10 +4,10 @@ using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Views;
 
-/// <summary>What operators did, in the words of the public services.</summary>
+/// <summary>Converts audit entries to the messages of the public API.</summary>
 public static class AuditView
 {
-    /// <summary>One act of the audit.</summary>
+    /// <summary>The entry must be one that <see cref="AuditRecord.IsAudited"/> accepts.</summary>
     public static V1.Act Of(Entry entry, StatusView view)
     {
         var shown = new V1.Act { LogIndex = (ulong)entry.Index.Value, Term = (ulong)entry.Term.Value };
@@ -129,10 +129,10 @@ public static class AuditView
         return shown;
     }
 
-    /// <summary>The act as one word, such as <c>mute</c>.</summary>
+    /// <summary>The action's keyword, such as <c>mute</c>.</summary>
     public static string Word(V1.Act entry) => entry.Action.Length > 0 ? entry.Action : EnumNames.Word(entry.Kind);
 
-    /// <summary>What it was done to. This is outside text.</summary>
+    /// <summary>The action's target. The text is untrusted.</summary>
     /// <param name="time">Formats Unix milliseconds.</param>
     public static string About(V1.Act entry, Func<ulong, string> time) =>
         entry switch

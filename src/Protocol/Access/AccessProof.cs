@@ -19,13 +19,13 @@ public enum ProofState
     /// <summary>Not set; refused.</summary>
     None = 0,
 
-    /// <summary>The test showed neither.</summary>
+    /// <summary>The test was inconclusive.</summary>
     Unverified = 1,
 
-    /// <summary>The test showed that it does.</summary>
+    /// <summary>The test showed that it belongs to the node.</summary>
     Verified = 2,
 
-    /// <summary>An operator says that it does.</summary>
+    /// <summary>An operator has confirmed that it belongs to the node.</summary>
     Vouched = 3,
 
     /// <summary>It belongs to another machine.</summary>
@@ -40,10 +40,10 @@ public sealed record AccessProof(AccessKind Kind, string Target, ProofState Stat
     /// <summary>Longest text, in characters.</summary>
     public const int TextLengthMax = 300;
 
-    /// <summary>The boot whose marker arrived; zero: the proof does not rest on a marker.</summary>
+    /// <summary>The boot that wrote the test marker which was seen; zero if the proof does not rest on a marker.</summary>
     public BootId Boot { get; init; }
 
-    /// <summary>The machine that it holds for, across boots; empty: unknown.</summary>
+    /// <summary>The SMBIOS UUID of the machine for which the proof holds across reboots; empty if unknown.</summary>
     public string SystemUuid { get; init; } = "";
 
     /// <summary>What the BMC gave as its system GUID, so that another BMC at the same address is noticed.</summary>

@@ -13,7 +13,6 @@ public sealed class ProofIndex
 
     private ProofIndex(ImmutableDictionary<NodeId, ImmutableList<ProofRecord>> records) => this.records = records;
 
-    /// <summary>Nothing was tested.</summary>
     public static ProofIndex Empty { get; } = new([]);
 
     internal IEnumerable<LogIndex> Retained =>
@@ -29,7 +28,7 @@ public sealed class ProofIndex
             is [_, ..] consoles
         && consoles.TrueForAll(static record => record.Proof.State == ProofState.Unverified);
 
-    /// <returns>Why the master refuses the request; empty: it is in the log.</returns>
+    /// <returns>The reason for a refusal; empty if the proof is in the log.</returns>
     internal static MasterReply Decide(
         ClusterState appended,
         EntryPayload.AccessChecked request,

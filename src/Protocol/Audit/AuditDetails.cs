@@ -1,7 +1,7 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>Who acts as an operator, and why: kept with the act on every node. Nothing is decided by it.</summary>
-/// <param name="By">The name that was given.</param>
-/// <param name="Why">In the operator's words; empty: none.</param>
-/// <param name="UnixMs">By the wall clock of the host where it was said, for people to read; 0: not said.</param>
+/// <summary>Who made an operator's request, why and when. It is stored in the request's entry for the audit log.</summary>
+/// <param name="By">The operator's name.</param>
+/// <param name="Why">The operator's reason; may be empty.</param>
+/// <param name="UnixMs">The time of the request, by the wall clock of the host that took it; 0 if unknown.</param>
 public sealed record AuditDetails(string By, string Why, long UnixMs);

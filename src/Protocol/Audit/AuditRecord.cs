@@ -2,41 +2,41 @@ using System.Collections.Immutable;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>What operators did, as the log has it: the newest acts, oldest first.</summary>
+/// <summary>The part of <see cref="ClusterState"/> that holds the newest audit entries, oldest first.</summary>
 public sealed record AuditRecord
 {
-    /// <summary>Acts that the core keeps, to recognize a repeated request. The archive has all.</summary>
+    /// <summary>How many entries the core keeps in order to recognize a repeated request. The archive has all of them.</summary>
     public const int EntriesMax = 200;
 
-    /// <summary>Maps that are kept among them: each is a whole file.</summary>
+    /// <summary>Topology changes have a lower limit, because each contains a whole file.</summary>
     public const int TopologiesMax = 16;
 
-    /// <summary>The record of an empty log.</summary>
     public static readonly AuditRecord Empty = new();
 
-    /// <summary>The entries that say what was done.</summary>
     public ImmutableList<Entry> Entries { get; init; } = [];
 
-    /// <summary><see cref="Entries"/> has every act after this entry. Zero: it has dropped none.</summary>
+    /// <summary><see cref="Entries"/> contains every audit entry after this index; zero if none has been dropped.</summary>
     public LogIndex CompleteAfter
     {
         get
         {
             var topologies = Entries.FindAll(static entry => entry.Payload is EntryPayload.TopologyChanged);
-            var oldest =
-                topologies.Count >= TopologiesMax ? topologies[0]
-                : Entries.Count >= EntriesMax ? Entries[0]
-                : null;
-            return oldest is null ? default : new(oldest.Index.Value - 1);
+            if (topologies.Count >= TopologiesMax)
+            {
+                return new(topologies[0].Index.Value - 1);
+            }
+
+            return Entries.Count >= EntriesMax ? new(Entries[0].Index.Value - 1) : default;
         }
     }
 
     internal IEnumerable<LogIndex> Retained => Entries.Select(static entry => entry.Index);
 
-    /// <summary>The entry that holds this very wish; null: none.</summary>
+    /// <summary>The entry whose payload equals this proposal, if any.</summary>
     public Entry? Find(EntryPayload proposal) => Entries.FindLast(entry => entry.Payload == proposal);
 
-    /// <summary>The entry with the map that this wish asks for; null: none.</summary>
+    /// <summary>The entry made from this proposal, if any. The master fills in the version and ancestors, so only the text and audit
+    /// details are compared.</summary>
     public Entry? FindTopology(EntryPayload.TopologyChanged proposal) =>
         Entries.FindLast(entry =>
             entry.Payload is EntryPayload.TopologyChanged change
@@ -44,7 +44,6 @@ public sealed record AuditRecord
             && change.Audit == proposal.Audit
         );
 
-    /// <summary>The record after one more entry.</summary>
     public AuditRecord Apply(Entry entry)
     {
         if (!IsAudited(entry.Payload))

@@ -2,10 +2,12 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Which refused joins an approval lets in. Such a machine is admitted at its next attempt, since it cannot be heard before it has its keys.</summary>
+/// <summary>Decides which refused joins an approval lets in.</summary>
+/// <remarks>An approval only marks the request. The machine has no keys yet and cannot be contacted, so it is admitted when it next asks to
+/// join.</remarks>
 internal static class ApprovalRules
 {
-    /// <returns>The entry, with the joins that were not approved yet, or the first one that cannot be.</returns>
+    /// <returns>The entry with the joins that still need approval, or a refusal with the first join that cannot be approved.</returns>
     public static EntryPayload.Ordered Decide(
         ClusterState state,
         Topology members,

@@ -20,7 +20,7 @@ public enum OrderKind
     /// <summary>The token whose serial number is <see cref="Order.Subject"/>.</summary>
     RevokeSerial = 18,
 
-    /// <summary>The warrant's reason is the text of this and the next two.</summary>
+    /// <summary>For this kind and the next two, the note's text is <see cref="AuditDetails.Why"/>.</summary>
     Note = 20,
     Take = 21,
     Untake = 22,
@@ -71,23 +71,25 @@ public enum OrderRefusal
 public sealed record WaitingJoin(string Name, string Source, BootId Boot);
 
 /// <summary>An operator's intent, which the master checks against its own state.</summary>
-/// <param name="Id">A random number, by which a repeated copy and the caller find the decision.</param>
+/// <param name="Id">A random number. The master uses it to recognize a repeated request, and the caller to find the decision.</param>
 /// <param name="Nodes">Ascending.</param>
 public sealed record Order(ulong Id, OrderKind Kind, EquatableArray<NodeId> Nodes, AuditDetails Audit)
 {
     /// <summary>Most <see cref="Joins"/> of one order, which keeps its entry small enough for etcd.</summary>
     public const int JoinsMax = 500;
 
-    /// <summary>Of a quarantine: the reason of its condition. Of a refused approval: why, for people.</summary>
+    /// <summary>For a quarantine, the reason of its condition. For a refused approval, the explanation for the operator.</summary>
     public string Reason { get; init; } = "";
 
     /// <summary>Clear only conditions of this type; empty: any but quarantine.</summary>
     public string Type { get; init; } = "";
 
-    /// <summary>Clear only conditions with this subject; empty: any. Of a revocation: what it revokes; empty: nothing.</summary>
+    /// <summary>For a clear, the subject of the conditions to clear; empty matches any. For a revocation, the name or serial number; the
+    /// master empties it if that is already revoked.</summary>
     public string Subject { get; init; } = "";
 
-    /// <summary>Release, clear or change only what this order or incident has set; zero: whatever is active.</summary>
+    /// <summary>If set, the order applies only to what the order or incident at this index created. A caller can thus release its own
+    /// quarantine without releasing one that someone else has set since.</summary>
     public LogIndex Only { get; init; }
 
     public EquatableArray<NodeLabel> SetLabels { get; init; }
@@ -100,7 +102,6 @@ public sealed record Order(ulong Id, OrderKind Kind, EquatableArray<NodeId> Node
     /// <summary>The machines to approve. The master fills in <see cref="Nodes"/> with those whose name or address they take.</summary>
     public EquatableArray<WaitingJoin> Joins { get; init; }
 
-    /// <summary>It revokes something.</summary>
     public bool Revokes => Kind is OrderKind.RevokeHolder or OrderKind.RevokeSerial && Subject.Length > 0;
 
     /// <summary>The incident of a note, or the one to take or give up.</summary>
@@ -109,7 +110,7 @@ public sealed record Order(ulong Id, OrderKind Kind, EquatableArray<NodeId> Node
     /// <summary>How many notes that incident has before the order.</summary>
     public int NoteCount { get; init; }
 
-    /// <summary>Its owner before the order; empty: nobody.</summary>
+    /// <summary>The incident's owner before the order; empty if it has none.</summary>
     public string Owner { get; init; } = "";
 
     /// <summary>The known issue to add, change or forget.</summary>
@@ -118,7 +119,7 @@ public sealed record Order(ulong Id, OrderKind Kind, EquatableArray<NodeId> Node
     /// <summary>It is about an incident or a known issue, so its decision is all that it appends.</summary>
     public bool IsTriage => Kind is >= OrderKind.Note and <= OrderKind.ForgetIssue;
 
-    /// <summary>A release or clear selects this condition, apart from <see cref="Only"/>.</summary>
+    /// <summary>Whether this release or clear matches the condition, ignoring <see cref="Only"/>. Only a release matches a quarantine.</summary>
     internal bool Selects(Condition condition) =>
         condition.Type == Condition.Quarantine
             ? Kind == OrderKind.Release

@@ -5,7 +5,7 @@ namespace ClusterRas.Protocol;
 /// <summary>The master's latest decisions on orders, and the order that it has not yet carried out.</summary>
 public sealed record OrderRecord
 {
-    /// <summary>Decisions that are remembered. A request that is older than all of them is refused.</summary>
+    /// <summary>How many decisions are remembered. A request older than all of them is refused, because it could be carried out twice.</summary>
     public const int RecentMax = 256;
 
     public static readonly OrderRecord Empty = new();

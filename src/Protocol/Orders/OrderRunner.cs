@@ -2,7 +2,8 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>On the master: decides operators' orders one at a time, and carries each out, also one that an earlier master decided.</summary>
+/// <summary>Runs on the master. It decides operators' orders one at a time and carries each out, including one that an earlier master left
+/// unfinished.</summary>
 internal sealed class OrderRunner(
     StateVersions states,
     ActiveTopology activeTopology,
@@ -11,12 +12,13 @@ internal sealed class OrderRunner(
     Func<NodeId, AgentPresence> presenceOf
 )
 {
-    // How many nodes of this order are done. A new term may have lost their entries.
+    // How many of the order's nodes are done. The count restarts in a new term, because their uncommitted entries may have been lost.
     private (Term Term, LogIndex Order, int Count) progress;
 
     private ClusterState State => states.Appended;
 
-    /// <returns>Why no decision can be made; empty: it is appended, or waits its turn while the caller repeats the request.</returns>
+    /// <returns>The reason for a refusal. Empty if the decision is appended, or if the order must wait; the caller then repeats the
+    /// request.</returns>
     public string Decide(EntryPayload.OrderRequested request)
     {
         if (State.Orders.Find(request.Order.Id) is not null)
@@ -123,7 +125,7 @@ internal sealed class OrderRunner(
 
         return progress.Count == order.Nodes.Count;
 
-        // A condition that was set after the order is not one that the operator meant.
+        // A release or clear skips conditions that were set after the order, because the operator cannot have meant those.
         bool TryChange(NodeId node) =>
             order.Kind == OrderKind.Quarantine
                 ? !IsListed(node)

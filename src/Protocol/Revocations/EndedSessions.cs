@@ -2,24 +2,23 @@ using System.Collections.Immutable;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>The console sessions that were signed out of, each until it would have expired anyway.</summary>
+/// <summary>The console sessions whose users have signed out. Each is kept until it would have expired anyway.</summary>
 public sealed record EndedSessions
 {
-    /// <summary>The most that are kept. One more is refused, since dropping one would revive it.</summary>
+    /// <summary>The most sessions that are kept. A further one is refused, because dropping one would make that session valid again.</summary>
     public const int CountMax = 8192;
 
-    /// <summary>The same for one name, so that nobody can use up the space of others.</summary>
+    /// <summary>The limit for one user, so that nobody can use up the space of the others.</summary>
     public const int PerHolderMax = 256;
 
     public static readonly EndedSessions Empty = new();
 
-    /// <summary>How many the log has ever ended.</summary>
+    /// <summary>How many sessions have ever been ended, including expired ones.</summary>
     public int Total { get; private init; }
 
-    /// <summary>Those that are kept, in no order.</summary>
     public IEnumerable<EntryPayload.SessionEnded> Entries => All.Values.Select(static one => one.End);
 
-    /// <summary>The entries that a snapshot must keep. The newest is always among them.</summary>
+    /// <summary>The entries that a snapshot must keep. The newest is always among them, so a replay restores <see cref="Total"/>.</summary>
     internal IEnumerable<LogIndex> Retained => All.Values.Select(static one => one.Index);
 
     private ImmutableDictionary<string, (LogIndex Index, EntryPayload.SessionEnded End)> All { get; init; } = [];
@@ -32,7 +31,7 @@ public sealed record EndedSessions
         return new() { All = All.RemoveRange(expired).SetItem(end.Session, (index, end)), Total = end.Number };
     }
 
-    /// <summary>On the master, with the appended record: why the request is refused; empty: appended, or held already.</summary>
+    /// <summary>Runs on the master's appended state. Returns the reason for a refusal, or empty if the log has the entry.</summary>
     internal MasterReply Decide(EntryPayload.SessionEnded request, Func<EntryPayload, bool> propose)
     {
         if (Contains(request.Session))

@@ -11,14 +11,14 @@ public sealed record RevocationRecord(ImmutableHashSet<string> Serials, Immutabl
     /// <summary>The most serial numbers in one entry.</summary>
     public const int BatchMax = 32;
 
-    /// <summary>Of an empty log.</summary>
     public static readonly RevocationRecord Empty = new([], []);
 
-    /// <summary>By name, in any letter case: the Unix time in milliseconds up to which its tokens are revoked.</summary>
+    /// <summary>For each holder's name, ignoring case: tokens issued up to this Unix time in milliseconds are revoked.</summary>
     public ImmutableDictionary<string, long> Holders { get; private init; } =
         ImmutableDictionary.Create<string, long>(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Serial numbers that an order has revoked. They apply only to tokens, so a slip cannot cut off a server.</summary>
+    /// <summary>Serial numbers revoked by an order. They apply only to tokens, so that a mistyped one cannot revoke a server's
+    /// certificate.</summary>
     public ImmutableHashSet<string> TokenSerials { get; private init; } = [];
 
     /// <summary>The console sessions whose users have signed out.</summary>
@@ -35,10 +35,8 @@ public sealed record RevocationRecord(ImmutableHashSet<string> Serials, Immutabl
     /// <summary>Whether the log can hold this serial number: 1 to 64 lower-case hex digits.</summary>
     public static bool IsSerial(string text) => text.Length is > 0 and <= 64 && text.All(char.IsAsciiHexDigitLower);
 
-    /// <summary>The log has all of them.</summary>
     public bool Holds(EntryPayload.Revoked request) => request.Serials.All(Serials.Contains);
 
-    /// <summary>The record after one more entry.</summary>
     public RevocationRecord Apply(LogIndex index, EntryPayload.Revoked revoked) =>
         Holds(revoked) ? this : this with { Serials = Serials.Union(revoked.Serials), Retained = Retained.Add(index) };
 
@@ -57,7 +55,8 @@ public sealed record RevocationRecord(ImmutableHashSet<string> Serials, Immutabl
                 Retained = Retained.Add(index),
             };
 
-    /// <summary>On the master, with the appended record: the entry for an order to revoke.</summary>
+    /// <summary>Runs on the master's appended state. If the subject is already revoked, the entry has an empty subject and changes
+    /// nothing.</summary>
     internal EntryPayload.Ordered Decide(Order order)
     {
         var isRevoked =
@@ -69,16 +68,30 @@ public sealed record RevocationRecord(ImmutableHashSet<string> Serials, Immutabl
             : new(order, Count < CountMax ? OrderRefusal.None : OrderRefusal.TooManyRevocations);
     }
 
-    /// <summary>On the master, with the appended record: why the request is refused; empty: appended, or held already.</summary>
-    internal MasterReply Decide(EntryPayload.Revoked request, Func<EntryPayload, bool> propose) =>
-        Holds(request) ? ""
-        : request.Serials.Count > BatchMax || !request.Serials.All(IsSerial) ? "malformed serial numbers"
-        : Serials.Union(request.Serials).Count + TokenSerials.Count + HolderOrders > CountMax
-            ? $"the ledger holds at most {CountMax} revocations"
-        : propose(request) ? ""
-        : MasterReply.Busy;
+    /// <summary>Runs on the master's appended state. Returns the reason for a refusal, or empty if the log has the serial numbers.</summary>
+    internal MasterReply Decide(EntryPayload.Revoked request, Func<EntryPayload, bool> propose)
+    {
+        if (Holds(request))
+        {
+            return "";
+        }
 
-    /// <summary>On the master: an operator's request was admitted by a node that knew fewer revocations, perhaps not its caller's.</summary>
+        if (request.Serials.Count > BatchMax || !request.Serials.All(IsSerial))
+        {
+            return "malformed serial numbers";
+        }
+
+        if (Serials.Union(request.Serials).Count + TokenSerials.Count + HolderOrders > CountMax)
+        {
+            return $"the ledger holds at most {CountMax} revocations";
+        }
+
+        return propose(request) ? "" : MasterReply.Busy;
+    }
+
+    /// <summary>Whether the master must refuse an operator's request because the node that accepted it knew fewer revocations.</summary>
+    /// <remarks>That node may have accepted a credential that is already revoked. A request that is already in the log is not refused, so
+    /// that a retransmission gets the same answer.</remarks>
     internal bool Outdates(EntryPayload request, int known, ClusterState appended) =>
         known < Generation
         && request switch

@@ -5,10 +5,10 @@ namespace ClusterRas.Protocol;
 /// <param name="Text">Untrusted. Only a change of owner may have none.</param>
 public sealed record IncidentNote(LogIndex Index, OrderKind Kind, string By, string Text, long UnixMs)
 {
-    /// <summary>Most notes of one incident. Its owner can still give it up after that.</summary>
+    /// <summary>The most notes that an incident can have. Its owner can still give it up at the limit.</summary>
     public const int CountMax = 64;
 
-    /// <summary>Empty: nobody.</summary>
+    /// <summary>The incident's owner after these notes; empty if it has none.</summary>
     /// <param name="before">The owner before these notes.</param>
     public static string OwnerAfter(IEnumerable<IncidentNote> notes, string before = "") =>
         notes.LastOrDefault(static note => note.Kind != OrderKind.Note) switch

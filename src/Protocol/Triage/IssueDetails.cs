@@ -22,7 +22,7 @@ public sealed record IssueDetails(string Signature, string Note, string Link, Is
 
     private const int SignatureDigits = 16;
 
-    /// <summary>Why the log cannot hold it; null: it can.</summary>
+    /// <summary>Why the details are invalid; null if they are valid.</summary>
     public string? Problem()
     {
         if (Signature.Length != SignatureDigits || !Signature.All(char.IsAsciiHexDigitLower))
@@ -57,7 +57,7 @@ public sealed record IssueDetails(string Signature, string Note, string Link, Is
             request.Paging != IssuePaging.None ? request.Paging : Paging
         );
 
-    // Not by System.Uri, because the log's decoder must accept the same links on every runtime.
+    // This avoids System.Uri, because the log's decoder must accept the same links on every runtime.
     private static bool IsWebLink(string link) =>
         link.Split("://", 2) is ["http" or "https", var rest]
         && rest.Split('/', '?', '#')[0] is [not ':', ..] host

@@ -4,9 +4,10 @@ namespace ClusterRas.Protocol;
 /// <param name="Index">The entry that changed it last. If it is fixed, later incidents are regressions.</param>
 public sealed record KnownIssue(LogIndex Index, IssueDetails Details, bool IsFixed, AuditDetails Audit)
 {
-    /// <summary>As <see cref="Order.Only"/>: the caller has seen no issue. The log's first entry is never one.</summary>
+    /// <summary>The value of <see cref="Order.Only"/> that means "only if the issue does not exist yet". Index 1 is the bootstrap entry, so
+    /// no issue has it.</summary>
     public static readonly LogIndex Absent = new(1);
 
-    /// <param name="crash">An incident with its signature.</param>
+    /// <param name="crash">An incident that has this issue's signature.</param>
     public bool IsRegression(IncidentId crash) => IsFixed && crash.Index.Value > Index.Value;
 }

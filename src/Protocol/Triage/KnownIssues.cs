@@ -5,23 +5,23 @@ namespace ClusterRas.Protocol;
 /// <summary>The known issues. Incidents are looked up here when they are read, so an issue covers earlier crashes too.</summary>
 public sealed record KnownIssues
 {
-    /// <summary>One more is refused.</summary>
     public const int CountMax = 1000;
 
     public static readonly KnownIssues Empty = new();
 
     public ImmutableDictionary<string, KnownIssue> BySignature { get; private init; } = [];
 
-    /// <summary>The next crash may be lowered or muted, so its signature is worth waiting for.</summary>
+    /// <summary>Some unfixed issue is lowered or muted, so it is worth waiting for a crash's signature before notifying.</summary>
     public bool HasQuiet { get; private init; }
 
-    /// <summary>The next crash may be a regression.</summary>
+    /// <summary>Some issue is marked as fixed, so a new crash may be a regression.</summary>
     public bool HasFixed { get; private init; }
 
-    /// <summary>A snapshot needs no entry that forgets an issue, because it has all audit entries after any that it has.</summary>
+    /// <summary>The entries that forget an issue are not listed. If a snapshot keeps an old mark as an audit entry, it also keeps all later
+    /// audit entries, including the one that forgets the issue.</summary>
     internal IEnumerable<LogIndex> Retained => BySignature.Values.Select(static issue => issue.Index);
 
-    /// <summary>Null: it has no signature, or nobody has marked that.</summary>
+    /// <summary>The incident's known issue; null if it has no signature, or that signature is not marked.</summary>
     public KnownIssue? Of(Incident incident)
     {
         if (BySignature.IsEmpty)

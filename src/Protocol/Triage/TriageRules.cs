@@ -1,10 +1,12 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>The master's decision on a note, a change of owner, or a change of a known issue. The decision is the whole change.</summary>
+/// <summary>The master's decision on a note, a change of owner, or a change of a known issue. These need no entry besides the decision.</summary>
 internal static class TriageRules
 {
-    /// <summary>The incident may be only in the archive. So the request has its state as of one entry, and the master adds what it has decided since.</summary>
-    /// <param name="after">That entry. The master still has every later decision.</param>
+    /// <summary>Decides a note or a change of owner.</summary>
+    /// <remarks>The incident may exist only in the archive, which the core cannot read. The request therefore carries its owner and note
+    /// count as of one entry, and the master adds the notes that it has decided since.</remarks>
+    /// <param name="after">That entry. The caller has checked that the master still remembers every later decision.</param>
     public static EntryPayload.Ordered Decide(ClusterState state, Order order, IncidentId incident, LogIndex after)
     {
         var since = state.Orders.NotesAfter(incident, after).ToList();
