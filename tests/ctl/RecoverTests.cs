@@ -120,6 +120,7 @@ public sealed class RecoverTests : IAsyncLifetime
                 n03 is master, term 7; recovery 1 complete
                 other survivors become voters within seconds; check with rasctl status
                 empty a lost voter's data directory before starting it again
+                the last orders and revocations may be lost; check rasctl audit, and repeat those that it lacks
 
                 """,
                 ""

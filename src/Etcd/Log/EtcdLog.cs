@@ -38,7 +38,6 @@ public sealed class EtcdLog(EtcdConnection etcd, string cluster, EtcdLogCodec co
                 StoreRequest.Swap swap => await SwapAsync(swap, stop),
                 StoreRequest.Signal signal => await SignalAsync(signal.Value, stop),
                 StoreRequest.Upload upload => new StoreEvent.Uploaded(await UploadAsync(upload.Snapshot, stop)),
-                _ => throw new ArgumentOutOfRangeException(nameof(request)),
             };
         }
         catch (InvalidDataException error)

@@ -105,7 +105,8 @@ public sealed class SelfTestTests
     [Theory]
     [InlineData(32, false)]
     [InlineData(40, false)]
-    [InlineData(240, true)]
+    [InlineData(240, false)]
+    [InlineData(ModuleStatus.Length, true)]
     public void TheShorterStatusOfAnOlderModule_IsRefused(int length, bool isRead)
     {
         var bytes = new byte[length];
