@@ -10,7 +10,7 @@ namespace ClusterRas.Transport.Grpc;
 internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
 {
     // A request for a second connection expires after this time. The core repeats it every second while the link is suspect.
-    private static readonly TimeSpan RequestDial = TimeSpan.FromMilliseconds(2500);
+    private static readonly TimeSpan DialRequestExpiresAfter = TimeSpan.FromMilliseconds(2500);
 
     // Only one attempt runs at a time, so that both ends agree on which connection is newer.
     private readonly SemaphoreSlim dialling = new(1);
@@ -18,7 +18,7 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
     private readonly Lock gate = new();
     private Instant requestedAt;
     private LinkConnection? requestedBeside;
-    private bool isProposalUnread;
+    private bool isDialRequestUnread;
     private bool isDiallingBeside;
 
     /// <summary>Dials whenever the link has no connection, until the link ends.</summary>
@@ -51,7 +51,7 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
             requestedAt = link.Now;
             // Update this even while dialling, because the suspect connection may now be one that opened meanwhile.
             requestedBeside = link.Newest;
-            isProposalUnread = true;
+            isDialRequestUnread = true;
             BeginDialBeside();
         }
     }
@@ -138,7 +138,7 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
             {
                 isDiallingBeside = false;
                 // A request that came after the last attempt began did not start a task, because this one was still running.
-                if (isProposalUnread && !link.Ending.IsCancellationRequested)
+                if (isDialRequestUnread && !link.Ending.IsCancellationRequested)
                 {
                     BeginDialBeside();
                 }
@@ -150,8 +150,8 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
     {
         lock (gate)
         {
-            isProposalUnread = false;
-            if (link.Now - requestedAt > RequestDial || link.Newest != requestedBeside)
+            isDialRequestUnread = false;
+            if (link.Now - requestedAt > DialRequestExpiresAfter || link.Newest != requestedBeside)
             {
                 return Attempt.Done;
             }

@@ -17,7 +17,7 @@ internal sealed class SendLane : IThreadPoolWorkItem
     private readonly bool isBulk;
     private readonly StagingBuffer staging = new();
     private readonly FrameWriter writer;
-    private int proposals;
+    private int wakeUps;
     private int stagedAt;
     private uint sent;
     private uint taken;
@@ -31,7 +31,7 @@ internal sealed class SendLane : IThreadPoolWorkItem
     }
 
     /// <summary>Nobody is at work.</summary>
-    public bool IsIdle => Volatile.Read(ref proposals) == 0;
+    public bool IsIdle => Volatile.Read(ref wakeUps) == 0;
 
     /// <summary>All that was given to it is on its way.</summary>
     public bool IsEmpty => staging.Length == 0;
@@ -78,7 +78,7 @@ internal sealed class SendLane : IThreadPoolWorkItem
     /// <summary>Sends what can be sent.</summary>
     public void Pump()
     {
-        if (Interlocked.Increment(ref proposals) != 1)
+        if (Interlocked.Increment(ref wakeUps) != 1)
         {
             return;
         }
@@ -86,9 +86,9 @@ internal sealed class SendLane : IThreadPoolWorkItem
         var seen = 1;
         do
         {
-            seen = Volatile.Read(ref proposals);
+            seen = Volatile.Read(ref wakeUps);
             while (SendOne()) { }
-        } while (Interlocked.Add(ref proposals, -seen) != 0);
+        } while (Interlocked.Add(ref wakeUps, -seen) != 0);
 
         session.NoteIdle();
     }

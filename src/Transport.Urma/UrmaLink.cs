@@ -32,7 +32,7 @@ internal sealed partial class UrmaLink(UrmaTransport transport, UrmaLinkAddress 
     private volatile UrmaSession? session;
     private LinkLoss endedBy;
     private LinkLoss? lastLoss;
-    private int proposals;
+    private int wakeUps;
 
     public LinkId Id { get; } = address.Link;
 
@@ -225,18 +225,18 @@ internal sealed partial class UrmaLink(UrmaTransport transport, UrmaLinkAddress 
         var seen = 1;
         do
         {
-            seen = Volatile.Read(ref proposals);
+            seen = Volatile.Read(ref wakeUps);
             while (news.TryDequeue(out var one))
             {
                 Follow(one);
             }
-        } while (Interlocked.Add(ref proposals, -seen) != 0);
+        } while (Interlocked.Add(ref wakeUps, -seen) != 0);
     }
 
     private void Note(LinkNews one)
     {
         news.Enqueue(one);
-        if (Interlocked.Increment(ref proposals) == 1)
+        if (Interlocked.Increment(ref wakeUps) == 1)
         {
             ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
         }

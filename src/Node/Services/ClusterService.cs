@@ -294,11 +294,4 @@ internal sealed class ClusterService(
 
     private static string By(string given) =>
         Security.Caller.AuditName ?? (given.Length is > 0 and <= ByCharsMax ? given : "operator");
-
-    private async Task<Incident> FindAsync(ulong id)
-    {
-        var status = await feed.ReadAsync();
-        return status.State.Incidents.GetValueOrDefault(new IncidentId(new LogIndex((long)id)))
-            ?? throw new RpcException(new Status(StatusCode.NotFound, $"this server has no incident {id}"));
-    }
 }

@@ -12,10 +12,10 @@ internal sealed class MuteOperations(StatusFeed feed, StatusView view, ClusterCl
     /// <summary>So much later than now is an error of the caller's clock or of his units.</summary>
     private static readonly TimeSpan LongestMute = TimeSpan.FromDays(366);
 
-    public async Task<V1.MuteReply> MuteAsync(V1.Mute proposal, AuditDetails audit, CancellationToken stop)
+    public async Task<V1.MuteReply> MuteAsync(V1.Mute request, AuditDetails audit, CancellationToken stop)
     {
         var now = ClusterTime.Now;
-        var until = (long)Math.Min(proposal.UntilUnixMs, long.MaxValue);
+        var until = (long)Math.Min(request.UntilUnixMs, long.MaxValue);
         if (until <= now.ToUnixTimeMilliseconds() || until > (now + LongestMute).ToUnixTimeMilliseconds())
         {
             throw Refused(
@@ -25,12 +25,12 @@ internal sealed class MuteOperations(StatusFeed feed, StatusView view, ClusterCl
         }
 
         var status = await feed.ReadCurrentAsync(cluster, stop);
-        var nodes = proposal.NodeName.Length == 0 ? [] : status.Nodes.All(proposal.NodeName);
+        var nodes = request.NodeName.Length == 0 ? [] : status.Nodes.All(request.NodeName);
         var entry = new EntryPayload.Muted(
             nodes.Count == 0 ? null : nodes[0],
-            new([.. proposal.Kinds.Distinct().Select(EventsService.AnyKind)]),
+            new([.. request.Kinds.Distinct().Select(EventsService.AnyKind)]),
             until,
-            proposal.Maintenance,
+            request.Maintenance,
             audit
         )
         {
