@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using Google.Protobuf;
@@ -20,20 +19,20 @@ internal static class MessageWriter
             Lineage = frame.Lineage.Value,
             Process = frame.Process.Value,
         };
-        Put(wire, frame.Message, now);
-        return wire;
+        return Put(wire, frame.Message, now);
     }
 
-    private static void Put(V1.Frame wire, Message message, Instant now)
+    private static V1.Frame Put(V1.Frame wire, Message message, Instant now)
     {
+        // Every case returns a value and there is no default, so a forgotten kind of message fails the build.
         switch (message)
         {
             case Message.Heartbeat heartbeat:
                 wire.Heartbeat = Heartbeat(heartbeat);
-                break;
+                return wire;
             case Message.AppendEntries append:
                 wire.AppendEntries = AppendEntries(append);
-                break;
+                return wire;
             case Message.AppendEntriesReply reply:
                 wire.AppendEntriesReply = new V1.AppendEntriesReply
                 {
@@ -44,44 +43,43 @@ internal static class MessageWriter
                     Matched = (ulong)reply.Matched.Value,
                     Probe = reply.Probe,
                 };
-                break;
+                return wire;
             case Message.LinkAck:
                 wire.LinkAck = new V1.LinkAck();
-                break;
+                return wire;
             case Message.LivenessProbe probe:
                 wire.LifeProbe = new V1.LifeProbe { Number = probe.Number };
-                break;
+                return wire;
             case Message.LivenessReply answer:
                 wire.LifeReply = new V1.LifeReply { Number = answer.Number, Life = LogWriter.Write(answer.Boot) };
-                break;
+                return wire;
             case Message.DeathQuery query:
                 wire.DeathQuery = FencingMessages.Write(query);
-                break;
+                return wire;
             case Message.DeathReply death:
                 wire.DeathReply = new V1.DeathReply { Nonce = death.Nonce, Objection = death.Objection };
-                break;
+                return wire;
             case Message.AgentsObserved observed:
                 wire.AgentsObserved = AgentEntries.Write(observed.Seen);
                 wire.AgentsObserved.AgeUs = TravelTime.Between((observed.ObservedAt ?? now) - observed.Held, now);
-                break;
+                return wire;
             case Message.SignsQuery query:
                 wire.SignsQuery = FencingMessages.Write(query);
-                break;
+                return wire;
             case Message.SignsReply signs:
                 wire.SignsReply = FencingMessages.Write(signs);
-                break;
+                return wire;
             case Message.Reporting reporting:
                 wire.Reporting = new V1.Reporting { Report = Report(reporting.Report, now) };
-                break;
+                return wire;
             case Message.Answering answering:
                 wire.Answering = Answering(answering);
-                break;
+                return wire;
             case Message.Releasing releasing:
                 wire.Releasing = Releasing(releasing);
-                break;
+                return wire;
             case Message.Relayed relayed:
-                var inner = new V1.Frame { Lineage = relayed.Lineage.Value };
-                Put(inner, relayed.Inner, now);
+                var inner = Put(new V1.Frame { Lineage = relayed.Lineage.Value }, relayed.Inner, now);
                 wire.Relayed = new V1.Relayed
                 {
                     Origin = (uint)relayed.Origin.Value,
@@ -90,19 +88,19 @@ internal static class MessageWriter
                     HopsLeft = (uint)relayed.HopsLeft,
                     Inner = inner,
                 };
-                break;
+                return wire;
             case Message.Hello hello:
                 wire.Hello = Hello(hello);
-                break;
+                return wire;
             case Message.Refused refused:
                 wire.Refused = new V1.Refused { Reason = FreeText.Clip(refused.Reason) };
-                break;
+                return wire;
             case Message.Adopt adopt:
                 wire.Adopt = new V1.Adopt { Founding = LogWriter.Write(adopt.BootstrapEntry) };
-                break;
+                return wire;
             case Message.Presence presence:
                 wire.Presence = Presence(presence);
-                break;
+                return wire;
             case Message.Asking asking:
                 wire.Asking = new V1.Asking
                 {
@@ -111,7 +109,7 @@ internal static class MessageWriter
                     Term = (ulong)asking.Term.Value,
                     Revocations = (uint)asking.Revocations,
                 };
-                break;
+                return wire;
             case Message.Granting granting:
                 wire.Granting = new V1.Granting
                 {
@@ -121,10 +119,10 @@ internal static class MessageWriter
                     Commit = (ulong)granting.Commit.Value,
                     Term = (ulong)granting.Term.Value,
                 };
-                break;
+                return wire;
             case Message.HandlerStart start:
                 wire.HandlerStart = HandlerStart(start, now);
-                break;
+                return wire;
             case Message.HandlerAnswer answer:
                 wire.HandlerAnswer = new V1.HandlerAnswer
                 {
@@ -132,17 +130,7 @@ internal static class MessageWriter
                     Result = LogWriter.Write(answer.Result),
                     Term = (ulong)answer.Term.Value,
                 };
-                break;
-            default:
-                PutElection(wire, message, now);
-                break;
-        }
-    }
-
-    private static void PutElection(V1.Frame wire, Message message, Instant now)
-    {
-        switch (message)
-        {
+                return wire;
             case Message.PreVote vote:
                 wire.PreVote = new V1.PreVote
                 {
@@ -153,7 +141,7 @@ internal static class MessageWriter
                     LastTerm = (ulong)vote.LastTerm.Value,
                     Because = OptionalReport(vote.Because, now),
                 };
-                break;
+                return wire;
             case Message.PreVoteReply reply:
                 wire.PreVoteReply = new V1.PreVoteReply
                 {
@@ -162,7 +150,7 @@ internal static class MessageWriter
                     DiskLow = LogWriter.Low(reply.Disk.Value),
                     Granted = reply.Granted,
                 };
-                break;
+                return wire;
             case Message.RequestVote vote:
                 wire.RequestVote = new V1.RequestVote
                 {
@@ -174,7 +162,7 @@ internal static class MessageWriter
                     Because = OptionalReport(vote.Because, now),
                     Transfer = vote.Transfer,
                 };
-                break;
+                return wire;
             case Message.RequestVoteReply reply:
                 wire.RequestVoteReply = new V1.RequestVoteReply
                 {
@@ -183,7 +171,7 @@ internal static class MessageWriter
                     DiskLow = LogWriter.Low(reply.Disk.Value),
                     Granted = reply.Granted,
                 };
-                break;
+                return wire;
             case Message.InstallSnapshot install:
                 wire.InstallSnapshot = new V1.InstallSnapshot
                 {
@@ -193,12 +181,12 @@ internal static class MessageWriter
                     Snapshot = LogWriter.Write(install.Snapshot),
                     Probe = install.Probe,
                 };
-                break;
+                return wire;
             case Message.TimeoutNow timeout:
                 wire.TimeoutNow = new V1.TimeoutNow { Term = (ulong)timeout.Term.Value };
-                break;
-            default:
-                throw new UnreachableException(message.GetType().Name);
+                return wire;
+            case null:
+                throw new ArgumentNullException(nameof(message));
         }
     }
 

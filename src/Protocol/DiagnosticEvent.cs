@@ -3,10 +3,8 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>Something that happened, for logs, metrics, console and tests; never an instruction.</summary>
-public abstract record DiagnosticEvent
+public closed record DiagnosticEvent
 {
-    private DiagnosticEvent() { }
-
     /// <summary>A link carries frames of an accepted peer.</summary>
     public sealed record LinkUp(LinkId Link) : DiagnosticEvent;
 

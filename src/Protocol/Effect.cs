@@ -6,10 +6,8 @@ namespace ClusterRas.Protocol;
 public readonly record struct Decision(Term Term, Instant At);
 
 /// <summary>What the core asks for, in order.</summary>
-public abstract record Effect
+public closed record Effect
 {
-    private Effect() { }
-
     /// <summary>Send on this link; may be lost. Durations are computed when the frame is handed to the wire.</summary>
     public sealed record Send(LinkId Link, Frame Frame) : Effect;
 

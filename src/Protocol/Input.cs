@@ -25,10 +25,8 @@ public enum LinkLoss
 }
 
 /// <summary>What enters the core. The loop stamps each with the instant it is given to <c>Step</c>.</summary>
-public abstract record Input
+public closed record Input
 {
-    private Input() { }
-
     /// <summary>The instant asked for by <c>NextWake</c> has come.</summary>
     public sealed record Woke : Input;
 

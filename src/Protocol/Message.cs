@@ -3,10 +3,8 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>What one node says to another.</summary>
-public abstract record Message
+public closed record Message
 {
-    private Message() { }
-
     /// <summary>First on every connection, in both directions; nothing else counts before it is accepted.</summary>
     /// <param name="Node">Who speaks.</param>
     /// <param name="Boot">In which life.</param>

@@ -230,10 +230,16 @@ public sealed partial class NodeMachine
             }
         }
 
+        _ = Dispatch(link, from, message);
+    }
+
+    private bool Dispatch(LinkId link, NodeId from, Message message)
+    {
+        // Every case returns a value and there is no default, so a forgotten kind of message fails the build.
         switch (message)
         {
             case Message.LinkAck:
-                break;
+                return true;
             case Message.Heartbeat heartbeat:
                 NoteTopologyVersion(from, heartbeat.TopologyVersion);
                 links.NoteVector(step.Now, from, heartbeat.Vector);
@@ -248,54 +254,54 @@ public sealed partial class NodeMachine
                 }
 
                 ReviewSuspects();
-                break;
+                return true;
             case Message.LivenessProbe probe:
                 OnProbe(link, from, probe);
-                break;
+                return true;
             case Message.LivenessReply reply:
                 watch.OnReply(from, reply, link.Peer);
-                break;
+                return true;
             case Message.DeathQuery or Message.DeathReply or Message.SignsQuery or Message.SignsReply:
                 deaths.OnMessage(from, message);
-                break;
+                return true;
             case Message.Relayed relayed:
                 if (links.Unwrap(step.Now, link.Peer, relayed, step) is { } inner)
                 {
                     Deliver(link, relayed.Origin, inner, relayed.Lineage);
                 }
 
-                break;
+                return true;
             case Message.Reporting reporting:
                 frames.Note(reporting.Report.Id, link);
                 deaths.Note(reporting.Report);
                 master.OnReport(reporting.Report, from);
                 backend.OnMessage(from, message);
-                break;
+                return true;
             case Message.Answering answering:
                 reporter.OnAnswer(answering);
-                break;
+                return true;
             case Message.Releasing releasing:
                 master.OnReleasing(releasing);
-                break;
+                return true;
             case Message.Presence presence:
                 master.OnPresence(from, presence, step.Now - presence.Held);
                 backend.OnMessage(from, message);
-                break;
+                return true;
             case Message.AgentsObserved observed:
                 agents.Note(from, observed.Seen, step.Now - observed.Held);
-                break;
+                return true;
             case Message.Asking asking:
                 OnAsking(from, asking);
-                break;
+                return true;
             case Message.Granting granting:
                 OnGranting(granting);
-                break;
+                return true;
             case Message.HandlerStart start:
                 OnHandlerStart(from, start, links.Find(link)!.Transit.Doubt);
-                break;
+                return true;
             case Message.HandlerAnswer answer:
                 master.OnHandlerAnswer(from, answer);
-                break;
+                return true;
             case Message.AppendEntries append:
                 backend.OnMessage(from, message);
                 if (append.Term == raft.Term)
@@ -303,13 +309,24 @@ public sealed partial class NodeMachine
                     copyLag.NoteMasterCommit(append.CommitIndex, raft.CommitIndex, step.Now);
                 }
 
-                break;
+                return true;
             case Message.InstallSnapshot install:
                 OnInstallSnapshot(from, install);
-                break;
-            default:
+                return true;
+            case Message.Adopt:
+            case Message.PreVote:
+            case Message.PreVoteReply:
+            case Message.RequestVote:
+            case Message.RequestVoteReply:
+            case Message.AppendEntriesReply:
+            case Message.TimeoutNow:
+            // These two get here only inside a relayed message. The handshake takes the direct ones.
+            case Message.Hello:
+            case Message.Refused:
                 backend.OnMessage(from, message);
-                break;
+                return true;
+            case null:
+                throw new ArgumentNullException(nameof(message));
         }
     }
 

@@ -202,7 +202,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         NoticePause(now);
         steppedAt = now;
         deaths.Note(input);
-        Take(input);
+        _ = Take(input);
         FollowMaster();
         if (now >= reporter.NextWake)
         {
@@ -232,37 +232,38 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
 
     void IMasterHost.ToOwnReporter(Message.Answering answer) => reporter.OnAnswer(answer);
 
-    private void Take(Input input)
+    private bool Take(Input input)
     {
+        // Every case returns a value and there is no default, so a forgotten kind of input fails the build.
         switch (input)
         {
             case Input.Woke:
                 OnWoke();
-                break;
+                return true;
             case Input.WallClockSet clock:
                 entryClock.OffsetMs = clock.OffsetMs;
-                break;
+                return true;
             case Input.Arrived arrived:
                 OnArrived(arrived);
-                break;
+                return true;
             case Input.LinkOpened opened:
                 OnLinkOpened(opened.Link);
-                break;
+                return true;
             case Input.LinkClosed closed:
                 OnLinkClosed(closed);
-                break;
+                return true;
             case Input.Raised raised:
                 copiesUntil = raised.Device is { KeepsCopies: true }
                     ? step.Now + ReporterMachine.CopyWithin
                     : copiesUntil;
                 OnRaised(raised);
                 backend.OnReportRaised();
-                break;
+                return true;
             case Input.DeviceReopened reopened:
                 copiesUntil = step.Now + ReporterMachine.CopyWithin;
                 reporter.OnDeviceReopened(reopened.Device);
                 reclaim.OnDeviceReopened(reopened.Device);
-                break;
+                return true;
             case Input.Released released:
                 copiesUntil =
                     released.Outcome == ReleaseOutcome.Acked ? step.Now + ReporterMachine.CopyWithin : copiesUntil;
@@ -271,56 +272,58 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
                     reporter.OnReleased(released.Report, released.Outcome);
                 }
 
-                break;
+                return true;
             case Input.Persisted persisted:
                 OnPersisted(persisted.Ticket);
-                break;
+                return true;
             case Input.FromStore from:
                 OnStoreEvent(from.News);
-                break;
+                return true;
             case Input.JobDone { Kind: JobKind.BuildSnapshot }:
                 compactor.OnBuilt();
-                break;
+                return true;
             case Input.JobDone { Kind: JobKind.ReplaySnapshot }:
                 replayer.OnReplayed();
-                break;
+                return true;
+            case Input.JobDone:
+                throw new InvalidOperationException($"no such input: {input.GetType().Name}");
             case Input.StorageStalled stalled:
                 storageStalled = stalled.Reason;
                 step.Note(new DiagnosticEvent.StorageStalled(stalled.Reason));
-                break;
+                return true;
             case Input.HandlersPresent present:
                 OnHandlersPresent(present.Names);
-                break;
+                return true;
             case Input.HandlerAnswered answered:
                 OnHandlerAnswered(answered);
-                break;
+                return true;
             case Input.Asked asked:
                 OnAsked(asked);
-                break;
+                return true;
             case Input.BootstrapOrdered ordered:
                 backend.OnBootstrapOrdered(ordered);
-                break;
+                return true;
             case Input.RecoveryOrdered ordered:
                 backend.OnRecoveryOrdered(ordered);
-                break;
+                return true;
             case Input.DeathAsked asked:
                 deaths.OnAsked(asked.Query, raft.Leader);
-                break;
+                return true;
             case Input.AgentsObserved observed:
                 OnAgentsObserved(observed);
-                break;
+                return true;
             case Input.NameClaimed:
                 // DeathVerifier has noted it.
-                break;
+                return true;
             case Input.Withdrawn withdrawn:
                 proposals.Remove(withdrawn.Nonce);
                 backend.OnWithdrawn(withdrawn.Nonce);
-                break;
+                return true;
             case Input.Returned returned:
                 OnReturned(returned.Effect);
-                break;
-            default:
-                throw new InvalidOperationException($"no such input: {input.GetType().Name}");
+                return true;
+            case null:
+                throw new ArgumentNullException(nameof(input));
         }
     }
 

@@ -77,10 +77,8 @@ public readonly record struct ReportId(
 }
 
 /// <summary>What a kind tells beyond "it happened". Carried unchanged; unknown details are kept and passed on.</summary>
-public abstract record EventDetail
+public closed record EventDetail
 {
-    private EventDetail() { }
-
     /// <summary>The text that a report carries; empty: none.</summary>
     public static string TextOf(EventReport? report) => report?.Detail is Text text ? text.Value : "";
 

@@ -73,7 +73,7 @@ internal sealed class EffectRunner(
                     is Effect.Committed
                         or Effect.Restored
                         or Effect.Note { Diagnostic: not DiagnosticEvent.FrameDropped };
-            Run(effect);
+            _ = Run(effect);
         }
 
         if (isNews)
@@ -82,69 +82,72 @@ internal sealed class EffectRunner(
         }
     }
 
-    private void Run(Effect effect)
+    private bool Run(Effect effect)
     {
+        // Every case returns a value and there is no default, so a forgotten kind of effect fails the build.
         switch (effect)
         {
             case Effect.Send send:
                 transport.Send(send.Link, Stamp(Clocks.Stamp(send.Frame)));
-                break;
+                return true;
             case Effect.Relink relink:
                 transport.Relink(relink.Link);
-                break;
+                return true;
             case Effect.CloseLink close:
                 transport.Close(close.Link, close.Reason);
-                break;
+                return true;
             case Effect.TopologyTaken taken:
                 currentTopology.Take(taken);
                 TopologyTaken(taken);
-                break;
+                return true;
             case Effect.Persist persist:
                 MustTake(ledger.Enqueue(persist.Ticket, persist.Write));
-                break;
+                return true;
             case Effect.ToStore store when Etcd is not null:
                 Etcd.Send(store.Request);
-                break;
+                return true;
+            case Effect.ToStore:
+                throw new InvalidOperationException($"nobody carries out {effect.GetType().Name}");
             case Effect.RunJob job:
                 RunJob(job);
-                break;
+                return true;
             case Effect.Committed committed:
                 MustTake(ledger.Enqueue(committed));
                 Archive?.Follow(committed.Entries[^1].Index);
-                break;
+                return true;
             case Effect.Restored restored:
                 Archive?.Follow(restored);
-                break;
+                return true;
             case Effect.Release release when IsFresh(release, release.Decision):
                 Release(release);
-                break;
+                return true;
             case Effect.StartHandler start when IsFresh(start, start.Decision):
                 Roster.Start(start.Call, stop);
-                break;
+                return true;
             case Effect.Alarm alarm when IsFresh(alarm, alarm.Decision):
                 log.Alarm(alarm.Incident.Index.Value, alarm.Kind, Name(alarm.Victim));
-                break;
+                return true;
             case Effect.Release or Effect.StartHandler or Effect.Alarm:
                 // Given back above.
-                break;
+                return true;
             case Effect.WindowOver over:
                 callers.Answer(over.Report, new CallerAnswer(null, Verdict.None, 0, false));
-                break;
+                return true;
             case Effect.Delivered delivered:
                 callers.Answer(
                     delivered.Report,
                     new CallerAnswer(delivered.Incident, delivered.Verdict, delivered.Result, delivered.IsLate)
                 );
-                break;
+                return true;
             case Effect.Granted granted:
                 proposals.Answer(granted);
-                break;
+                return true;
             case Effect.Note note:
                 diagnostics.Write(note.Diagnostic);
                 Noted(note.Diagnostic);
-                break;
-            default:
-                throw new InvalidOperationException($"nobody carries out {effect.GetType().Name}");
+                return true;
+            case null:
+                throw new ArgumentNullException(nameof(effect));
         }
     }
 

@@ -10,50 +10,53 @@ namespace ClusterRas.Node;
 internal sealed class DiagnosticLog(ILogger log, CurrentTopology currentTopology)
 {
     /// <summary>Writes one fact; called by the loop alone.</summary>
-    public void Write(DiagnosticEvent diagnostic)
+    public void Write(DiagnosticEvent diagnostic) => _ = WriteEvent(diagnostic);
+
+    private bool WriteEvent(DiagnosticEvent diagnostic)
     {
+        // Every case returns a value and there is no default, so a forgotten kind of event fails the build.
         switch (diagnostic)
         {
             case DiagnosticEvent.LinkUp up:
                 log.LinkUp(Name(up.Link.Peer), up.Link.Die.Value);
-                break;
+                return true;
             case DiagnosticEvent.LinkDown down:
                 log.LinkDown(Name(down.Link.Peer), down.Link.Die.Value, down.Loss);
-                break;
+                return true;
             case DiagnosticEvent.LinkSuspect suspect:
                 log.LinkSuspect(
                     Name(suspect.Link.Peer),
                     suspect.Link.Die.Value,
                     (long)suspect.Waited.TotalMilliseconds
                 );
-                break;
+                return true;
             case DiagnosticEvent.LinkRecovered sound:
                 log.LinkSound(Name(sound.Link.Peer), sound.Link.Die.Value);
-                break;
+                return true;
             case DiagnosticEvent.PeerRefused refused:
                 log.PeerRefused(Name(refused.Link.Peer), refused.Link.Die.Value, Named(refused.Reason));
-                break;
+                return true;
             case DiagnosticEvent.RefusedByPeer refused:
                 log.RefusedByPeer(Name(refused.Link.Peer), refused.Link.Die.Value, Named(refused.Reason));
-                break;
+                return true;
             case DiagnosticEvent.RoleChanged role:
                 log.RoleChanged(role.Role, role.Term.Value);
-                break;
+                return true;
             case DiagnosticEvent.MasterChanged master:
                 log.MasterChanged(master.Master is { } node ? Name(node) : "unknown", master.Term.Value);
-                break;
+                return true;
             case DiagnosticEvent.FirstStartWaits waits:
                 log.FirstStartWaits(Named(waits.Reason));
-                break;
+                return true;
             case DiagnosticEvent.ClusterBootstrapped bootstrapped:
                 log.ClusterBootstrapped(bootstrapped.Cluster);
-                break;
+                return true;
             case DiagnosticEvent.ClusterAdopted adopted:
                 log.ClusterAdopted(adopted.Cluster);
-                break;
+                return true;
             case DiagnosticEvent.GroupChanging changing:
                 log.GroupChanging(Name(changing.Change.Changed.Node), Step(changing.Change), Cause(changing.Change));
-                break;
+                return true;
             case DiagnosticEvent.GroupChanged changed:
                 log.GroupChanged(
                     string.Join(", ", changed.Change.Voters.Select(voter => Name(voter.Node))),
@@ -61,37 +64,37 @@ internal sealed class DiagnosticLog(ILogger log, CurrentTopology currentTopology
                     Step(changed.Change),
                     Cause(changed.Change)
                 );
-                break;
+                return true;
             case DiagnosticEvent.GroupChangeWaits waits:
                 log.GroupChangeWaits(Name(waits.Node), Named(waits.Reason));
-                break;
+                return true;
             case DiagnosticEvent.DiskWentBack back:
                 log.DiskWentBack(Name(back.Node), back.Known.Value, back.Reported.Value);
-                break;
+                return true;
             case DiagnosticEvent.RecoveryLearned learned:
                 log.RecoveryLearned(learned.Mark.Epoch, Name(learned.Mark.Survivor.Node));
-                break;
+                return true;
             case DiagnosticEvent.Retired retired:
                 log.Retired(Named(retired.Reason));
-                break;
+                return true;
             case DiagnosticEvent.TopologyTaken taken:
                 log.TopologyTaken(taken.Version, taken.Digest[..12], taken.NodeCount);
-                break;
+                return true;
             case DiagnosticEvent.TopologyUnreadable unreadable:
                 log.TopologyUnreadable(unreadable.Version, unreadable.Problem);
-                break;
+                return true;
             case DiagnosticEvent.ReportRaised raised:
                 log.ReportRaised(raised.Report.Kind, About(raised.Report), raised.Report.Id, Left(raised.LeftMs));
-                break;
+                return true;
             case DiagnosticEvent.CopySwallowed copy:
                 log.CopySwallowed(copy.Report);
-                break;
+                return true;
             case DiagnosticEvent.ReportReceived received:
                 log.ReportReceived(received.Report.Kind, Name(received.Witness), received.Report);
-                break;
+                return true;
             case DiagnosticEvent.UnknownVictim unknown:
                 log.UnknownVictim(unknown.Report, unknown.Address);
-                break;
+                return true;
             case DiagnosticEvent.AnswerSent answer:
                 log.AnswerSent(
                     answer.Verdict,
@@ -99,67 +102,67 @@ internal sealed class DiagnosticLog(ILogger log, CurrentTopology currentTopology
                     answer.Report,
                     answer.Incident?.Index.Value ?? 0
                 );
-                break;
+                return true;
             case DiagnosticEvent.ReleaseDone release:
                 log.ReleaseDone(release.Outcome, release.Verdict, release.Report, Left(release.LeftMs));
-                break;
+                return true;
             case DiagnosticEvent.WindowEnded ended:
                 log.WindowEnded(ended.Report);
-                break;
+                return true;
             case DiagnosticEvent.OutboxShed shed:
                 // No rate limits errors, and these come in floods.
                 log.OutboxShed(shed.Report.Kind.IsOnlyNoted() ? LogLevel.Warning : LogLevel.Error, shed.Report);
-                break;
+                return true;
             case DiagnosticEvent.StorageStalled stalled:
                 log.StorageStalled(stalled.Reason);
-                break;
+                return true;
             case DiagnosticEvent.StorageResumed:
                 log.StorageResumed();
-                break;
+                return true;
             case DiagnosticEvent.Paused paused:
                 log.Paused((long)paused.For.TotalMilliseconds);
-                break;
+                return true;
             case DiagnosticEvent.Starved starved:
                 log.Starved((long)starved.For.TotalMilliseconds);
-                break;
+                return true;
             case DiagnosticEvent.NodeSuspected suspected:
                 log.NodeSuspected(
                     Name(suspected.Node),
                     (long)suspected.For.TotalMilliseconds,
                     suspected.Through.Count == 0 ? "no other node" : string.Join(", ", suspected.Through.Select(Name))
                 );
-                break;
+                return true;
             case DiagnosticEvent.SuspicionRefuted refuted:
                 log.SuspicionRefuted(Name(refuted.Node), refuted.Through is { } peer ? $" through {Name(peer)}" : "");
-                break;
+                return true;
             case DiagnosticEvent.HealthChanged health:
                 log.HealthChanged(Name(health.Node), health.Health);
-                break;
+                return true;
             case DiagnosticEvent.StoreProblem { Problem: { } problem }:
                 log.EtcdUnavailable(problem);
-                break;
+                return true;
             case DiagnosticEvent.StoreProblem:
                 log.EtcdAvailable();
-                break;
+                return true;
             case DiagnosticEvent.HandlersUnannounced unreported:
                 log.HandlersUnannounced(unreported.Announced, unreported.Others);
-                break;
+                return true;
             case DiagnosticEvent.DecisionStale stale:
                 log.DecisionStale(Named(stale.What));
-                break;
+                return true;
             case DiagnosticEvent.FrameDropped:
-                break;
+                return true;
             case DiagnosticEvent.EntryCommitted committed:
                 WriteEntry(committed.Entry);
-                break;
+                return true;
             case DiagnosticEvent.IncidentClosed { Reason: CloseReason.Noted }:
                 // Over as soon as it was opened, which is told.
-                break;
+                return true;
             case DiagnosticEvent.IncidentClosed closed:
                 log.IncidentClosed(closed.Incident.Index.Value, closed.Reason, closed.By);
-                break;
-            default:
-                throw new InvalidOperationException($"no log line for {diagnostic.GetType().Name}");
+                return true;
+            case null:
+                throw new ArgumentNullException(nameof(diagnostic));
         }
     }
 

@@ -47,29 +47,30 @@ internal static class StepWriter
 
     /// <param name="into">Receives the input.</param>
     /// <param name="numberOf">The number of an effect that was given back.</param>
-    public static void Put(V1.RecordedStep into, Input input, Func<Effect, ulong> numberOf)
+    public static V1.RecordedStep Put(V1.RecordedStep into, Input input, Func<Effect, ulong> numberOf)
     {
+        // Every case returns a value and there is no default, so a forgotten kind of input fails the build.
         switch (input)
         {
             case Input.Woke:
                 into.Woke = new V1.RecordedNothing();
-                break;
+                return into;
             case Input.Arrived arrived:
                 into.Arrived = Frame(arrived);
-                break;
+                return into;
             case Input.LinkOpened opened:
                 into.LinkOpened = Link(opened.Link);
-                break;
+                return into;
             case Input.LinkClosed closed:
                 into.LinkClosed = new V1.RecordedLoss { Link = Link(closed.Link), Loss = (uint)closed.Loss };
-                break;
+                return into;
             case Input.Raised raised:
                 into.Raised = new V1.RecordedWord
                 {
                     Report = LogWriter.Bytes(StoredReportCodec.Encode(new StoredReport(raised.Report, raised.Device))),
                     KeepsCopies = raised.Device?.KeepsCopies ?? false,
                 };
-                break;
+                return into;
             case Input.DeviceReopened reopened:
                 into.DeviceReopened = new V1.RecordedDevice
                 {
@@ -77,26 +78,26 @@ internal static class StepWriter
                     Epoch = reopened.Device.Epoch,
                     KeepsCopies = reopened.Device.KeepsCopies,
                 };
-                break;
+                return into;
             case Input.Released released:
                 into.Released = new V1.RecordedRelease
                 {
                     Report = LogWriter.Write(released.Report),
                     Outcome = (V1.ReleaseOutcome)released.Outcome,
                 };
-                break;
+                return into;
             case Input.Persisted persisted:
                 into.PersistedTicket = persisted.Ticket.Value;
-                break;
+                return into;
             case Input.StorageStalled stalled:
                 into.StorageStalled = stalled.Reason;
-                break;
+                return into;
             case Input.JobDone done:
                 into.JobDone = (uint)done.Kind;
-                break;
+                return into;
             case Input.HandlersPresent present:
                 into.HandlersPresent = new V1.RecordedNames { Names = { present.Names } };
-                break;
+                return into;
             case Input.HandlerAnswered answered:
                 into.HandlerAnswered = new V1.RecordedAnswer
                 {
@@ -104,7 +105,7 @@ internal static class StepWriter
                     Result = LogWriter.Write(answered.Result),
                     Term = (ulong)answered.Term.Value,
                 };
-                break;
+                return into;
             case Input.Asked asked:
                 into.Asked = new V1.Asking
                 {
@@ -112,23 +113,23 @@ internal static class StepWriter
                     Wish = LogWriter.Bytes(EntryCodec.EncodePayload(asked.Proposal)),
                     Term = (ulong)asked.OnlyIn.Value,
                 };
-                break;
+                return into;
             case Input.BootstrapOrdered ordered:
                 into.FoundingOrdered = BootstrapRecord.Write(ordered);
-                break;
+                return into;
             case Input.RecoveryOrdered ordered:
                 into.RecoveryOrdered = RecoveryRecord.Write(ordered);
-                break;
+                return into;
             case Input.WallClockSet clock:
                 into.WallClockOffsetMs = clock.OffsetMs;
-                break;
+                return into;
             case Input.AgentsObserved observed:
                 into.AgentsObserved = new()
                 {
                     Seen = AgentEntries.Write(observed.Seen),
                     AtNs = observed.At.Nanoseconds,
                 };
-                break;
+                return into;
             case Input.NameClaimed claimed:
                 into.NameClaimed = new()
                 {
@@ -136,18 +137,21 @@ internal static class StepWriter
                     BootHigh = LogWriter.High(claimed.Boot.Value),
                     BootLow = LogWriter.Low(claimed.Boot.Value),
                 };
-                break;
+                return into;
             case Input.DeathAsked death:
                 into.DeathAsked = FencingMessages.Write(death.Query);
-                break;
+                return into;
             case Input.Withdrawn withdrawn:
                 into.WithdrawnNonce = withdrawn.Nonce;
-                break;
+                return into;
             case Input.Returned returned:
                 into.Returned = numberOf(returned.Effect);
-                break;
-            default:
+                return into;
+            case Input.FromStore:
+                // The recording format has no field for events from etcd.
                 throw new UnreachableException(input.GetType().Name);
+            case null:
+                throw new ArgumentNullException(nameof(input));
         }
     }
 
