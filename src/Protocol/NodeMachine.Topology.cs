@@ -71,7 +71,7 @@ public sealed partial class NodeMachine
     }
 
     /// <summary>Lets go who has had its time and has no seat any more, in the rhythm of presence.</summary>
-    private void LetGo()
+    private void DisconnectRemovedNodes()
     {
         var gone = false;
         // Who has left needs nobody's vote, and waits for nothing but a newer map.
@@ -128,11 +128,11 @@ public sealed partial class NodeMachine
 
     /// <summary>A hello of somebody to whom there is no link. Whose log knows our map is let in: it may have a newer one, and be the
     /// only one that can tell us. And who has still a seat, though the map has it no more: its vote may be needed, and we may have been started since.</summary>
-    private void OnStranger(LinkId id, Message.Hello hello, Frame frame)
+    private void OnUnknownPeer(LinkId id, Message.Hello hello, Frame frame)
     {
-        if (WhyStranger(id, hello) is { } reason)
+        if (RefusalOfUnknownPeer(id, hello) is { } reason)
         {
-            Refuse(new Link(id) { State = LinkState.Opening }, reason);
+            handshake.Refuse(new Link(id) { State = LinkState.Opening }, reason);
             return;
         }
 
@@ -140,10 +140,10 @@ public sealed partial class NodeMachine
         var link = links.Welcome(id, step.Now);
         link.State = LinkState.Opening;
         raft.Follow([.. links.Peers]);
-        OnHello(link, hello, frame);
+        handshake.OnHello(link, hello, frame);
     }
 
-    private string? WhyStranger(LinkId id, Message.Hello hello)
+    private string? RefusalOfUnknownPeer(LinkId id, Message.Hello hello)
     {
         if (activeTopology.WhyForeign(hello) is { } foreign)
         {

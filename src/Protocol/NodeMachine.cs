@@ -64,12 +64,13 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
     private readonly TopologyChanger topologyChanger;
     private readonly FeatureLevelGate features;
     private readonly LocalReclaim reclaim;
-    private readonly SortedList<ulong, PendingProposal> proposals = [];
+    private readonly Handshake handshake;
+    private readonly ProposalJudge judge;
+    private readonly PendingProposals proposals;
+    private readonly LocalHandlers handlers;
     private readonly Dictionary<NodeId, NodeHealth> reportedHealth = [];
-    private EquatableArray<string> handlersHere;
     private Instant presenceDue;
     private (NodeId Master, Term Term)? followed;
-    private Term ledIn;
     private Instant steppedAt;
     private Instant pausedUntil;
     private Instant copiesUntil;
@@ -90,7 +91,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         var bootstrapPrng = prng.Fork();
         links = new LinkTable(self.Node, topology, options, prng.Fork(), now)
         {
-            SayHello = SendHello,
+            SayHello = link => handshake!.SendHello(link),
             Heartbeat = (vector, takesTurns) =>
                 new Message.Heartbeat(identity.Boot, vector)
                 {
@@ -114,7 +115,6 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
             SendVector = SendVector,
             BeatToSelf = BeatToSelf,
         };
-        (clusterJudged, announcedLineage, retiredReported) = (raft.Cluster, backend.Lineage, backend.RetiredBy);
         nodes = new LiveDirectory(activeTopology, states);
         agents = new AgentLiveness(self.Node, activeTopology, states, peers, step);
         var liveness = new SiteLiveness(new MemberLiveness(context, watch, backend), agents);
@@ -133,6 +133,10 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         expiry = new AgentExpiry(states, raft, agents, admission.PresenceOf, entryClock, step);
         features = new FeatureLevelGate(self, activeTopology, backend, peers);
         topologyChanger = new TopologyChanger(activeTopology, raft, states, backend.TopologyRules);
+        handshake = new Handshake(context, nonce, backend, features, links) { LinkUp = OnLinkWorks };
+        judge = new ProposalJudge(context, backend, master, admission, topologyChanger);
+        proposals = new PendingProposals(context, nonce, backend, judge);
+        handlers = new LocalHandlers(context, nonce, raft, master, proposals);
         reporter = new ReporterMachine(self.Node, self.Boot, stored, options, step, now)
         {
             Route = new ReportRoute(backend, master, nodes, states, step),
@@ -182,6 +186,9 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
     /// <summary>The committed state, as at the last step.</summary>
     public ClusterState State => states.Committed;
 
+    /// <summary>The committed revocations, as at the last step.</summary>
+    public RevocationRecord Revocations => State.Revocations;
+
     /// <summary>The members and agents, as at the last step.</summary>
     public SiteDirectory Nodes => nodes.Current;
 
@@ -211,7 +218,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         }
 
         master.AppendOutcomes();
-        JudgePeers();
+        handshake.RecheckPeers();
         deaths.Review();
         if (!isFollowed)
         {
@@ -229,6 +236,10 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
     Report? IBackendHost.ReportOn(NodeId node) => master.ReportOn(node);
 
     bool IBackendHost.IsAbout(Report report, NodeId node) => master.IsAbout(report, node);
+
+    IEnumerable<EntryPayload.ChannelDeclared> IMasterHost.PendingChannels() => proposals.PendingChannels();
+
+    AgentPresence IMasterHost.PresenceOf(NodeId node) => admission.PresenceOf(node);
 
     void IMasterHost.ToOwnReporter(Message.Answering answer) => reporter.OnAnswer(answer);
 
@@ -292,13 +303,13 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
                 step.Note(new DiagnosticEvent.StorageStalled(stalled.Reason));
                 return true;
             case Input.HandlersPresent present:
-                OnHandlersPresent(present.Names);
+                handlers.OnPresent(present.Names);
                 return true;
             case Input.HandlerAnswered answered:
                 OnHandlerAnswered(answered);
                 return true;
             case Input.Asked asked:
-                OnAsked(asked);
+                proposals.OnAsked(asked);
                 return true;
             case Input.BootstrapOrdered ordered:
                 backend.OnBootstrapOrdered(ordered);
@@ -316,7 +327,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
                 // DeathVerifier has noted it.
                 return true;
             case Input.Withdrawn withdrawn:
-                proposals.Remove(withdrawn.Nonce);
+                proposals.Withdraw(withdrawn.Nonce);
                 backend.OnWithdrawn(withdrawn.Nonce);
                 return true;
             case Input.Returned returned:
@@ -334,9 +345,8 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         (NodeId, Term)? now = raft.Leader is { } leader ? (leader, raft.Term) : null;
         if (now is not null && now != followed)
         {
-            ledIn = raft.IsLeader ? raft.Term : ledIn;
             master.Shutdown?.OnMasterKnown();
-            TellHandlers();
+            handlers.OnMasterChanged();
             reporter.OnMasterChanged();
             presenceDue = step.Now;
             watch.OnMasterChanged();
@@ -389,10 +399,10 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         // It goes with the last heartbeat before it is due.
         if (step.Now + (isHeartbeat ? options.HeartbeatEvery : TimeSpan.Zero) >= presenceDue)
         {
-            MakeRound();
+            RunPresenceRound();
         }
 
-        RepeatProposals();
+        proposals.Wake();
     }
 
     private void OnPersisted(Ticket ticket)
@@ -409,7 +419,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
 
     private void OnRaised(Input.Raised raised)
     {
-        if (!reclaim.TryTake(raised, handlersHere))
+        if (!reclaim.TryTake(raised, handlers.Names))
         {
             reporter.OnRaised(raised.Report, raised.Device);
         }
@@ -417,7 +427,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         {
             // The reclaiming task is answered here and now; the cluster only gets to know of it.
             var report = raised.Report.Event with { Waiter = Waiter.Nobody };
-            TellHandlers();
+            handlers.Announce();
             reporter.OnRaised(raised.Report with { Event = report, WindowEnds = null }, null);
         }
     }
@@ -433,18 +443,9 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         }
         else if (effect is Effect.StartHandler start && !(raft.IsReady && start.Call.Term == raft.Term))
         {
-            if (reclaim.OnReturned(start))
+            if (!reclaim.OnReturned(start))
             {
-                return;
-            }
-
-            if (step.Now < start.Decision.At + start.Call.Deadline)
-            {
-                calls.Forget(start.Call);
-            }
-            else
-            {
-                OnStartedTooLate(start.Call);
+                handlers.OnStartReturned(start);
             }
         }
         else
@@ -465,11 +466,6 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
             wake = Instant.Min(wake, step.Now + WakeWhileCopiesCome);
         }
 
-        for (var at = 0; at < proposals.Count; at++)
-        {
-            wake = Instant.Min(wake, proposals.GetValueAtIndex(at).RepeatAt);
-        }
-
-        return wake;
+        return Instant.Min(wake, proposals.NextWake);
     }
 }

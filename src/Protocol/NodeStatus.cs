@@ -202,7 +202,7 @@ public sealed partial class NodeMachine
                         link.Score.LossPermille,
                         link.HeardAt is { } at ? now - at : null,
                         link.IsRefused,
-                        refusals.GetValueOrDefault(link.Id) ?? refusedBy.GetValueOrDefault(link.Id, "")
+                        handshake.RefusalOn(link.Id)
                     )),
                 ]),
                 new([
@@ -214,7 +214,7 @@ public sealed partial class NodeMachine
                             reported.Value.Vector
                         )),
                 ]),
-                handlersHere,
+                handlers.Names,
                 reporter.OutboxCount,
                 storageStalled,
                 WhyRemoved,

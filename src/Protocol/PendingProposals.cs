@@ -1,0 +1,233 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>The proposals that callers on this node wait for. Each is repeated to the current master until it is committed or refused.</summary>
+/// <remarks>The master usually sends no answer on success. This node sees the result in its own committed state, which also works if the
+/// master fails right after the commit.</remarks>
+internal sealed class PendingProposals(BackendContext context, ulong nonce, Backend backend, ProposalJudge judge)
+{
+    private static readonly TimeSpan ProposalRepeats = TimeSpan.FromMilliseconds(500);
+
+    private readonly NodeId self = context.Self;
+    private readonly StateVersions states = context.States;
+    private readonly StepContext step = context.Step;
+    private readonly ILogReplica raft = backend.Log;
+    private readonly SortedList<ulong, PendingProposal> proposals = [];
+    private readonly DeclaredHere declaredHere = new();
+
+    public Instant NextWake
+    {
+        get
+        {
+            var wake = Instant.Never;
+            for (var at = 0; at < proposals.Count; at++)
+            {
+                wake = Instant.Min(wake, proposals.GetValueAtIndex(at).RepeatAt);
+            }
+
+            return wake;
+        }
+    }
+
+    private ClusterState State => states.Committed;
+
+    public IEnumerable<EntryPayload.ChannelDeclared> PendingChannels() =>
+        proposals
+            .Values.Where(pending => pending.OnlyIn == default || pending.OnlyIn == raft.Term)
+            .Select(static pending => pending.Proposal)
+            .OfType<EntryPayload.ChannelDeclared>()
+            .Where(static declared => declared.Topics is null);
+
+    public void Withdraw(ulong proposalNonce) => proposals.Remove(proposalNonce);
+
+    /// <summary>Updates which handlers <see cref="DeclareDropped"/> may declare again, after the connected ones have changed.</summary>
+    public void RetainDeclared(EquatableArray<string> connected) => declaredHere.Retain(connected, State);
+
+    public void OnAsked(Input.Asked asked)
+    {
+        AskPending(
+            asked.Nonce,
+            proposals[asked.Nonce] = new PendingProposal(asked.Proposal)
+            {
+                OnlyIn = asked.OnlyIn,
+                Revocations = State.Revocations.Generation,
+            }
+        );
+        if (proposals.TryGetValue(asked.Nonce, out var pending))
+        {
+            GrantIfCommitted(asked.Nonce, pending);
+        }
+
+        backend.AnswerOrders();
+    }
+
+    private void AskPending(ulong proposalNonce, PendingProposal pending)
+    {
+        pending.RepeatAt = step.Now + ProposalRepeats;
+        if (Ask(proposalNonce, pending) is { IsRefused: true } refusal)
+        {
+            Grant(proposalNonce, refusal);
+        }
+        else if (pending.Proposal is EntryPayload.NoOp)
+        {
+            GrantIfCommitted(proposalNonce, pending);
+        }
+    }
+
+    /// <returns>Why this node refuses it; empty: it does not, or that is another master's to say.</returns>
+    private MasterReply Ask(ulong proposalNonce, PendingProposal pending)
+    {
+        if (pending.OnlyIn != default && pending.OnlyIn != raft.Term)
+        {
+            return $"the master of term {pending.OnlyIn} has stepped down";
+        }
+
+        if (raft.IsReady)
+        {
+            pending.AskedIn = raft.Term;
+            return judge.Judge(self, pending.Proposal, pending.Revocations);
+        }
+
+        if (raft.Leader is { } leader && leader != self)
+        {
+            pending.AskedIn = raft.Term;
+            step.Send(
+                leader,
+                new Message.Asking(proposalNonce, pending.Proposal)
+                {
+                    Term = raft.Term,
+                    Revocations = pending.Revocations,
+                },
+                Spread.All
+            );
+        }
+
+        return "";
+    }
+
+    public void OnGranting(Message.Granting granting)
+    {
+        // A master that was asked since may do what an earlier one has refused; and one that was followed may not know what there is to take back.
+        if (
+            !proposals.TryGetValue(granting.Nonce, out var pending)
+            || granting.Term != (granting.Refusal.Length == 0 ? raft.Term : pending.AskedIn)
+        )
+        {
+            return;
+        }
+
+        if (granting.Commit.Value > raft.CommitIndex.Value)
+        {
+            pending.AwaitedCommit ??= granting.Commit;
+        }
+        else
+        {
+            Grant(granting.Nonce, new(granting.Refusal, granting.Code));
+        }
+    }
+
+    public void Wake()
+    {
+        if (proposals.Count == 0)
+        {
+            return;
+        }
+
+        foreach (var (proposalNonce, pending) in proposals.ToArray())
+        {
+            if (step.Now >= pending.RepeatAt)
+            {
+                AskPending(proposalNonce, pending);
+            }
+        }
+    }
+
+    /// <summary>What this node's own book shows as committed needs no word of the master.</summary>
+    public void GrantCommitted()
+    {
+        foreach (var (proposalNonce, pending) in proposals.ToArray())
+        {
+            GrantIfCommitted(proposalNonce, pending);
+        }
+
+        backend.AnswerOrders();
+    }
+
+    private void GrantIfCommitted(ulong proposalNonce, PendingProposal pending)
+    {
+        if (judge.IsSatisfied(pending.Proposal) || pending.AwaitedCommit?.Value <= raft.CommitIndex.Value)
+        {
+            Grant(proposalNonce, "");
+        }
+        else if (
+            (
+                (pending.Proposal as EntryPayload.Notified)?.Incident
+                ?? (pending.Proposal as EntryPayload.Attached)?.Incident
+            )
+                is { } incident
+            && incident.Index.CompareTo(raft.CommitIndex) <= 0
+            && !State.Incidents.ContainsKey(incident)
+        )
+        {
+            // The master may keep it yet, and say nothing more: here nobody will ever read what becomes of it (S12).
+            Grant(proposalNonce, $"no incident {incident}");
+        }
+    }
+
+    /// <summary>A later entry of the same batch may declare the handler anew: said again, this wish would undo that one.</summary>
+    public void GrantHandler(EntryPayload done)
+    {
+        foreach (var (proposalNonce, pending) in proposals.ToArray())
+        {
+            if (pending.Proposal == done)
+            {
+                Grant(proposalNonce, "");
+            }
+        }
+    }
+
+    private void Grant(ulong proposalNonce, MasterReply reply)
+    {
+        if (
+            proposals.Remove(proposalNonce, out var pending)
+            && pending.Proposal is EntryPayload.HandlerDeclared declared
+            && !reply.IsRefused
+        )
+        {
+            declaredHere.Note(declared);
+        }
+
+        step.Emit(new Effect.Granted(proposalNonce, reply.Refusal, reply.Code));
+    }
+
+    /// <summary>What is connected here and in no new incident would never be called. Nobody waits for an answer: the next round says it again.</summary>
+    public void DeclareDropped(EquatableArray<string> handlersHere)
+    {
+        foreach (var name in handlersHere)
+        {
+            if (declaredHere.Dropped(name, State) is { } proposal)
+            {
+                _ = Ask(nonce + (ulong)step.Now.Nanoseconds, new PendingProposal(proposal));
+            }
+        }
+    }
+
+    private sealed class PendingProposal(EntryPayload proposal)
+    {
+        public EntryPayload Proposal => proposal;
+
+        public Term OnlyIn { get; init; }
+
+        /// <summary>See <see cref="Message.Asking.Revocations"/>.</summary>
+        public int Revocations { get; init; }
+
+        public Instant RepeatAt { get; set; }
+
+        /// <summary>The term of the master that was asked last.</summary>
+        public Term AskedIn { get; set; }
+
+        /// <summary>Of a <see cref="EntryPayload.NoOp"/>: the commit index that the master has answered with.</summary>
+        public LogIndex? AwaitedCommit { get; set; }
+    }
+}

@@ -1,0 +1,129 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>Decides on proposals as master. On any node, it also tells whether the committed state already satisfies a proposal.</summary>
+internal sealed class ProposalJudge(BackendContext context, Backend backend, MasterMachine master, AgentAdmission admission, TopologyChanger topologyChanger)
+{
+    private readonly ActiveTopology activeTopology = context.ActiveTopology;
+    private readonly StateVersions states = context.States;
+    private readonly StepContext step = context.Step;
+    private readonly ILogReplica raft = backend.Log;
+    private readonly RefusedProposals refusedProposals = new();
+
+    private ClusterState State => states.Committed;
+
+    private RevocationRecord Revocations => State.Revocations;
+
+    public MasterReply Judge(NodeId from, EntryPayload proposal, int revocations) =>
+        Revocations.Outdates(proposal, revocations, states.Appended)
+            ? $"{activeTopology.Name(from)} had not yet received the latest revocations when it accepted the request; try again"
+            : proposal switch
+            {
+                EntryPayload.StopPlanned stop => backend.OnDrainRequest(stop),
+                EntryPayload.TopologyChanged changed => topologyChanger.OnProposal(changed),
+                EntryPayload.NoOp => "",
+                EntryPayload.LedgerLost or EntryPayload.LedgerLossAccepted => LostHistory.Decide(
+                    states.Appended,
+                    proposal,
+                    raft.Propose
+                ),
+                EntryPayload.AgentJoinRequested { IsApproved: true } => "only an order can approve a join",
+                EntryPayload.AgentJoinRequested join => admission.Refusal(join)
+                    ?? admission.RemoveFormerName(join)
+                    ?? master.OnProposal(join),
+                EntryPayload.JoinRefused refused => admission.OnRefused(refused),
+                _ => master.OnProposal(proposal),
+            };
+
+    public void OnAsking(NodeId from, Message.Asking asking)
+    {
+        // A node that is not ready says nothing: the asker repeats, and by then it may be, or know who is.
+        // And a copy for another term may be one of a wish that was refused there.
+        if (!raft.IsReady || asking.Term != raft.Term)
+        {
+            return;
+        }
+
+        var refusal = refusedProposals.Judge(raft.Term, from, asking.Nonce, () =>
+            Judge(from, asking.Proposal, asking.Revocations)
+        );
+        if (refusal.IsRefused || (MayNeedNoEntry(asking.Proposal) && IsSatisfied(asking.Proposal)))
+        {
+            step.Send(
+                from,
+                new Message.Granting(asking.Nonce, refusal.Refusal, refusal.Code)
+                {
+                    Term = raft.Term,
+                    Commit = asking.Proposal is EntryPayload.NoOp ? raft.CommitIndex : default,
+                }
+            );
+        }
+    }
+
+    public bool IsSatisfied(EntryPayload proposal) =>
+        proposal switch
+        {
+            EntryPayload.NoOp => raft.IsReady && !raft.MayBeReplaced,
+            EntryPayload.Closed closed => State.Incidents.TryGetValue(closed.Incident, out var incident)
+                && !incident.IsOpen,
+            EntryPayload.HandlerDeclared declared => State.Handlers.TryGetValue(declared.Handler.Name, out var known)
+                && known.Handler == declared.Handler,
+            EntryPayload.StopPlanned { IsOff: true } back => State.Audit.Find(back) is not null
+                || (raft.IsReady && backend.IsDrainDone(back)),
+            // By its own entry: an earlier stop may have been taken back since, which neither this book nor a deposed master need know.
+            EntryPayload.StopPlanned stop => raft.Leader is not null
+                && State.Audit.Find(stop) is not null
+                && backend.IsDrainDone(stop),
+            EntryPayload.TopologyChanged changed => State.Audit.FindTopology(changed) is not null,
+            // Another term has a master: the asker sees in the status who it is.
+            EntryPayload.HandoverAsked asked => raft.Leader is not null
+                && State.Audit.Find(asked) is { } entry
+                && raft.Term.CompareTo(entry.Term) > 0,
+            EntryPayload.HandlerDropped dropped => raft.IsReady && !MayBeDeclared(dropped.Name),
+            EntryPayload.Notified notified => State.Incidents.TryGetValue(notified.Incident, out var reported)
+                && reported.Notifications.Any(notification => notification.IsOf(notified)),
+            EntryPayload.ChannelDeclared declared => State.NotificationRules.Holds(declared),
+            EntryPayload.Attached or EntryPayload.Audited => AttachmentRules.Holds(State, proposal),
+            EntryPayload.AgentJoinRequested join => AgentRules.Holds(State, join),
+            EntryPayload.NodesDeclared declared => InventoryRules.Holds(State, activeTopology.Topology, declared),
+            EntryPayload.ConditionRequested request => ConditionController.Holds(State, request),
+            EntryPayload.OrderRequested request => State.Orders.IsDone(request.Order.Id),
+            EntryPayload.JoinRefused refused => State.RefusedJoins.Holds(refused),
+            EntryPayload.LedgerLost or EntryPayload.LedgerLossAccepted => State.LostHistory.Holds(proposal),
+            EntryPayload.Revoked revoked => Revocations.Holds(revoked),
+            EntryPayload.SessionEnded end => Revocations.Sessions.Contains(end.Session),
+            EntryPayload.AccessChecked tested => State.Proofs.Holds(tested),
+            EntryPayload.BootDescribed described => State.Boots.Holds(described),
+            EntryPayload.Opened { IsFoundAtBoot: true } ended => UncleanEnd.Find(State, ended.Victim, ended.Boot)
+                is not null,
+            EntryPayload.HoldDecided release => SilenceHold.IsReleased(State, release),
+            EntryPayload.Muted muted => State.Audit.Find(muted) is not null || IsRepeated(muted),
+            // Whose book ends before the mute has not read it yet.
+            EntryPayload.Unmuted unmuted => raft.Leader is not null
+                && unmuted.Mute.CompareTo(raft.CommitIndex) <= 0
+                && MuteRules.HasEnded(State.NotificationRules, unmuted),
+            _ => false,
+        };
+
+    /// <summary>A node that is behind cannot tell that such a request changes nothing, so the master answers it.</summary>
+    private static bool MayNeedNoEntry(EntryPayload proposal) =>
+        proposal
+            is EntryPayload.StopPlanned { IsOff: true }
+                or EntryPayload.HandlerDropped
+                or EntryPayload.Muted
+                or EntryPayload.NoOp;
+
+    /// <summary>On the master: the caller has this mute already, and no appended entry ends it.</summary>
+    private bool IsRepeated(EntryPayload.Muted request) =>
+        raft.IsReady
+        && MuteRules.Satisfying(states.Appended.NotificationRules, request) is { } index
+        && State.NotificationRules.Mutes.ContainsKey(index);
+
+    /// <summary>A declaration that is only appended may be committed by the next master, and the drop behind it not.</summary>
+    private bool MayBeDeclared(string handler) =>
+        State.Handlers.ContainsKey(handler)
+        || raft.Uncommitted.Any(entry =>
+            entry.Payload is EntryPayload.HandlerDeclared reported && reported.Handler.Name == handler
+        );
+}
