@@ -1,6 +1,6 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>The words for capture methods that the doctor, rasctl and the console share.</summary>
+/// <summary>The texts about capture methods that the doctor, rasctl and the console share.</summary>
 public static class CaptureTexts
 {
     /// <summary>Why netconsole does not count.</summary>

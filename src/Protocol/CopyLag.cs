@@ -5,7 +5,8 @@ internal sealed class CopyLag
 {
     private (LogIndex Commit, Instant At) latest;
 
-    // An earlier heartbeat to catch up with. On a busy cluster the latest may always be ahead.
+    // An earlier heartbeat that we are still catching up with. On a busy cluster we may never reach the latest one, so it alone would give
+    // no measurement.
     private (LogIndex Commit, Instant At) goal;
     private Instant? reachedAt;
 
@@ -22,11 +23,9 @@ internal sealed class CopyLag
     /// <summary>A snapshot does not say how much follows it, so the copy is behind until the next heartbeat tells.</summary>
     public void NoteSnapshot(Instant now) => goal = latest = (new(long.MaxValue), now);
 
-    /// <summary>From the last heartbeat that the copy has caught up with, to the latest; null: it has caught up with none.</summary>
-    public TimeSpan? Of(LogIndex own) =>
-        own.Value >= latest.Commit.Value ? TimeSpan.Zero
-        : ReachedAt(own) is { } at ? latest.At - at
-        : null;
+    /// <summary>The time between the last heartbeat that this copy has caught up with and the latest one, or null if it has caught up with
+    /// none.</summary>
+    public TimeSpan? Of(LogIndex own) => own.Value >= latest.Commit.Value ? TimeSpan.Zero : latest.At - ReachedAt(own);
 
     private Instant? ReachedAt(LogIndex own) => goal != default && own.Value >= goal.Commit.Value ? goal.At : reachedAt;
 }

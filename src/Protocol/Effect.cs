@@ -2,13 +2,14 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>When and in which term something was decided that leaves the process; too old is not carried out.</summary>
+/// <summary>When and in which term the core decided on an externally visible action. The runner returns a stale one by
+/// <see cref="Input.Returned"/>.</summary>
 public readonly record struct Decision(Term Term, Instant At);
 
-/// <summary>What the core asks for, in order.</summary>
+/// <summary>What the core asks the I/O layer to do. Effects are carried out in order.</summary>
 public closed record Effect
 {
-    /// <summary>Send on this link; may be lost. Durations are computed when the frame is handed to the wire.</summary>
+    /// <summary>Send a frame, which may be lost. Its instants become durations only when the transport encodes it.</summary>
     public sealed record Send(LinkId Link, Frame Frame) : Effect;
 
     /// <summary>Dial a second connection on this link at once, beside the one that may be dead.</summary>
@@ -17,9 +18,8 @@ public closed record Effect
     /// <summary>Close this link's connections: the peer was refused.</summary>
     public sealed record CloseLink(LinkId Link, string Reason) : Effect;
 
-    /// <summary>Another map is in force, or who has left it is let go: these links and no others are to be there.</summary>
-    /// <param name="Topology">The map, with every address.</param>
-    /// <param name="Links">In order. Some may lead to nodes that are leaving; those keep the address that they had.</param>
+    /// <summary>The topology has changed, or a removed node was disconnected. The transport must keep exactly these links.</summary>
+    /// <param name="Links">Sorted. A link to a node that is being removed keeps its previous address.</param>
     public sealed record TopologyTaken(
         Topology Topology,
         long Version,
@@ -42,8 +42,8 @@ public closed record Effect
     /// <summary>The state was replaced by a snapshot; what follows the log must start again from it.</summary>
     public sealed record Restored(Snapshot Snapshot) : Effect;
 
-    /// <summary>Let the waiter go on (write the ack, or answer the caller).</summary>
-    /// <param name="Device">Null: a caller.</param>
+    /// <summary>Write the ack to the device, or answer the API caller.</summary>
+    /// <param name="Device">Null if the report came from an API caller.</param>
     public sealed record Release(
         ReportId Report,
         DeviceRef? Device,
@@ -53,35 +53,35 @@ public closed record Effect
         Decision Decision
     ) : Effect;
 
-    /// <summary>The word's window is over without an answer; a waiting caller is told so. Delivery goes on.</summary>
+    /// <summary>The report's window has ended without an answer; tell a waiting caller. The report is still delivered.</summary>
     public sealed record WindowOver(ReportId Report) : Effect;
 
-    /// <summary>The cluster has a word for which nobody waits (any more); a caller still there is told so.</summary>
-    /// <param name="IsLate">It had a window, and that was over.</param>
+    /// <summary>The cluster has recorded a report that needs no ack, or no longer does; tell the caller if it is still there.</summary>
+    /// <param name="IsLate">The report had a window, which had already ended.</param>
     public sealed record Delivered(ReportId Report, IncidentId? Incident, Verdict Verdict, ulong Result, bool IsLate)
         : Effect;
 
     /// <summary>Start a handler that is connected here.</summary>
     public sealed record StartHandler(HandlerCall Call, Decision Decision) : Effect;
 
-    /// <summary>Tell people: once per incident, by the master, after the commit.</summary>
+    /// <summary>Log the alarm. The master does this once per incident, after the commit.</summary>
     public sealed record Alarm(IncidentId Incident, NodeId Victim, EventKind Kind, Decision Decision) : Effect;
 
-    /// <summary>A wish is committed, or refused with a reason.</summary>
+    /// <summary>A proposal has ended. It is committed if the refusal is empty.</summary>
     public sealed record Granted(ulong Nonce, string Refusal, RefusalCode Code = RefusalCode.Final) : Effect;
 
-    /// <summary>A fact for logs, metrics and tests; never an instruction.</summary>
+    /// <summary>An event for logs, metrics and tests. The protocol does not depend on it.</summary>
     public sealed record Note(DiagnosticEvent Diagnostic) : Effect;
 }
 
-/// <summary>One write: all of it or nothing. Null and empty mean "unchanged".</summary>
+/// <summary>One atomic write. A null or empty part changes nothing.</summary>
 /// <param name="HardState">Term and vote.</param>
 /// <param name="TruncateFrom">Drop log entries from here on, before appending.</param>
 /// <param name="Append">Entries to append, in order.</param>
 /// <param name="Snapshot">Replace the log up to its last index by this. With <paramref name="Append"/>: a snapshot that ends
 /// before the first appended entry goes before it, else after.</param>
-/// <param name="OutboxPut">Words to keep until a master has answered.</param>
-/// <param name="OutboxDrop">Words that are answered.</param>
+/// <param name="OutboxPut">Reports to keep until a master has answered them.</param>
+/// <param name="OutboxDrop">Reports that no longer need to be kept.</param>
 public sealed record DiskWrite(
     HardState? HardState,
     LogIndex? TruncateFrom,
@@ -106,11 +106,12 @@ public sealed record HardState(ClusterId Cluster, Term Term, Voter? Vote)
     public long RetiredBy { get; init; }
 }
 
-/// <summary>A report in the outbox. Times are this boot's; after a reboot of the witness the window is over.</summary>
+/// <summary>A report in the outbox. Its times are valid only in this boot; after the witness has rebooted, the window counts as
+/// over.</summary>
 public sealed record StoredReport(Report Report, DeviceRef? Device);
 
-/// <summary>What a disk gives back at start.</summary>
-/// <param name="CommitIndex">A lower bound that was written on the way; the log decides.</param>
+/// <summary>The state that is read from the disk at startup.</summary>
+/// <param name="CommitIndex">A lower bound, because the commit index is saved after the fact.</param>
 public sealed record StoredState(
     DiskId Disk,
     HardState HardState,
@@ -120,7 +121,6 @@ public sealed record StoredState(
     LogIndex CommitIndex
 )
 {
-    /// <summary>An empty disk.</summary>
     public static StoredState Empty(DiskId disk) =>
         new(disk, new HardState(default, default, null), null, [], [], default);
 }

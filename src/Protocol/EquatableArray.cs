@@ -22,7 +22,6 @@ public readonly struct EquatableArray<T>(ImmutableArray<T> items) : IEquatable<E
     /// <inheritdoc />
     public T this[int index] => items[index];
 
-    /// <summary>One of the items is equal to this one.</summary>
     public bool Contains(T item) => Array.IndexOf(Items, item) >= 0;
 
     /// <summary>The items, without a copy.</summary>
@@ -44,16 +43,13 @@ public readonly struct EquatableArray<T>(ImmutableArray<T> items) : IEquatable<E
 
     IEnumerator IEnumerable.GetEnumerator() => ((IEnumerable<T>)this).GetEnumerator();
 
-    /// <summary>Equal content.</summary>
     public static bool operator ==(EquatableArray<T> left, EquatableArray<T> right) => left.Equals(right);
 
-    /// <summary>Different content.</summary>
     public static bool operator !=(EquatableArray<T> left, EquatableArray<T> right) => !left.Equals(right);
 
     /// <inheritdoc />
     public override string ToString() => "[" + string.Join(",", this) + "]";
 
-    /// <summary>What <c>foreach</c> walks with.</summary>
     public struct Enumerator
     {
         private readonly T[]? items;
@@ -61,39 +57,31 @@ public readonly struct EquatableArray<T>(ImmutableArray<T> items) : IEquatable<E
 
         internal Enumerator(T[]? items) => (this.items, at) = (items, -1);
 
-        /// <summary>The item that <see cref="MoveNext"/> has come to.</summary>
         public readonly T Current => items![at];
 
-        /// <returns>False: there is none left.</returns>
         public bool MoveNext() => items is not null && ++at < items.Length;
     }
 }
 
-/// <summary>Makes <see cref="EquatableArray{T}"/> out of what is at hand, and asks it what is asked at nearly every step.</summary>
-/// <remarks>These are LINQ's, with LINQ's meaning. Its own would put the list and its enumerator on the heap, also an empty one.</remarks>
+/// <summary>Creates <see cref="EquatableArray{T}"/> values, and has the LINQ operators that the core uses in nearly every step.</summary>
+/// <remarks>They behave like LINQ's own, which would box the list and its enumerator even if the list is empty.</remarks>
 public static class EquatableArray
 {
     /// <summary>Copies the items.</summary>
     public static EquatableArray<T> Create<T>(ReadOnlySpan<T> items) => new([.. items]);
 
-    /// <summary>Some item is such.</summary>
     public static bool Any<T>(this EquatableArray<T> list, Func<T, bool> isSuch) => list.Items.Any(isSuch);
 
-    /// <summary>No item is otherwise.</summary>
     public static bool All<T>(this EquatableArray<T> list, Func<T, bool> isSuch) => list.Items.All(isSuch);
 
-    /// <summary>How many items are such.</summary>
     public static int Count<T>(this EquatableArray<T> list, Func<T, bool> isSuch) => list.Items.Count(isSuch);
 
-    /// <summary>The first item that is such; the default: none is.</summary>
     public static T? FirstOrDefault<T>(this EquatableArray<T> list, Func<T, bool> isSuch) =>
         list.Items.FirstOrDefault(isSuch);
 
-    /// <summary>The items that are such.</summary>
     public static IEnumerable<T> Where<T>(this EquatableArray<T> list, Func<T, bool> isSuch) =>
         list.Items.Where(isSuch);
 
-    /// <summary>What is made of each item.</summary>
     public static IEnumerable<TMade> Select<T, TMade>(this EquatableArray<T> list, Func<T, TMade> make) =>
         list.Items.Select(make);
 }

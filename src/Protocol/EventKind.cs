@@ -1,12 +1,12 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>What happened to a node. The values are our own; sysSentry's are mapped in the Sentry room.</summary>
+/// <summary>What happened to a node. The values are our own; the Sentry project maps sysSentry's to them.</summary>
 public enum EventKind
 {
     /// <summary>Not set; refused everywhere.</summary>
     None = 0,
 
-    /// <summary>Nobody hears the node any more and nobody said why. Declared by the master only, never reported.</summary>
+    /// <summary>The node became unresponsive without a report. Only the master declares this; no source reports it.</summary>
     Silent = 1,
 
     /// <summary>The BMC asked the node to power off; handlers may veto. Alarm 1003.</summary>
@@ -34,15 +34,15 @@ public enum EventKind
 /// <summary>What an <see cref="EventKind"/> means for the protocol (protocol.md 9).</summary>
 public static class EventKindRules
 {
-    /// <summary>The claim is that the life of the victim ends: told by any witness, folded by life.</summary>
+    /// <summary>The event ends the victim's boot. Any witness may report it, and the reports about one boot are merged.</summary>
     public static bool IsFatal(this EventKind kind) =>
         kind is EventKind.Silent or EventKind.KernelReboot or EventKind.Panic;
 
-    /// <summary>A claim of this kind is of the other, or may yet grow into it.</summary>
+    /// <summary>Whether an incident of this kind is of the other kind, or can still escalate to it.</summary>
     public static bool MayBecome(this EventKind kind, EventKind other) =>
         other == kind || (kind.IsFatal() && other.IsFatal() && other > kind);
 
-    /// <summary>Nobody decides anything about it: its incident is over as soon as it is told.</summary>
+    /// <summary>The node survives the event and no decision depends on it, so its incident closes at once.</summary>
     public static bool IsOnlyNoted(this EventKind kind) =>
         kind is EventKind.OutOfMemory or EventKind.MemoryFault or EventKind.LinkChange or EventKind.Condition;
 

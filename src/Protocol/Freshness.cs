@@ -1,9 +1,10 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>What must not leave late: a process that was stopped and woke up may be master no more.</summary>
+/// <summary>Finds the messages that must not be sent late. A process that was paused after its decision may no longer be the
+/// master.</summary>
 public static class Freshness
 {
-    /// <summary>When it was decided; null: it says nothing that grows stale.</summary>
+    /// <summary>When the message was decided, or null if it cannot become stale.</summary>
     public static Instant? DecidedAt(Message message) =>
         message switch
         {

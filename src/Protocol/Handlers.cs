@@ -2,13 +2,14 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>A handler as the ledger knows it (H1). A connection is only presence; this is the declaration.</summary>
+/// <summary>A handler as it is declared in the log (H1). A connection shows only that a declared handler is present.</summary>
 /// <param name="Name">Unique; a DNS label.</param>
 /// <param name="Kinds">Which events it reacts to.</param>
 /// <param name="Deadline">How long one call may take.</param>
-/// <param name="Required">The answer waits for it, at most until AckBy.</param>
+/// <param name="Required">The ack waits for this handler, at most until AckBy.</param>
 /// <param name="Idempotent">A later master may start it again, with the incident id as key.</param>
-/// <param name="NeedsSilence">Starts only when the victim is also silent on our own authenticated links.</param>
+/// <param name="NeedsSilence">The handler starts only once the victim's heartbeats have stopped too, because a report may be forged
+/// (protocol.md 11).</param>
 public sealed record HandlerDeclaration(
     string Name,
     EquatableArray<EventKind> Kinds,
@@ -18,13 +19,14 @@ public sealed record HandlerDeclaration(
     bool NeedsSilence
 )
 {
-    /// <summary>Most handlers of a log, a node or an incident: 256. No reader of entries and frames takes more.</summary>
+    /// <summary>The most handlers that a log, a node or an incident can have. The decoders reject more.</summary>
     public const int CountMax = 256;
 }
 
 /// <summary>One start of one handler. The incident id is the idempotency key.</summary>
-/// <param name="Report">The first word; null: declared silent, nobody said anything.</param>
-/// <param name="Term">The master's term: a fencing token for outside agents. Zero: made by the node itself, for a task that waits for memory.</param>
+/// <param name="Report">The incident's first report, or null if the node became unresponsive without one.</param>
+/// <param name="Term">The master's term, which external systems can use as a fencing token. Zero if the node made the call itself, for a
+/// synchronous OOM.</param>
 public sealed record HandlerCall(
     IncidentId Incident,
     string Handler,
@@ -60,6 +62,7 @@ public sealed record HandlerCall(
 }
 
 /// <summary>What a handler answered.</summary>
-/// <param name="Result">Power-off: non-zero vetoes. OOM: pages freed. Others: its own number.</param>
-/// <param name="Message">At most 512 characters for the operator; empty: nothing to say.</param>
+/// <param name="Result">For a power-off, any value but zero is a veto. For an OOM it is the number of freed pages. Otherwise the handler
+/// defines it.</param>
+/// <param name="Message">Optional text for the operator, at most 512 characters.</param>
 public sealed record HandlerResult(string Handler, HandlerOutcome Outcome, ulong Result, string Message);

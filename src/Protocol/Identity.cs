@@ -3,7 +3,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Election counter; the higher one wins. Persisted before it is spoken. 0: none yet.</summary>
+/// <summary>A Raft term. It is persisted before it is used in a message. 0 means none yet.</summary>
 public readonly record struct Term(long Value) : IComparable<Term>
 {
     /// <inheritdoc />
@@ -13,22 +13,18 @@ public readonly record struct Term(long Value) : IComparable<Term>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }
 
-/// <summary>Place of an entry in the replicated log, from 1. 0: before the first.</summary>
+/// <summary>The position of an entry in the replicated log, from 1. 0 is the position before the first entry.</summary>
 public readonly record struct LogIndex(long Value) : IComparable<LogIndex>
 {
-    /// <summary>The place after this one.</summary>
     public LogIndex Next => new(Value + 1);
 
-    /// <summary>The place before this one.</summary>
     public LogIndex Previous => new(Value - 1);
 
     /// <inheritdoc />
     public int CompareTo(LogIndex other) => Value.CompareTo(other.Value);
 
-    /// <summary>The earlier one.</summary>
     public static LogIndex Min(LogIndex left, LogIndex right) => new(Math.Min(left.Value, right.Value));
 
-    /// <summary>The later one.</summary>
     public static LogIndex Max(LogIndex left, LogIndex right) => new(Math.Max(left.Value, right.Value));
 
     /// <inheritdoc />
@@ -42,10 +38,11 @@ public readonly record struct BootId(UInt128 Value)
     public override string ToString() => Value.ToString("x32", CultureInfo.InvariantCulture)[..8];
 }
 
-/// <summary>128 random bits made with a database: this disk's history, which a wiped disk cannot claim.</summary>
+/// <summary>128 random bits that are created with a ledger. A wiped disk gets a new id, so it cannot pass for the voter that it was
+/// (B2).</summary>
 public readonly record struct DiskId(UInt128 Value)
 {
-    /// <summary>True where nobody has told of a disk.</summary>
+    /// <summary>No disk is known.</summary>
     public bool IsNone => Value == UInt128.Zero;
 
     /// <summary>First 8 of 32 hex digits.</summary>
@@ -55,13 +52,11 @@ public readonly record struct DiskId(UInt128 Value)
 /// <summary>128 random bits made at a cluster's first start. Zero: knows no cluster yet.</summary>
 public readonly record struct ClusterId(UInt128 Value)
 {
-    /// <summary>A new one.</summary>
-    /// <param name="isOrdered">See <see cref="IsOrdered"/>.</param>
     internal static ClusterId New(UInt128 random, bool isOrdered) =>
         new(isOrdered ? (random | 2) & ~UInt128.One : random | 1);
 
-    /// <summary>An operator had it founded although control nodes were missing: the last bit says so. Of such ones two may be founded at once, which
-    /// nodes that were let in by both must tell apart.</summary>
+    /// <summary>The lowest bit is clear if an operator bootstrapped the cluster although voters were missing. Two such bootstraps can
+    /// compete (B3), and a node that is connected to both must tell them apart.</summary>
     public bool IsOrdered => !IsNone && (Value & 1) == 0;
 
     /// <summary>True for a disk that has not joined any cluster.</summary>
@@ -71,24 +66,26 @@ public readonly record struct ClusterId(UInt128 Value)
     public override string ToString() => Value.ToString("x32", CultureInfo.InvariantCulture)[..8];
 }
 
-/// <summary>One boot of a node as the cluster speaks of it: boot id and tag.</summary>
-/// <param name="Id">The kernel's boot id; zero where only the tag is known.</param>
-/// <param name="Counter">1 to 999, one more than at the last boot of its disk; 0: armed by somebody else than <c>rasd</c>.</param>
+/// <summary>One boot of a node, identified by its boot id and its boot counter (protocol.md 2).</summary>
+/// <param name="Id">The kernel's boot id, or zero if only the counter is known, as in a sysSentry record.</param>
+/// <param name="Counter">From 1 to 999, and one more than in the previous boot with this disk. 0 if something other than <c>rasd</c> armed
+/// the kernel.</param>
 public readonly record struct BootIdentity(BootId Id, int Counter)
 {
-    /// <summary>The largest tag; the next is 1 again.</summary>
+    /// <summary>After this, the counter wraps to 1.</summary>
     public const int CounterMax = 999;
 
-    /// <summary>Nobody boots more often than this without being registered once.</summary>
+    /// <summary>We assume that no node boots more often than this without being registered in between.</summary>
     private const int BootsUnseenMax = 8;
 
-    /// <summary>That life, or one that is known by its tag alone, and that tag is its.</summary>
+    /// <summary>This is the given boot, or has no boot id and the same counter.</summary>
     internal bool Means(BootIdentity boot) => this == boot || (Id == default && Counter == boot.Counter);
 
-    /// <summary>It is known by a tag alone, and that life has this tag (F2).</summary>
+    /// <summary>This has no boot id, and its counter is known and equals that of the given boot (F2).</summary>
     internal bool IsOnlyCounterOf(BootIdentity boot) => Id == default && Counter != 0 && Counter == boot.Counter;
 
-    /// <summary>By their tags, which count up, and from 1 with another disk: this one was before that one. False where either has none.</summary>
+    /// <summary>Whether this boot came before the other, judging by their counters. False if either counter is unknown. Counters wrap, so
+    /// 998 is before 2. They also restart with a new disk, so 500 is before 1.</summary>
     public bool IsBefore(BootIdentity other) =>
         Counter != 0
         && other.Counter != 0
@@ -97,7 +94,8 @@ public readonly record struct BootIdentity(BootId Id, int Counter)
             || (!other.IsAfterCounterReset(Counter) && BootsTo(other.Counter) is >= 1 and < CounterMax / 2)
         );
 
-    /// <summary>A tag is this life's, or one so few boots before or after it that it may be of the same machine.</summary>
+    /// <summary>Whether the same machine could plausibly have this counter: it is within a few boots of ours, or looks like a restart from
+    /// 1 (F2).</summary>
     internal bool IsNear(int bootCounter) => IsOfOneCount(bootCounter) || IsAfterCounterReset(bootCounter);
 
     private int BootsTo(int bootCounter) => (bootCounter - Counter + CounterMax) % CounterMax;
@@ -105,7 +103,8 @@ public readonly record struct BootIdentity(BootId Id, int Counter)
     private bool IsOfOneCount(int bootCounter) =>
         BootsTo(bootCounter) is <= BootsUnseenMax or >= CounterMax - BootsUnseenMax;
 
-    // The ledger keeps the count, and a new disk has none. Where this tag is itself one of the first, nothing tells that (protocol.md 13).
+    // A new disk restarts the counter at 1, so a small counter that is far from ours suggests a new disk. If our own counter is small too,
+    // the restart cannot be detected (protocol.md 13).
     private bool IsAfterCounterReset(int bootCounter) =>
         bootCounter is >= 1 and <= BootsUnseenMax && !IsOfOneCount(bootCounter);
 
@@ -113,7 +112,7 @@ public readonly record struct BootIdentity(BootId Id, int Counter)
     public override string ToString() => $"{Id}/{Counter}";
 }
 
-/// <summary>A seat in the control group: who, and with which disk. Another disk of the same node is not the voter.</summary>
+/// <summary>A voting member of the control group. The same node with another disk is not the same voter (B2).</summary>
 public readonly record struct Voter(NodeId Node, DiskId Disk);
 
 /// <summary>An incident, by the log index of its <c>Opened</c> entry.</summary>
@@ -126,7 +125,7 @@ public readonly record struct IncidentId(LogIndex Index) : IComparable<IncidentI
     public override string ToString() => Index.ToString();
 }
 
-/// <summary>Names one write to disk; later ones are greater, and are done later.</summary>
+/// <summary>Identifies one write to disk. Writes complete in the order of their tickets.</summary>
 public readonly record struct Ticket(long Value) : IComparable<Ticket>
 {
     /// <inheritdoc />

@@ -1,47 +1,41 @@
 namespace ClusterRas.Protocol;
 
 /// <summary>A point of this node's own monotonic clock (CLOCK_MONOTONIC), in nanoseconds. Never sent to another node.</summary>
-/// <remarks>It is the kernel's own clock, so that the age of a device record (<c>start_send_time</c>) can be told.</remarks>
+/// <remarks>It is the clock that the kernel uses for <c>start_send_time</c>, so the age of a device record can be computed.</remarks>
 public readonly record struct Instant(long Nanoseconds) : IComparable<Instant>
 {
     /// <summary>Later than every other instant: "no deadline".</summary>
-    /// <remarks>A constant wherever it is used: deadlines are compared with it at every step.</remarks>
+    /// <remarks>A property and not a static field, so that it compiles to a constant. Every step compares deadlines with it.</remarks>
     public static Instant Never => new(long.MaxValue);
 
-    /// <summary>Earlier than every other instant.</summary>
     public static Instant Zero => default;
 
     /// <summary>The first instant after this one; <see cref="Never"/> stays.</summary>
     public Instant Next => this == Never ? Never : new(Nanoseconds + 1);
 
-    /// <summary>The later instant; <see cref="Never"/> stays.</summary>
-    /// <remarks>An instant before the machine's boot is negative, and further from <see cref="Never"/> than can be counted.</remarks>
+    /// <summary>Saturates at <see cref="Never"/>.</summary>
+    /// <remarks>An instant before the machine's boot is negative, and its distance from <see cref="Never"/> would overflow. The check
+    /// therefore measures from zero.</remarks>
     public static Instant operator +(Instant at, TimeSpan by) =>
         at == Never || by >= Never - Max(at, Zero) ? Never : new(at.Nanoseconds + (by.Ticks * 100));
 
-    /// <summary>The earlier instant; <see cref="Never"/> stays.</summary>
+    /// <summary>Subtracting from <see cref="Never"/> gives <see cref="Never"/>.</summary>
     public static Instant operator -(Instant at, TimeSpan by) =>
         at == Never ? Never : new(at.Nanoseconds - (by.Ticks * 100));
 
     /// <summary>Time from <paramref name="from"/> to <paramref name="to"/>; negative if it lies ahead.</summary>
     public static TimeSpan operator -(Instant to, Instant from) => new((to.Nanoseconds - from.Nanoseconds) / 100);
 
-    /// <summary>Order on this node's clock.</summary>
     public static bool operator <(Instant left, Instant right) => left.Nanoseconds < right.Nanoseconds;
 
-    /// <summary>Order on this node's clock.</summary>
     public static bool operator >(Instant left, Instant right) => left.Nanoseconds > right.Nanoseconds;
 
-    /// <summary>Order on this node's clock.</summary>
     public static bool operator <=(Instant left, Instant right) => left.Nanoseconds <= right.Nanoseconds;
 
-    /// <summary>Order on this node's clock.</summary>
     public static bool operator >=(Instant left, Instant right) => left.Nanoseconds >= right.Nanoseconds;
 
-    /// <summary>The earlier of two.</summary>
     public static Instant Min(Instant left, Instant right) => left < right ? left : right;
 
-    /// <summary>The later of two.</summary>
     public static Instant Max(Instant left, Instant right) => left > right ? left : right;
 
     /// <inheritdoc />

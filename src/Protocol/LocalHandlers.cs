@@ -31,7 +31,7 @@ internal sealed class LocalHandlers(BackendContext context, ulong nonce, ILogRep
         proposals.RetainDeclared(names);
         if (names.Count > HandlerDeclaration.CountMax)
         {
-            // A frame with all of them is refused, and then the master knows of none.
+            // The master would reject a frame with more names, and would then know none of our handlers.
             Names = new([.. names.Take(HandlerDeclaration.CountMax)]);
             step.Note(new DiagnosticEvent.HandlersUnannounced(Names.Count, names.Count - Names.Count));
         }
@@ -39,7 +39,8 @@ internal sealed class LocalHandlers(BackendContext context, ulong nonce, ILogRep
         SendPresence();
     }
 
-    /// <summary>Before the master commits or is told a word: what is connected here has it asked nowhere else, nor again where it has been asked.</summary>
+    /// <summary>Announces our handlers on all rails. Call it before a report goes to the master. A master that knows of them calls them
+    /// here and not on another node, and does not repeat a call that is already running here.</summary>
     public void Announce()
     {
         if (Names.Count > 0)
@@ -48,7 +49,7 @@ internal sealed class LocalHandlers(BackendContext context, ulong nonce, ILogRep
         }
     }
 
-    /// <summary>Tells the master our life and the handlers that are connected here.</summary>
+    /// <summary>Tells the master our boot and the handlers that are connected here.</summary>
     public void SendPresence(Spread spread = Spread.One)
     {
         var presence = new Message.Presence(identity.Boot, disk, nonce, Names);
@@ -62,9 +63,10 @@ internal sealed class LocalHandlers(BackendContext context, ulong nonce, ILogRep
         }
     }
 
-    /// <summary>One start per call, whatever rails and relays repeat, and none that was meant for an earlier process.</summary>
-    /// <remarks>A master that waits for it says it again.</remarks>
-    /// <param name="doubt">So much older it may be than it looks.</param>
+    /// <summary>Starts each call at most once, although rails and relays may deliver several copies. A call that was meant for an earlier
+    /// process of this node is ignored.</summary>
+    /// <remarks>It is safe to ignore a doubtful call, because a master that still waits for the answer repeats it.</remarks>
+    /// <param name="doubt">How much longer the message may have been in transit than was measured.</param>
     public void OnStart(NodeId from, Message.HandlerStart start, TimeSpan doubt, bool isCatchingUp)
     {
         var call = start.Call;
@@ -75,7 +77,7 @@ internal sealed class LocalHandlers(BackendContext context, ulong nonce, ILogRep
 
         if (calls.AnswerTo(call) is { } answer)
         {
-            // To whoever asks: where a master's beats come late, its voters know of none.
+            // Answer the sender, not the known master. If the master's beats are delayed, we may know of no master at all.
             step.Send(from, answer, Spread.All);
         }
         else if (!IsOverruled(call) && !isCatchingUp && !MayHaveExpired(call, doubt) && calls.Begin(call))
@@ -86,21 +88,23 @@ internal sealed class LocalHandlers(BackendContext context, ulong nonce, ILogRep
             }
             else
             {
-                // Its master has given it up by now: a program would be started only to be killed at its first step.
+                // The master has already timed the call out. A program would be started only to be killed at once.
                 OnStartedTooLate(call);
             }
         }
     }
 
-    /// <summary>Nothing has come quickly by its road yet, and it may have been held for all of its time.</summary>
+    /// <summary>Whether the call may have spent its whole deadline in transit. Delay is measured against the fastest frame on a link, so it
+    /// is uncertain while every frame has been slow.</summary>
     private bool MayHaveExpired(HandlerCall call, TimeSpan doubt) =>
         doubt > options.LinkAckWithin && doubt > call.Deadline;
 
-    /// <summary>Whoever leads judges by himself what is left to start, and what he has judged stands when he leads no more.</summary>
+    /// <summary>Whether the call comes from a master that this node has replaced. A new master decides for itself which handlers still need
+    /// to start (H3), and that decision holds after it steps down.</summary>
     private bool IsOverruled(HandlerCall call) =>
         raft.IsLeader ? call.Term != raft.Term : call.Term.CompareTo(lastLedTerm) < 0;
 
-    /// <summary>Nothing was started, and its master, if it still is one, is told.</summary>
+    /// <summary>Reports a timeout to the master without starting the handler.</summary>
     private void OnStartedTooLate(HandlerCall call)
     {
         var result = new HandlerResult(call.Handler, HandlerOutcome.TimedOut, 0, "its start came too late");

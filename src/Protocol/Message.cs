@@ -2,18 +2,15 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>What one node says to another.</summary>
+/// <summary>A message between two members.</summary>
 public closed record Message
 {
-    /// <summary>First on every connection, in both directions; nothing else counts before it is accepted.</summary>
-    /// <param name="Node">Who speaks.</param>
-    /// <param name="Boot">In which life.</param>
-    /// <param name="Disk">With which disk.</param>
-    /// <param name="Cluster">Of which cluster; none: a fresh disk.</param>
-    /// <param name="TopologyDigest">Digest of the map it follows: 64 hex digits.</param>
-    /// <param name="Nonce">Random, of this process.</param>
-    /// <param name="Answers">The receiver's nonce where it is known; 0: not yet.</param>
-    /// <param name="WantsAnswer">The speaker has not yet been answered by this process of the receiver.</param>
+    /// <summary>The first message on a connection, in both directions. All other messages are dropped until it is accepted.</summary>
+    /// <param name="Cluster">None if the sender's disk is empty.</param>
+    /// <param name="TopologyDigest">The digest of the sender's active topology, as 64 hex digits.</param>
+    /// <param name="Nonce">A random number that identifies the sender's process.</param>
+    /// <param name="Answers">Echoes the receiver's nonce, or is 0 if the sender does not know it yet.</param>
+    /// <param name="WantsAnswer">The sender still needs a hello that echoes its own nonce.</param>
     public sealed record Hello(
         NodeId Node,
         BootIdentity Boot,
@@ -25,19 +22,20 @@ public closed record Message
         bool WantsAnswer
     ) : Message
     {
-        /// <summary>The <see cref="Frame.SentAt"/> of the hello that it answers, so by the receiver's clock: the speaker has run since. Null: none, or not said.</summary>
+        /// <summary>Echoes the <see cref="Frame.SentAt"/> of the hello that this one answers, which is on the receiver's clock. It proves
+        /// that the sender has run since then. Null if it answers none, or the sender does not say.</summary>
         public Instant? AnswersSentAt { get; init; }
 
-        /// <summary>Every recovery that the speaker knows of, oldest first.</summary>
+        /// <summary>Every recovery that the sender knows of, oldest first.</summary>
         public EquatableArray<RecoveryMark> Recoveries { get; init; }
 
-        /// <summary>Digests of the other maps that the speaker's log knows: whoever runs with one of them is of this cluster.</summary>
+        /// <summary>The digests of the other topologies in the sender's log. A peer that runs with one of them may connect (M4).</summary>
         public EquatableArray<string> RelatedDigests { get; init; }
 
-        /// <summary>Version of the speaker's program, for people; empty: it is too old to tell.</summary>
+        /// <summary>The version of the sender's <c>rasd</c>, for display. Empty if its release does not send one.</summary>
         public string Version { get; init; } = "";
 
-        /// <summary>The speaker's; all zero: it is too old to tell.</summary>
+        /// <summary>The sender's heartbeat timing. All zero if its release does not send it.</summary>
         public HeartbeatTiming Timing { get; init; }
 
         /// <summary>The highest feature level that the sender supports.</summary>
@@ -50,19 +48,21 @@ public closed record Message
         public bool HasLostLedger { get; init; }
     }
 
-    /// <summary>The hello is not accepted; says why, for the other side's log.</summary>
+    /// <summary>Rejects a hello. The reason is for the other side's log.</summary>
     public sealed record Refused(string Reason) : Message;
 
-    /// <summary>"I am here", with what I hear of everybody.</summary>
+    /// <summary>Shows that the sender is alive, and says when it last heard each node on each rail.</summary>
     public sealed record Heartbeat(BootIdentity Boot, EquatableArray<Heard> Vector) : Message
     {
-        /// <summary>Version of the map that the speaker runs with; 0: the one of its file.</summary>
+        /// <summary>The version of the sender's active topology, or 0 if that is still the one from its file.</summary>
         public long TopologyVersion { get; init; }
 
-        /// <summary>The speaker's rails take turns: the next one on this link comes when all others of that peer have had theirs.</summary>
+        /// <summary>The sender alternates between rails, so the next heartbeat on this link comes only after one on each other
+        /// rail.</summary>
         public bool TakesTurns { get; init; }
 
-        /// <summary>The speaker's wall clock, in ms since 1970, for people to compare; set where frames leave the core. Decides nothing. 0: not said.</summary>
+        /// <summary>The sender's wall clock in Unix ms, to show clock skew; set outside the core. It decides nothing. 0: not
+        /// sent.</summary>
         public long WallUnixMs { get; init; }
 
         /// <summary>The sender's state, for display; set outside the core.</summary>
@@ -90,11 +90,11 @@ public closed record Message
         public uint ConfigurationRevision { get; init; }
     }
 
-    /// <summary>"Do you live? Nobody has told me so for a while." Through peers, and over every rail.</summary>
-    /// <param name="Number">Of this suspicion; comes back, so that an old answer refutes no new one.</param>
+    /// <summary>Asks a suspect whether it is alive. It is sent on every rail and through peers.</summary>
+    /// <param name="Number">Identifies this suspicion. The reply echoes it, so that an old reply cannot clear a new suspicion.</param>
     public sealed record LivenessProbe(ulong Number) : Message;
 
-    /// <summary>Answer to <see cref="LivenessProbe"/>: the suspect itself says that it lives, and in which life.</summary>
+    /// <summary>The suspect's answer to <see cref="LivenessProbe"/>, with its current boot.</summary>
     public sealed record LivenessReply(ulong Number, BootIdentity Boot) : Message;
 
     /// <summary>Asks the master whether an incident proves its node dead.</summary>
@@ -111,14 +111,15 @@ public closed record Message
         public LogIndex JoinedAt { get; init; }
     }
 
-    /// <summary>Answers <see cref="SignsQuery"/>. With number 0 it is sent unasked, because the log lacks a sign.</summary>
+    /// <summary>Answers <see cref="SignsQuery"/>. With number 0 it is sent unasked, because the sender has seen a sign of life that the log
+    /// lacks.</summary>
     public sealed record SignsReply(ulong Number, IncidentId Incident, LifeSigns Signs) : Message;
 
-    /// <summary>Nothing but the acknowledgement in the frame's header.</summary>
+    /// <summary>An empty message that only carries the acknowledgements in the frame's header.</summary>
     public sealed record LinkAck : Message;
 
     /// <summary>One hop through a peer that still reaches the destination.</summary>
-    /// <param name="Sequence">Of the origin's process; forwarders drop what they have seen.</param>
+    /// <param name="Sequence">Counted by the origin's process. Relays use it to drop duplicates.</param>
     public sealed record Relayed(NodeId Origin, NodeId Destination, ulong Sequence, int HopsLeft, Message Inner)
         : Message
     {
@@ -129,15 +130,16 @@ public closed record Message
     /// <summary>A cluster's first entry, for a node whose disk knows no cluster.</summary>
     public sealed record Adopt(Entry BootstrapEntry) : Message;
 
-    /// <summary>A witness's word, on its way to the master and the control nodes.</summary>
+    /// <summary>A witness's report, on its way to the master and the voters.</summary>
     public sealed record Reporting(Report Report) : Message
     {
-        /// <summary>When the receiver decoded it, from which the report's instants count. Null: in this step. Never on the wire.</summary>
+        /// <summary>When the receiver decoded the message; the report's instants are relative to that. Null means in this step. It is not
+        /// transmitted.</summary>
         public Instant? ReadAt { get; init; }
     }
 
-    /// <summary>The master's answer to one word.</summary>
-    /// <param name="DecidedAt">On the sender's clock; never on the wire.</param>
+    /// <summary>The master's answer to one report.</summary>
+    /// <param name="DecidedAt">On the sender's clock, and not transmitted. See <see cref="Freshness"/>.</param>
     public sealed record Answering(
         ReportId Report,
         IncidentId? Incident,
@@ -147,7 +149,7 @@ public closed record Message
         Instant DecidedAt
     ) : Message;
 
-    /// <summary>A witness tells the master what became of an answer; repeated until it reads it in the log.</summary>
+    /// <summary>A witness tells the master whether its ack succeeded. It repeats this until it sees the outcome in the log.</summary>
     public sealed record Releasing(
         IncidentId Incident,
         ReportId Report,
@@ -156,13 +158,14 @@ public closed record Message
         long? LeftMs
     ) : Message;
 
-    /// <summary>A node asks the master to write down its life, declare handlers, or close an incident.</summary>
+    /// <summary>A node's periodic message to the master, which uses it to register the boot, to locate handlers and to close
+    /// incidents.</summary>
     /// <param name="Handlers">Names of the handlers connected here now.</param>
-    /// <param name="Process">The speaker's nonce of this process.</param>
+    /// <param name="Process">The nonce of the sender's process.</param>
     public sealed record Presence(BootIdentity Boot, DiskId Disk, ulong Process, EquatableArray<string> Handlers)
         : Message
     {
-        /// <summary>How long it was held on its way so far, by those who took it in.</summary>
+        /// <summary>The delay in transit so far. Each node that receives the message adds its own hop.</summary>
         public TimeSpan Held { get; init; }
     }
 
@@ -176,40 +179,41 @@ public closed record Message
         public TimeSpan Held { get; init; }
     }
 
-    /// <summary>A wish of an operator or program, on its way to the master. Repeated by the asker, so it must be idempotent.</summary>
+    /// <summary>Forwards a proposal to the master. The sender repeats it, so it must be idempotent.</summary>
     public sealed record Asking(ulong Nonce, EntryPayload Proposal) : Message
     {
-        /// <summary>Of the master that is meant: in another term nobody looks at it.</summary>
+        /// <summary>The term of the master that is asked. The message is ignored in any other term.</summary>
         public Term Term { get; init; }
 
         /// <summary>How many revocations the sender had committed when it admitted the request.</summary>
         public int Revocations { get; init; }
     }
 
-    /// <summary>The master's word on a wish: empty text means it is committed.</summary>
+    /// <summary>The master's answer to a proposal. An empty refusal means that the committed state satisfies it.</summary>
     public sealed record Granting(ulong Nonce, string Refusal, RefusalCode Code = RefusalCode.Final) : Message
     {
         /// <summary>The master's commit index, in answer to a <see cref="EntryPayload.NoOp"/>; otherwise zero.</summary>
         public LogIndex Commit { get; init; }
 
-        /// <summary>In which it was judged.</summary>
+        /// <summary>The term in which the master decided.</summary>
         public Term Term { get; init; }
     }
 
-    /// <summary>The master starts a handler that is connected at the receiver. Copies start nothing.</summary>
-    /// <param name="Process">The receiver's process that is meant, by its presence; another one starts nothing.</param>
-    /// <param name="DecidedAt">On the sender's clock; never on the wire.</param>
+    /// <summary>The master starts a handler that is connected to the receiver. A duplicate starts nothing.</summary>
+    /// <param name="Process">The nonce from the receiver's <see cref="Presence"/>. Any other process ignores the call.</param>
+    /// <param name="DecidedAt">On the sender's clock, and not transmitted. See <see cref="Freshness"/>.</param>
     public sealed record HandlerStart(HandlerCall Call, ulong Process, Instant DecidedAt) : Message;
 
     /// <summary>A handler's answer, on its way to the master.</summary>
     public sealed record HandlerAnswer(IncidentId Incident, HandlerResult Result) : Message
     {
-        /// <summary>Of the call that it answers: each master makes its own; 0: it has no call.</summary>
+        /// <summary>The term of the call that this answers, since each master makes its own calls. 0 if there was no call.</summary>
         public Term Term { get; init; }
     }
 
-    /// <summary>Would you vote for me? Changes nothing at the receiver.</summary>
-    /// <param name="Because">A word on the leader's present life: a reason to go at once (protocol.md 5); null: none.</param>
+    /// <summary>Raft's pre-vote, which changes no state at the receiver.</summary>
+    /// <param name="Because">A failure report about the leader's current boot, which allows a fast failover (protocol.md 5), or
+    /// null.</param>
     public sealed record PreVote(Term Term, DiskId Disk, LogIndex LastIndex, Term LastTerm, Report? Because) : Message;
 
     /// <summary>Answer to <see cref="PreVote"/>.</summary>
@@ -226,7 +230,7 @@ public closed record Message
         bool Transfer
     ) : Message;
 
-    /// <summary>Answer to <see cref="RequestVote"/>; leaves after the vote is on disk.</summary>
+    /// <summary>Answers <see cref="RequestVote"/>. It is sent only after the vote is on disk.</summary>
     public sealed record RequestVoteReply(Term Term, DiskId Disk, bool Granted) : Message;
 
     /// <summary>Raft's AppendEntries; without entries it is the leader's beat.</summary>
@@ -241,7 +245,7 @@ public closed record Message
         EquatableArray<Entry> Entries
     ) : Message
     {
-        /// <summary>How long it was held on its way so far, by those who took it in; a hop that held it for less than a beat adds nothing.</summary>
+        /// <summary>The delay in transit so far. Each receiver adds its own hop, unless that took less than one beat.</summary>
         public TimeSpan Held { get; init; }
 
         /// <summary>The time of the entry at <see cref="PreviousIndex"/>, which tells it from another with the same index and term; null: unknown.</summary>
@@ -249,21 +253,22 @@ public closed record Message
     }
 
     /// <summary>Answer to <see cref="AppendEntries"/>.</summary>
-    /// <param name="Matched">Accepted: fsynced up to here and equal to the leader's log. Else: where to try next.</param>
+    /// <param name="Matched">If accepted, the index up to which the log is fsynced and equals the leader's. Otherwise, where the leader
+    /// should try next.</param>
     public sealed record AppendEntriesReply(Term Term, DiskId Disk, bool Accepted, LogIndex Matched, ulong Probe)
         : Message;
 
     /// <summary>Raft's InstallSnapshot, in one piece; travels on the bulk stream.</summary>
     public sealed record InstallSnapshot(Term Term, DiskId Disk, Snapshot Snapshot, ulong Probe) : Message;
 
-    /// <summary>The leader hands over: stand now. Counts only in the term that it names.</summary>
-    /// <param name="DecidedAt">On the sender's clock; never on the wire. Once the transfer is given up the leader takes entries again, and the
-    /// one that was chosen may lack them.</param>
+    /// <summary>The leader tells its successor to campaign at once. It is valid only in the term that it names.</summary>
+    /// <param name="DecidedAt">On the sender's clock, and not transmitted. A stale message is dropped, because the leader accepts entries
+    /// again once it gives up the transfer, and the successor may lack those.</param>
     public sealed record TimeoutNow(Term Term, Instant DecidedAt) : Message;
 }
 
 /// <summary>What a node last heard of another on one rail.</summary>
-/// <param name="AgoMs">Since the last frame, the observer's own pauses taken off; -1: never in this process.</param>
+/// <param name="AgoMs">The time since the last frame, less the observer's own pauses, or -1 if this process has had none.</param>
 /// <param name="Refused">The last attempt to connect was refused by a live host.</param>
 public readonly record struct Heard(NodeId Node, Die Die, int AgoMs, bool Refused);
 
@@ -271,13 +276,13 @@ public readonly record struct Heard(NodeId Node, Die Die, int AgoMs, bool Refuse
 /// <param name="Sequence">Number of this frame on its link, from 1; 0: wants no acknowledgement.</param>
 /// <param name="AckHighest">The highest number received on this link; 0: none yet.</param>
 /// <param name="AckBits">Bit k: number AckHighest - 1 - k has been received too.</param>
-/// <param name="Message">What is said.</param>
 public sealed record Frame(ulong Sequence, ulong AckHighest, ulong AckBits, Message Message)
 {
-    /// <summary>When it was handed to the wire, by the sender's monotonic clock, in microseconds; null: not said. The wire sets it.</summary>
+    /// <summary>When the transport encoded the frame, on the sender's monotonic clock and to the microsecond. Null if the sender does not
+    /// say.</summary>
     public Instant? SentAt { get; init; }
 
-    /// <summary>The sender's process, whose numbers and clock these are.</summary>
+    /// <summary>The sender's process. Sequence numbers and times are valid only within it.</summary>
     public ProcessMark Process { get; init; }
 
     /// <summary>The recoveries that the sender knows of.</summary>

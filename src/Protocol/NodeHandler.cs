@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>The handler that stands for one node's xalarm subscribers. Only reports from that node call it.</summary>
+/// <summary>The handler that represents one node's xalarm subscribers. Only reports from that node call it.</summary>
 /// <remarks>The scope is in the name, so the log format is unchanged. An older master calls it for all nodes, which it ignores.</remarks>
 public static class NodeHandler
 {

@@ -120,7 +120,8 @@ public sealed partial class NodeMachine
         ReviewSuspects();
     }
 
-    /// <summary>What is done in the rhythm of presence. One that is sent out of turn puts nothing off, or a node with much to tell would never come to it.</summary>
+    /// <summary>Does the periodic work that goes with the presence message. Only this method postpones the next round. If every extra
+    /// presence message did, a busy node would never get to the rest of the work.</summary>
     private void RunPresenceRound()
     {
         var isJoined = State.NodeBoots.GetValueOrDefault(self)?.Current == identity.Boot;
@@ -132,7 +133,8 @@ public sealed partial class NodeMachine
         NoteHealth();
     }
 
-    /// <summary>This process stood still, and has not taken all that came meanwhile: nobody can tell how old it is, on a connection that was opened in that time.</summary>
+    /// <summary>This process was paused and has not yet read all that was queued meanwhile. The age of such a frame cannot be measured if
+    /// its connection was opened during the pause.</summary>
     private bool IsCatchingUp => echo.TakenUpTo < pausedUntil && step.Now < pausedUntil + ReportedPauseMin;
 
     private void OnHandlerAnswered(Input.HandlerAnswered answered)

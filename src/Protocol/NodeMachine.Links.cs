@@ -10,7 +10,8 @@ public sealed partial class NodeMachine
     {
         if (links.Find(id) is { State: LinkState.Down } link)
         {
-            // Still "refused" until its hello is through: an agent that starts is neither heard nor silent (S9).
+            // Leave IsRefused set until the hello is accepted. A rasd that is just starting sends no heartbeats yet, and must not be
+            // declared unresponsive in the meantime (S9).
             link.State = LinkState.Opening;
             link.OpenedAt = step.Now;
             handshake.SendHello(link);
@@ -27,7 +28,7 @@ public sealed partial class NodeMachine
         link.NoteLoss(step.Now, closed.Loss, options.SilentAfter * 2);
         if (closed.Loss == LinkLoss.Refused)
         {
-            // The rasd that could not join has ended.
+            // Nothing listens at the address any more, so the rasd with which the handshake failed has exited.
             handshake.ForgetRefusals(link.Id);
         }
 
@@ -54,7 +55,7 @@ public sealed partial class NodeMachine
         var link = links.Find(arrived.Link);
         if (handshake.IsOfAnotherProcess(link, arrived.Frame))
         {
-            // Before anything is measured by it: its clock may be that of another boot.
+            // Drop the frame before it is used to measure delays. Its timestamp may come from the clock of another boot.
             handshake.DropOfAnotherProcess(arrived);
             return;
         }
@@ -69,7 +70,8 @@ public sealed partial class NodeMachine
 
             if (link.State == LinkState.Down)
             {
-                // It was open before the map had its peer, and is not told to be open a second time.
+                // The connection opened before our topology had this peer, so we ignored LinkOpened. The transport will not report it
+                // again.
                 OnLinkOpened(link.Id);
             }
         }
@@ -94,7 +96,7 @@ public sealed partial class NodeMachine
 
         if (!link.IsUsable)
         {
-            // Not let in yet: bytes that fail at the door change nothing but counters (S11).
+            // Frames from a peer that has not been accepted must change nothing but counters (S11).
             step.Note(new DiagnosticEvent.FrameDropped(link.Id, "before its hello"));
             return;
         }
@@ -102,49 +104,53 @@ public sealed partial class NodeMachine
         OnFrame(link, arrived);
     }
 
-    /// <summary>A frame of a peer that is let in.</summary>
+    /// <summary>Handles a frame from an accepted peer.</summary>
     private void OnFrame(Link link, Input.Arrived arrived)
     {
         handshake.OnOrdinaryFrame(link);
         var held = arrived.Frame.SentAt is { } sentAt ? link.Transit.Note(step.Now, sentAt) : TimeSpan.Zero;
         var wasSuspect = link.State == LinkState.Suspect;
         links.NoteFrame(step.Now, link, arrived.Frame, step);
-        // A link that loses much is suspect and sound by turns, the faster the more is said again over it (S12). Nothing waits for
-        // that: if the last round was lost, the link is suspect once more when its acknowledgement is due.
+        // A lossy link alternates between suspect and up, and each recovery resends our reports, which makes it alternate faster. So resend
+        // at most once per LinkAckWithin (S12). Skipping a resend is safe: if the previous one was lost, the link becomes suspect again
+        // when its acknowledgement is due.
         if (wasSuspect && link.State == LinkState.Up && step.Now >= repeatsFrom)
         {
             OnLinkWorks(link);
         }
 
-        // What it acknowledges may have shown that it was not held for so long.
+        // The acknowledgements in this frame may have lowered the estimate of its delay.
         held = held < link.Transit.LastHeld ? held : link.Transit.LastHeld;
         Deliver(link.Id, link.Id.Peer, Aged(arrived.Frame.Message, held, link.Transit.Doubt), arrived.Frame.Lineage);
     }
 
-    /// <summary>A link that did not carry does so again; the next cut may be near, where one flaps.</summary>
+    /// <summary>A link has come up or recovered. If it leads to the master, sends everything that is pending at once, because a flapping
+    /// link may soon fail again.</summary>
     private void OnLinkWorks(Link link)
     {
         if (link.Id.Peer == raft.Leader)
         {
             repeatsFrom = step.Now + options.LinkAckWithin;
 
-            // After a while without a word of them, the handlers here count as gone.
+            // The master treats our handlers as gone if it has had no presence message for a while.
             handlers.Announce();
             reporter.OnMasterReached();
             presenceDue = step.Now;
         }
     }
 
-    /// <summary>A word that was held on its way is older than it says, and may belong to an earlier claim (F3); a master's beat
-    /// and a node's presence say that it was there then, and not that it is; and a handler's start has used up some of its time (H5).</summary>
-    /// <remarks>A word's window is left as it came: the witness alone knows it, and asks its own clock before it lets go.</remarks>
+    /// <summary>Corrects the times in a message for its delay in transit. A delayed report is older than it says, and may belong to an
+    /// earlier incident (F3). A delayed beat or presence message proves only that its sender was alive when it was sent. A delayed handler
+    /// call has used up part of its deadline (H5).</summary>
+    /// <remarks>A report's window is not corrected. Only the witness knows it exactly, and the witness checks its own clock before it
+    /// acks.</remarks>
     private Message Aged(Message message, TimeSpan held, TimeSpan doubt) =>
         message switch
         {
             Message.Reporting reporting => new Message.Reporting(
                 reporting.Report with
                 {
-                    // The wait in this node's queue is part of held, and the decoded instant has aged by it already.
+                    // The wait in our own queue is part of held, but the decoded RaisedAt already accounts for it, so add it back.
                     RaisedAt = reporting.Report.RaisedAt - held + (step.Now - (reporting.ReadAt ?? step.Now)),
                     Doubt = doubt,
                 }
@@ -280,8 +286,9 @@ public sealed partial class NodeMachine
         }
     }
 
-    /// <summary>Words are everybody's, and so is whether somebody is there and which cluster this is; all else is said under a
-    /// master's authority.</summary>
+    /// <summary>Whether a message is accepted from a node that knows of other recoveries than we do (R4). Reports, signs of life and the
+    /// cluster's first entry are valid whoever is master. All other messages depend on a master's authority, which a recovery
+    /// ends.</summary>
     private static bool IsForAnyLineage(Message message) =>
         message
             is Message.Heartbeat

@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Who is missed, who is asked, and on whose word a node is called silent (protocol.md 10).</summary>
+/// <summary>Feeds the detection of unresponsive nodes, which <see cref="SilenceWatch"/> performs (protocol.md 10).</summary>
 public sealed partial class NodeMachine
 {
     private long selfBeatNumber;
@@ -32,7 +32,8 @@ public sealed partial class NodeMachine
 
         if (took >= PauseNoticed)
         {
-            // What peers have sent has waited as long in the same queue: that is not their silence.
+            // Our heartbeat to ourselves goes through the same receive queue as the peers' heartbeats. If it was delayed, so were theirs,
+            // and that time must not count as their silence.
             links.OnPaused(step.Now, took);
             watch.OnPaused(took, echo.TakenUpTo);
             if (took >= ReportedPauseMin)
@@ -44,7 +45,8 @@ public sealed partial class NodeMachine
         ReviewSuspects();
     }
 
-    /// <summary>A word that was missing may have come: whoever is silent by it is called so now, and not with the next review.</summary>
+    /// <summary>Call this when evidence may have arrived that was missing to declare a suspect unresponsive, such as a peer's heartbeat.
+    /// The incident then opens at once, and not at the next periodic review.</summary>
     private void ReviewSuspects()
     {
         foreach (var node in watch.Overdue())
@@ -65,7 +67,7 @@ public sealed partial class NodeMachine
 
         if (raft.Leader is { } leader && leader != self)
         {
-            // An observation that waited in this node's queue is as old as one that waited in the network.
+            // Drop an observation that has waited too long in our own queue. It is as stale as one that the network has delayed.
             if (step.Now - observed.At < ReportedPauseMin)
             {
                 step.Send(leader, new Message.AgentsObserved(observed.Seen) { ObservedAt = observed.At });
@@ -76,7 +78,8 @@ public sealed partial class NodeMachine
     private void OnProbe(LinkId cameBy, NodeId asker, Message.LivenessProbe probe) =>
         links.Reply(step.Now, cameBy, asker, new Message.LivenessReply(probe.Number, identity.Boot), step);
 
-    /// <summary>What this node hears, for the master only; the other peers wait for the next beat.</summary>
+    /// <summary>Sends the master an extra heartbeat with our last contacts. The other peers get them with the next regular
+    /// heartbeat.</summary>
     private void SendVector()
     {
         if (raft.Leader is { } leader && leader != self)

@@ -2,20 +2,21 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>The map changes by a committed entry: who is linked follows it (protocol.md 15).</summary>
+/// <summary>Opens and closes links when a committed entry changes the topology (protocol.md 15).</summary>
 public sealed partial class NodeMachine
 {
-    /// <summary>Who is not in the map stays linked for so long: it shall read that itself, or tell us the newer map that has it.</summary>
+    /// <summary>How long a node that is not in the topology stays connected (M3). It needs that time to learn of its own removal, or to
+    /// send us a newer topology that includes it.</summary>
     private static readonly TimeSpan LeaveWithin = TimeSpan.FromSeconds(2);
 
     private readonly SortedDictionary<NodeId, Instant> leaving = [];
     private readonly Dictionary<NodeId, long> peerTopologyVersions = [];
     private Instant? selfLeavesAt;
 
-    /// <summary>What the file that this process was started with is to the ledger's maps.</summary>
+    /// <summary>How the topology file that this process started with relates to the topologies in the ledger.</summary>
     public TopologyFileStatus TopologyFileStatus { get; }
 
-    /// <summary>The map in force, as at the last step.</summary>
+    /// <summary>The active topology.</summary>
     public TopologyStatus TopologyStatus =>
         new(activeTopology.Topology, activeTopology.Version, activeTopology.Former, []);
 
@@ -70,23 +71,25 @@ public sealed partial class NodeMachine
         FollowTopology();
     }
 
-    /// <summary>Lets go who has had its time and has no seat any more, in the rhythm of presence.</summary>
+    /// <summary>Disconnects removed nodes that no longer vote and whose <see cref="LeaveWithin"/> has passed. Runs in each presence
+    /// round.</summary>
     private void DisconnectRemovedNodes()
     {
         var gone = false;
-        // Who has left needs nobody's vote, and waits for nothing but a newer map.
+        // Once this node itself has been removed, it needs no votes. It keeps a link only to a peer that may bring a newer topology.
         var hasLeft = !activeTopology.HasSelf && selfLeavesAt is null && !IsRequired(self);
         foreach (var (node, until) in leaving.ToArray())
         {
-            var mayTell = hasLeft
+            var mayHaveNewerTopology = hasLeft
                 ? peerTopologyVersions.GetValueOrDefault(node) > activeTopology.Version
                 : KnowsOurTopology(node);
             if (IsRequired(node) && !hasLeft)
             {
-                // Until it has none its vote may be needed; and then it shall read that it has none.
+                // The node still votes, so we may need it. Keep extending its time, so that it can also learn of the loss of its vote
+                // afterwards.
                 leaving[node] = step.Now + LeaveWithin;
             }
-            else if (step.Now >= until && !(mayTell && links.IsHeard(step.Now, node)))
+            else if (step.Now >= until && !(mayHaveNewerTopology && links.IsHeard(step.Now, node)))
             {
                 gone |= leaving.Remove(node);
                 peerTopologyVersions.Remove(node);
@@ -126,8 +129,9 @@ public sealed partial class NodeMachine
         );
     }
 
-    /// <summary>A hello of somebody to whom there is no link. Whose log knows our map is let in: it may have a newer one, and be the
-    /// only one that can tell us. And who has still a seat, though the map has it no more: its vote may be needed, and we may have been started since.</summary>
+    /// <summary>Handles a hello from a node that is not in our topology (M8). It is admitted if its log contains our topology, because it
+    /// may have a newer one and be our only source for it. It is also admitted if it is still a voter, because we may need its vote, and we
+    /// have no link to it if we restarted after its removal.</summary>
     private void OnUnknownPeer(LinkId id, Message.Hello hello, Frame frame)
     {
         if (RefusalOfUnknownPeer(id, hello) is { } reason)
@@ -155,9 +159,10 @@ public sealed partial class NodeMachine
             return $"topology version {activeTopology.Version} has no {id.Die}";
         }
 
-        // An empty disk may have an old file: whoever has the cluster's log can tell it the rest.
-        return
-            (raft.Cluster.IsNone && hello.Cluster.IsNone) || !(activeTopology.MayBeBehind(hello) || IsRequired(id.Peer))
+        // A node with an empty disk may have been started with an outdated file. It admits an unknown peer only if that peer has a
+        // cluster's log from which it can catch up.
+        var neitherHasLog = raft.Cluster.IsNone && hello.Cluster.IsNone;
+        return neitherHasLog || !(activeTopology.MayBeBehind(hello) || IsRequired(id.Peer))
             ? $"{activeTopology.Name(id.Peer)} is not a peer in topology version {activeTopology.Version}: stop rasd there, or add it again (rasctl topology apply) and start it "
                 + "with the new file"
             : null;
@@ -166,7 +171,8 @@ public sealed partial class NodeMachine
     private bool KnowsOurTopology(NodeId node) =>
         peers.Hellos.TryGetValue(node, out var hello) && activeTopology.MayBeBehind(hello);
 
-    /// <summary>Who has taken another map listens to some nodes since then only.</summary>
+    /// <summary>A peer that has changed its topology has listened to some nodes only since that change, so its listening time starts again
+    /// (M6).</summary>
     private void NoteTopologyVersion(NodeId peer, long version)
     {
         if (peerTopologyVersions.TryGetValue(peer, out var known) && known != version)

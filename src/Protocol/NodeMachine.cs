@@ -2,13 +2,11 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Who this process is.</summary>
-/// <param name="Node">Its node in the topology.</param>
-/// <param name="Boot">This boot: id and tag.</param>
-/// <param name="Seed">For all chance of this process; the same seed and inputs give the same effects.</param>
+/// <summary>Who this process is, and what it knows at startup besides its stored state.</summary>
+/// <param name="Seed">Seeds all randomness in the core, so the same seed and inputs give the same effects.</param>
 public sealed record NodeIdentity(NodeId Node, BootIdentity Boot, ulong Seed)
 {
-    /// <summary>Of the program, told to peers for people to compare; decides nothing. Empty: it has none.</summary>
+    /// <summary>The version of <c>rasd</c>, which peers display. It decides nothing and may be empty.</summary>
     public string Version { get; init; } = "";
 
     /// <summary>The highest feature level that this node advertises and, as master, raises the cluster to.</summary>
@@ -17,7 +15,6 @@ public sealed record NodeIdentity(NodeId Node, BootIdentity Boot, ulong Seed)
     /// <summary>The election and the log are in an external store (etcd), not in the embedded Raft.</summary>
     public bool UsesStore { get; init; }
 
-    /// <summary>Whether this node is willing to vote.</summary>
     public VotePreference VotePreference { get; init; }
 
     /// <summary>The last process on this data directory did not crash, and neither did its machine.</summary>
@@ -28,7 +25,8 @@ public sealed record NodeIdentity(NodeId Node, BootIdentity Boot, ulong Seed)
 }
 
 /// <summary>One node's whole protocol state. Not thread-safe: one loop alone calls <see cref="Step"/>.</summary>
-/// <remarks>This file routes; what is decided is in the reporter, master, consensus and link machines.</remarks>
+/// <remarks>This class passes each input to its parts. The decisions are made there, chiefly in <see cref="ReporterMachine"/>,
+/// <see cref="MasterMachine"/>, the <see cref="Backend"/> and <see cref="LinkTable"/>.</remarks>
 public sealed partial class NodeMachine : IBackendHost, IMasterHost
 {
     private static readonly TimeSpan PauseNoticed = TimeSpan.FromMilliseconds(50);
@@ -73,10 +71,12 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
     private (NodeId Master, Term Term)? followed;
     private Instant steppedAt;
     private Instant pausedUntil;
+
+    // Until then a kernel may still repeat a record that it has already delivered (D3).
     private Instant copiesUntil;
     private string? storageStalled;
 
-    /// <summary>A node that starts, or starts again, on what its disk gave back.</summary>
+    /// <summary>Builds the node from the state that its disk holds.</summary>
     public NodeMachine(NodeIdentity self, Topology topology, ProtocolOptions options, StoredState stored, Instant now)
     {
         identity = self;
@@ -173,36 +173,35 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         NextWake = now + TimeSpan.FromMilliseconds(1);
     }
 
-    /// <summary>When to call <see cref="Step"/> with <see cref="Input.Woke"/>; later than the last step's instant.</summary>
+    /// <summary>When to call <see cref="Step"/> with <see cref="Input.Woke"/>. It is always later than the last step.</summary>
     public Instant NextWake { get; private set; }
 
     /// <summary>This disk id can never vote again (B5). Restarted with a new one, the node joins like any new non-voter.</summary>
-    /// <remarks>Not before its removal is committed: until then a group of two may need its vote. Never after a recovery excluded it: its log may have diverged.</remarks>
+    /// <remarks>This is true only once the disk's removal is committed, because until then a group of two may need its vote. It is never
+    /// true for a disk that a recovery has excluded, because that disk's log may have diverged.</remarks>
     public bool NeedsNewDiskId => backend.NeedsNewDiskId;
 
-    /// <summary>Why the disk takes no writes, as at the last step; null: it takes them.</summary>
+    /// <summary>Why writes to the disk fail, or null if they succeed.</summary>
     public string? StorageStalled => storageStalled;
 
-    /// <summary>The committed state, as at the last step.</summary>
+    /// <summary>The committed state.</summary>
     public ClusterState State => states.Committed;
 
-    /// <summary>The committed revocations, as at the last step.</summary>
     public RevocationRecord Revocations => State.Revocations;
 
-    /// <summary>The members and agents, as at the last step.</summary>
+    /// <summary>The members and agents.</summary>
     public SiteDirectory Nodes => nodes.Current;
 
-    /// <summary>The master as at the last step; null: none is known.</summary>
+    /// <summary>The current master, or null if none is known.</summary>
     public NodeId? Master => raft.Leader;
 
-    /// <summary>What this node says of itself when operators look what a lost majority has left.</summary>
+    /// <summary>What this node reports about its log when an operator plans a quorum recovery.</summary>
     public SurvivorState Survivor(Instant now) => backend.Survivor(now);
 
-    /// <summary>Takes one input and appends what is to be done, in order.</summary>
+    /// <summary>Processes one input and appends the resulting effects, which the caller must carry out in order.</summary>
     /// <param name="now">Never earlier than at the last step.</param>
-    /// <param name="input">What came.</param>
-    /// <param name="effects">Receives what is to be done; owned by the caller.</param>
-    /// <param name="isFollowed">Another input is there already: new entries travel with what that one brings.</param>
+    /// <param name="isFollowed">Another input is already queued. Replication then waits for that step, so that new entries are sent in one
+    /// batch.</param>
     public void Step(Instant now, Input input, List<Effect> effects, bool isFollowed = false)
     {
         step.Begin(now, effects);
@@ -213,7 +212,8 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         FollowMaster();
         if (now >= reporter.NextWake)
         {
-            // Windows go before whatever else waits: a storm of frames must not make one end late.
+            // Check the reports' deadlines in every step, not only on Woke. In a storm of frames the timer may be served late, and a window
+            // must still end on time.
             reporter.Wake();
         }
 
@@ -227,7 +227,8 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
 
         step.End();
 
-        // What is overdue waits a millisecond, or a loop would spin. But only once: inputs that come faster must not put it off for ever (S12).
+        // Overdue work is scheduled 1 ms ahead, so that the loop does not spin. Inputs other than Woke must not push that wake-up back
+        // again, or inputs that arrive less than 1 ms apart would postpone it forever (S12).
         var soonest = now + TimeSpan.FromMilliseconds(1);
         var promised = input is Input.Woke ? soonest : Instant.Max(NextWake, now + TimeSpan.FromTicks(1));
         NextWake = Instant.Max(WakeWanted(), Instant.Min(soonest, promised));
@@ -264,9 +265,11 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
                 OnLinkClosed(closed);
                 return true;
             case Input.Raised raised:
-                copiesUntil = raised.Device is { KeepsCopies: true }
-                    ? step.Now + ReporterMachine.CopyWithin
-                    : copiesUntil;
+                if (raised.Device is { KeepsCopies: true })
+                {
+                    copiesUntil = step.Now + ReporterMachine.CopyWithin;
+                }
+
                 OnRaised(raised);
                 backend.OnReportRaised();
                 return true;
@@ -276,8 +279,11 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
                 reclaim.OnDeviceReopened(reopened.Device);
                 return true;
             case Input.Released released:
-                copiesUntil =
-                    released.Outcome == ReleaseOutcome.Acked ? step.Now + ReporterMachine.CopyWithin : copiesUntil;
+                if (released.Outcome == ReleaseOutcome.Acked)
+                {
+                    copiesUntil = step.Now + ReporterMachine.CopyWithin;
+                }
+
                 if (!reclaim.OnReleased(released.Report, released.Outcome))
                 {
                     reporter.OnReleased(released.Report, released.Outcome);
@@ -338,8 +344,10 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         }
     }
 
-    /// <summary>To a new master open words and our life go at once, not when their rhythm comes round; be it this node, by its own vote alone.</summary>
-    /// <remarks>One that is elected again is new: while it did not lead it took no word of who is there, and without a vote nobody noticed.</remarks>
+    /// <summary>When the master changes, sends it our pending reports and our presence at once, without waiting for their timers. This also
+    /// applies if the new master is this node, even if it was elected by its own vote alone.</summary>
+    /// <remarks>The same node in a later term counts as a new master. It ignored presence messages while it was not leading, and a
+    /// non-voter may not have noticed that gap.</remarks>
     private void FollowMaster()
     {
         (NodeId, Term)? now = raft.Leader is { } leader ? (leader, raft.Term) : null;
@@ -355,6 +363,8 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         followed = now;
     }
 
+    /// <summary>A step that is later than the wake-up that we asked for shows that this process did not run, as after SIGSTOP or in a stalled
+    /// VM. That time must not count against peers or the master.</summary>
     private void NoticePause(Instant now)
     {
         var pause = now - NextWake;
@@ -396,7 +406,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
             deaths.Publish(raft.Leader);
         }
 
-        // It goes with the last heartbeat before it is due.
+        // Send the presence message with the last heartbeat before it is due, which saves a wake-up.
         if (step.Now + (isHeartbeat ? options.HeartbeatEvery : TimeSpan.Zero) >= presenceDue)
         {
             RunPresenceRound();
@@ -425,7 +435,8 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         }
         else
         {
-            // The reclaiming task is answered here and now; the cluster only gets to know of it.
+            // A synchronous OOM is answered on this node, because the task cannot wait for the cluster (protocol.md 9). The cluster gets a
+            // report for which nobody waits.
             var report = raised.Report.Event with { Waiter = Waiter.Nobody };
             handlers.Announce();
             reporter.OnRaised(raised.Report with { Event = report, WindowEnds = null }, null);
@@ -443,6 +454,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         }
         else if (effect is Effect.StartHandler start && !(raft.IsReady && start.Call.Term == raft.Term))
         {
+            // The call was made for a local OOM or by another master, so our own MasterMachine cannot decide it again.
             if (!reclaim.OnReturned(start))
             {
                 handlers.OnStartReturned(start);
@@ -462,7 +474,8 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         wake = Instant.Min(wake, Instant.Min(watch.NextWake, compactor.NextWake));
         if (step.Now < copiesUntil)
         {
-            // A standstill shows by what was due in it, and heartbeats may be rare: by one that nobody noticed a copy would seem too late (D3).
+            // A pause is detected only when a wake-up is late, and heartbeats may be far apart. Wake often while the kernel may repeat a
+            // record. Otherwise a copy that is read after an unnoticed pause would look too late to be a copy, and become a new event (D3).
             wake = Instant.Min(wake, step.Now + WakeWhileCopiesCome);
         }
 

@@ -3,13 +3,13 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>How one link stands.</summary>
+/// <summary>The state and quality of one link.</summary>
 /// <param name="RoundTrip">Smoothed; null: not measured.</param>
-/// <param name="Jitter">How far round trips are from the smoothed one, smoothed; null: not measured.</param>
-/// <param name="LossPermille">Of a thousand heartbeats of the peer, so many did not come lately.</param>
+/// <param name="Jitter">The smoothed deviation of the round trips, or null if none was measured.</param>
+/// <param name="LossPermille">How many of the peer's recent heartbeats were lost, per thousand.</param>
 /// <param name="HeardAgo">Since the last frame; null: none in this process.</param>
 /// <param name="IsRefused">The last attempt to connect was refused by a live host.</param>
-/// <param name="Refusal">Why the peer or this node is not let in; empty: nobody was refused.</param>
+/// <param name="Refusal">Why either side has refused the other, or empty if neither has.</param>
 public sealed record LinkStatus(
     LinkId Link,
     LinkState State,
@@ -25,30 +25,29 @@ public sealed record LinkStatus(
     public TimeSpan? RejectedAgo { get; init; }
 }
 
-/// <summary>What a peer said last of whom it hears.</summary>
-/// <param name="By">The peer.</param>
-/// <param name="Ago">Since it said so.</param>
-/// <param name="Heard">Per node and rail, as it was then.</param>
+/// <summary>The last contacts that a peer reported in its latest heartbeat.</summary>
+/// <param name="Ago">The age of that heartbeat.</param>
+/// <param name="Heard">One item for each node and rail, as of that heartbeat.</param>
 public readonly record struct PeerContacts(NodeId By, TimeSpan Ago, EquatableArray<Heard> Heard);
 
-/// <summary>Which version of the program a peer runs, by its last hello.</summary>
-/// <param name="Version">Empty: one that is too old to tell.</param>
+/// <summary>The version of <c>rasd</c> that a peer runs, according to its last hello.</summary>
+/// <param name="Version">Empty if the peer's release does not send its version.</param>
 public readonly record struct ProgramOfPeer(NodeId Node, string Version);
 
 /// <summary>What one node knows, at one instant. Immutable; may be handed to other threads.</summary>
-/// <param name="At">The instant it was true, on this node's clock.</param>
-/// <param name="Master">Null: nobody known.</param>
+/// <param name="At">When the status was taken, on this node's clock.</param>
+/// <param name="Master">Null if no master is known.</param>
 /// <param name="MasterHeardAgo">Since the master's last beat; null: no master is known.</param>
-/// <param name="IsReady">This node is master and what it says stands.</param>
-/// <param name="State">The committed incidents, lives and handlers.</param>
+/// <param name="IsReady">This node is master and has committed an entry in its term, so it may act.</param>
+/// <param name="State">The committed state.</param>
 /// <param name="Health">How every node looks from here.</param>
-/// <param name="Contacts">Whom every peer hears, by its last heartbeat; in order of the peers.</param>
+/// <param name="Contacts">Each peer's last contacts, sorted by peer.</param>
 /// <param name="HandlersHere">Handlers that are connected to this node.</param>
-/// <param name="Outbox">Words of this node that no master has answered.</param>
+/// <param name="Outbox">How many of this node's reports no master has answered yet.</param>
 /// <param name="StorageStalled">Why the disk takes no writes; null: it does.</param>
-/// <param name="Out">Why this node takes part no more, and what to do; null: it takes part.</param>
-/// <param name="TopologyStatus">The map that it runs with; <paramref name="Health"/> is in the order of its nodes.</param>
-/// <param name="File">What the file that it was started with is to the ledger's maps.</param>
+/// <param name="Out">Why this node is excluded from the cluster and what to do about it, or null if it takes part.</param>
+/// <param name="TopologyStatus">The active topology. <paramref name="Health"/> is in the order of its nodes.</param>
+/// <param name="File">How the topology file that this process started with relates to the topologies in the ledger.</param>
 public sealed record NodeStatus(
     Instant At,
     NodeId Node,
@@ -75,7 +74,7 @@ public sealed record NodeStatus(
     TopologyFileStatus File
 )
 {
-    /// <summary>What the peers run, as far as they were heard directly in this process; by node.</summary>
+    /// <summary>The versions of the peers that this process has heard directly, sorted by node.</summary>
     public EquatableArray<ProgramOfPeer> Programs { get; init; } = [];
 
     /// <summary>The failures among the reports that <see cref="Outbox"/> counts.</summary>
@@ -118,7 +117,7 @@ public sealed record NodeStatus(
     /// <summary>Which feature levels the nodes support.</summary>
     public FeatureLevelStatus Features { get; init; } = new(FeatureLevels.Initial, []);
 
-    /// <summary>What this node goes by until it begins anew; the map in force may have other timing.</summary>
+    /// <summary>The options in use until the core restarts. The active topology may already have other timing.</summary>
     public ProtocolOptions Options { get; init; } = new();
 
     /// <summary>Null with the embedded Raft.</summary>
@@ -127,14 +126,14 @@ public sealed record NodeStatus(
     /// <summary>Voters that run with another disk than the one that holds their vote.</summary>
     public EquatableArray<NodeId> VotersWithReplacedData { get; init; } = [];
 
-    /// <summary>Why there is no cluster yet; null: there is one, or somebody here knows it.</summary>
+    /// <summary>Why the bootstrap is waiting, or null if this node or one of its peers knows a cluster.</summary>
     public string? FirstStartWaits { get; init; }
 
     /// <summary>Set while there is no cluster because ledgers were lost, and no reachable server or etcd has a copy.</summary>
     public LedgerLoss? LedgerLoss { get; init; }
 
-    /// <summary>Frames that brought words here since this process began, by word and link; of the newest thousand words.</summary>
-    /// <remarks>A link to another node than the witness carried relayed ones.</remarks>
+    /// <summary>How many frames have brought each report to this process, by link. It covers the newest thousand reports.</summary>
+    /// <remarks>Frames on a link to a node other than the witness were relayed.</remarks>
     public ImmutableDictionary<ReportId, ImmutableSortedDictionary<LinkId, int>> Frames { get; init; } =
         ImmutableDictionary<ReportId, ImmutableSortedDictionary<LinkId, int>>.Empty;
 
@@ -174,7 +173,8 @@ public sealed record NodeStatus(
 
 public sealed partial class NodeMachine
 {
-    /// <summary>What this node knows now. Costs a walk over nodes and links; the book is shared, not copied.</summary>
+    /// <summary>Takes a snapshot of this node's status. The cost grows with the nodes and links; the cluster's state is shared, not
+    /// copied.</summary>
     public NodeStatus Status(Instant now) =>
         backend.Describe(
             new(

@@ -75,7 +75,8 @@ internal sealed class PendingProposals(BackendContext context, ulong nonce, Back
         }
     }
 
-    /// <returns>Why this node refuses it; empty: it does not, or that is another master's to say.</returns>
+    /// <returns>A refusal if this node can decide that by itself. Otherwise empty, also if the proposal was only sent to the
+    /// master.</returns>
     private MasterReply Ask(ulong proposalNonce, PendingProposal pending)
     {
         if (pending.OnlyIn != default && pending.OnlyIn != raft.Term)
@@ -108,7 +109,8 @@ internal sealed class PendingProposals(BackendContext context, ulong nonce, Back
 
     public void OnGranting(Message.Granting granting)
     {
-        // A master that was asked since may do what an earlier one has refused; and one that was followed may not know what there is to take back.
+        // Accept a refusal only from the master that we asked last, because that one may still commit what an earlier one refused. Accept a
+        // success only from the current term, because a deposed master may not know of the entry that the proposal undoes.
         if (
             !proposals.TryGetValue(granting.Nonce, out var pending)
             || granting.Term != (granting.Refusal.Length == 0 ? raft.Term : pending.AskedIn)
@@ -143,7 +145,7 @@ internal sealed class PendingProposals(BackendContext context, ulong nonce, Back
         }
     }
 
-    /// <summary>What this node's own book shows as committed needs no word of the master.</summary>
+    /// <summary>Completes the proposals that our own committed state satisfies. They need no answer from the master.</summary>
     public void GrantCommitted()
     {
         foreach (var (proposalNonce, pending) in proposals.ToArray())
@@ -161,21 +163,19 @@ internal sealed class PendingProposals(BackendContext context, ulong nonce, Back
             Grant(proposalNonce, "");
         }
         else if (
-            (
-                (pending.Proposal as EntryPayload.Notified)?.Incident
-                ?? (pending.Proposal as EntryPayload.Attached)?.Incident
-            )
-                is { } incident
+            IncidentOf(pending.Proposal) is { } incident
             && incident.Index.CompareTo(raft.CommitIndex) <= 0
             && !State.Incidents.ContainsKey(incident)
         )
         {
-            // The master may keep it yet, and say nothing more: here nobody will ever read what becomes of it (S12).
+            // The incident has been dropped from our state. The master may still have it, and would then accept the proposal without
+            // answering, but we would never see the result. Fail the proposal, so that it is not repeated forever (S12).
             Grant(proposalNonce, $"no incident {incident}");
         }
     }
 
-    /// <summary>A later entry of the same batch may declare the handler anew: said again, this wish would undo that one.</summary>
+    /// <summary>Completes a handler's declaration or drop as soon as its own entry is applied. A later entry in the same batch may reverse
+    /// it. The state after the batch would then not satisfy the proposal, and repeating it would undo that later entry.</summary>
     public void GrantHandler(EntryPayload done)
     {
         foreach (var (proposalNonce, pending) in proposals.ToArray())
@@ -201,7 +201,8 @@ internal sealed class PendingProposals(BackendContext context, ulong nonce, Back
         step.Emit(new Effect.Granted(proposalNonce, reply.Refusal, reply.Code));
     }
 
-    /// <summary>What is connected here and in no new incident would never be called. Nobody waits for an answer: the next round says it again.</summary>
+    /// <summary>Declares a connected handler again if the log has dropped it, since new incidents would never call it. Nobody waits for the
+    /// result; the next presence round tries again.</summary>
     public void DeclareDropped(EquatableArray<string> handlersHere)
     {
         foreach (var name in handlersHere)
@@ -212,6 +213,14 @@ internal sealed class PendingProposals(BackendContext context, ulong nonce, Back
             }
         }
     }
+
+    private static IncidentId? IncidentOf(EntryPayload proposal) =>
+        proposal switch
+        {
+            EntryPayload.Notified notified => notified.Incident,
+            EntryPayload.Attached attached => attached.Incident,
+            _ => null,
+        };
 
     private sealed class PendingProposal(EntryPayload proposal)
     {
@@ -227,7 +236,8 @@ internal sealed class PendingProposals(BackendContext context, ulong nonce, Back
         /// <summary>The term of the master that was asked last.</summary>
         public Term AskedIn { get; set; }
 
-        /// <summary>Of a <see cref="EntryPayload.NoOp"/>: the commit index that the master has answered with.</summary>
+        /// <summary>For a <see cref="EntryPayload.NoOp"/>, which serves as a read barrier: the master's commit index, which our own must
+        /// reach.</summary>
         public LogIndex? AwaitedCommit { get; set; }
     }
 }

@@ -2,8 +2,8 @@ using System.Numerics;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>The only source of chance in the core: xoshiro256**, filled by SplitMix64 from a seed.</summary>
-/// <remarks>Our own, since System.Random does not promise the same sequence in a later .NET, and a seed must outlive it.
+/// <summary>The core's only source of randomness: xoshiro256**, seeded by SplitMix64.</summary>
+/// <remarks>System.Random does not guarantee the same sequence in a later .NET, and simulator seeds and recordings must stay reproducible.
 /// Source: Blackman and Vigna, "Scrambled linear pseudorandom number generators" (2018).</remarks>
 public sealed class Prng
 {
@@ -21,7 +21,6 @@ public sealed class Prng
         s3 = SplitMix(ref seed);
     }
 
-    /// <summary>64 random bits.</summary>
     public ulong NextBits()
     {
         var result = BitOperations.RotateLeft(s1 * 5, 7) * 9;
@@ -44,7 +43,6 @@ public sealed class Prng
     /// <summary>A duration from zero up to, not including, <paramref name="bound"/>.</summary>
     public TimeSpan Below(TimeSpan bound) => new(Below(bound.Ticks));
 
-    /// <summary>128 random bits.</summary>
     public UInt128 NextWide() => new(NextBits(), NextBits());
 
     /// <summary>A generator of its own, so that one consumer's draws do not shift another's.</summary>

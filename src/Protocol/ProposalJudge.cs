@@ -15,6 +15,8 @@ internal sealed class ProposalJudge(BackendContext context, Backend backend, Mas
 
     private RevocationRecord Revocations => State.Revocations;
 
+    /// <summary>Appends the proposal's entry, if it needs one, or refuses it. Only a ready master may call this.</summary>
+    /// <param name="revocations">How many revocations the proposing node had committed when it authorized the caller.</param>
     public MasterReply Judge(NodeId from, EntryPayload proposal, int revocations) =>
         Revocations.Outdates(proposal, revocations, states.Appended)
             ? $"{activeTopology.Name(from)} had not yet received the latest revocations when it accepted the request; try again"
@@ -38,8 +40,8 @@ internal sealed class ProposalJudge(BackendContext context, Backend backend, Mas
 
     public void OnAsking(NodeId from, Message.Asking asking)
     {
-        // A node that is not ready says nothing: the asker repeats, and by then it may be, or know who is.
-        // And a copy for another term may be one of a wish that was refused there.
+        // If we are not a ready master, stay silent: the sender repeats the proposal, and by then we may be ready or it may know the
+        // master. Also ignore a copy from another term, because that term's master may have refused it.
         if (!raft.IsReady || asking.Term != raft.Term)
         {
             return;
@@ -61,6 +63,7 @@ internal sealed class ProposalJudge(BackendContext context, Backend backend, Mas
         }
     }
 
+    /// <summary>Whether the committed state shows the result that the proposal asks for.</summary>
     public bool IsSatisfied(EntryPayload proposal) =>
         proposal switch
         {
@@ -71,12 +74,13 @@ internal sealed class ProposalJudge(BackendContext context, Backend backend, Mas
                 && known.Handler == declared.Handler,
             EntryPayload.StopPlanned { IsOff: true } back => State.Audit.Find(back) is not null
                 || (raft.IsReady && backend.IsDrainDone(back)),
-            // By its own entry: an earlier stop may have been taken back since, which neither this book nor a deposed master need know.
+            // Require this request's own entry. The node may look drained because of an earlier request that has since been undone, which a
+            // lagging node or a deposed master would not know.
             EntryPayload.StopPlanned stop => raft.Leader is not null
                 && State.Audit.Find(stop) is not null
                 && backend.IsDrainDone(stop),
             EntryPayload.TopologyChanged changed => State.Audit.FindTopology(changed) is not null,
-            // Another term has a master: the asker sees in the status who it is.
+            // The handover is over once a later term has a master. The caller reads from the status who that is.
             EntryPayload.HandoverAsked asked => raft.Leader is not null
                 && State.Audit.Find(asked) is { } entry
                 && raft.Term.CompareTo(entry.Term) > 0,
@@ -99,7 +103,7 @@ internal sealed class ProposalJudge(BackendContext context, Backend backend, Mas
                 is not null,
             EntryPayload.HoldDecided release => SilenceHold.IsReleased(State, release),
             EntryPayload.Muted muted => State.Audit.Find(muted) is not null || IsRepeated(muted),
-            // Whose book ends before the mute has not read it yet.
+            // A node that has not yet committed the mute does not have it either, and must not conclude that it has ended.
             EntryPayload.Unmuted unmuted => raft.Leader is not null
                 && unmuted.Mute.CompareTo(raft.CommitIndex) <= 0
                 && MuteRules.HasEnded(State.NotificationRules, unmuted),
@@ -120,7 +124,7 @@ internal sealed class ProposalJudge(BackendContext context, Backend backend, Mas
         && MuteRules.Satisfying(states.Appended.NotificationRules, request) is { } index
         && State.NotificationRules.Mutes.ContainsKey(index);
 
-    /// <summary>A declaration that is only appended may be committed by the next master, and the drop behind it not.</summary>
+    /// <summary>An uncommitted declaration counts too, because the next master may commit it and lose the drop that follows it.</summary>
     private bool MayBeDeclared(string handler) =>
         State.Handlers.ContainsKey(handler)
         || raft.Uncommitted.Any(entry =>

@@ -3,7 +3,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>How a word came into the cluster.</summary>
+/// <summary>How a report entered the cluster.</summary>
 public enum ReportOrigin
 {
     /// <summary>Not set; refused.</summary>
@@ -12,10 +12,10 @@ public enum ReportOrigin
     /// <summary>A kernel's device record. Cannot be authenticated.</summary>
     Device = 1,
 
-    /// <summary>Said over the public Events service.</summary>
+    /// <summary>Sent by a program through the public Events service.</summary>
     Said = 2,
 
-    /// <summary>A drill of an operator; carried like a real one and always called a drill.</summary>
+    /// <summary>An operator's drill. It is delivered like a real report, but is always marked as a drill.</summary>
     Drill = 3,
 
     /// <summary>A signed datagram from the victim's kernel module.</summary>
@@ -31,29 +31,28 @@ public enum ReportOrigin
     CrashKernel = 7,
 }
 
-/// <summary>Who waits for the answer; decides how early it must leave (protocol.md 3).</summary>
+/// <summary>Who waits for the ack. This decides how long before the window's end the ack must be sent (protocol.md 3).</summary>
 public enum Waiter
 {
     /// <summary>Nobody waits; there is no window.</summary>
     Nobody = 0,
 
-    /// <summary>A stock kernel on another machine: it looks once a second, so 1,500 ms before the end.</summary>
+    /// <summary>A sysSentry kernel on another machine. It polls once a second, so the margin is 1,500 ms.</summary>
     StockRemote = 1,
 
-    /// <summary>A stock kernel on the witness's own machine: 1,000 ms before the end.</summary>
+    /// <summary>A sysSentry kernel on the witness's own machine. The margin is 1,000 ms.</summary>
     StockLocal = 2,
 
-    /// <summary>A sender of our own: 150 ms before the end.</summary>
+    /// <summary>One of our own senders, such as the kernel module. The margin is 150 ms.</summary>
     Ours = 3,
 }
 
-/// <summary>Names one witness's word; the same through every resend and after a restart of the witness.</summary>
-/// <param name="Witness">The node that says it.</param>
-/// <param name="Boot">The witness's boot, so that two boots never collide.</param>
-/// <param name="Origin">How it came in.</param>
-/// <param name="Kind">What is claimed; another kind under the same numbers is another report.</param>
-/// <param name="High">Device: msgid. Said: upper half of a 128-bit nonce.</param>
-/// <param name="Low">Device: start_send_time in ns. Said: lower half of the nonce.</param>
+/// <summary>Identifies one witness's report. It stays the same when the report is resent, and when the witness's <c>rasd</c>
+/// restarts.</summary>
+/// <param name="Boot">The witness's boot, so that ids from two boots never collide.</param>
+/// <param name="Kind">Part of the id, because events of two kinds can have the same numbers.</param>
+/// <param name="High">The msgid of a device record, or else the upper half of a 128-bit nonce.</param>
+/// <param name="Low">The start_send_time of a device record in ns, or else the lower half of the nonce.</param>
 public readonly record struct ReportId(
     NodeId Witness,
     BootId Boot,
@@ -67,7 +66,7 @@ public readonly record struct ReportId(
     public static ReportId ForDevice(NodeId witness, BootId boot, EventKind kind, ulong msgid, ulong startSendTimeNs) =>
         new(witness, boot, ReportOrigin.Device, kind, msgid, startSendTimeNs);
 
-    /// <summary>For words said by user space: the nonce is the sender's, kept through resends.</summary>
+    /// <summary>For reports that are identified by the sender's nonce, which it keeps when it resends.</summary>
     public static ReportId ForNonce(NodeId witness, BootId boot, ReportOrigin origin, EventKind kind, UInt128 nonce) =>
         new(witness, boot, origin, kind, (ulong)(nonce >> 64), (ulong)nonce);
 
@@ -76,38 +75,37 @@ public readonly record struct ReportId(
         string.Create(CultureInfo.InvariantCulture, $"{Witness}:{Boot}:{Kind}:{High:x}.{Low:x}");
 }
 
-/// <summary>What a kind tells beyond "it happened". Carried unchanged; unknown details are kept and passed on.</summary>
+/// <summary>The details of an event, which depend on its kind. They are passed on unchanged, even if this release does not know
+/// them.</summary>
 public closed record EventDetail
 {
     /// <summary>The text that a report carries; empty: none.</summary>
     public static string TextOf(EventReport? report) => report?.Detail is Text text ? text.Value : "";
 
-    /// <summary>Out of memory. Nodes: NUMA node ids; Sync: a reclaiming task waits for pages to be freed.</summary>
+    /// <summary>Out of memory. <c>Sync</c> means that a task waits for pages to be freed.</summary>
     public sealed record OutOfMemory(EquatableArray<int> NumaNodes, bool Sync, int TimeoutMs, int Reason) : EventDetail;
 
-    /// <summary>UnifiedBus memory fault, as the kernel tells it.</summary>
+    /// <summary>A UnifiedBus memory fault, with the kernel's own fields.</summary>
     public sealed record MemoryFault(ulong PhysicalAddress, int MemoryType, bool WithKill, int RawType) : EventDetail;
 
     /// <summary>UnifiedBus port change.</summary>
     public sealed record LinkChange(int PortId, Cna Cna, bool Up) : EventDetail;
 
-    /// <summary>Free words of the sender, at most 512 characters.</summary>
+    /// <summary>Free text from the sender, at most 512 characters.</summary>
     public sealed record Text(string Value) : EventDetail;
 
-    /// <summary>A detail of a version that this one does not know; its bytes as they came.</summary>
+    /// <summary>A detail from a newer release, as its encoded bytes.</summary>
     public sealed record Unknown(EquatableArray<byte> Bytes) : EventDetail;
 }
 
-/// <summary>One witness's word, without any time: what is stored, hashed and sent alike everywhere.</summary>
-/// <param name="Id">Names it.</param>
-/// <param name="VictimEid">The victim's DIE as the witness's kernel says it; null: said by name or CNA.</param>
-/// <param name="VictimCna">The victim's CNA as the kernel says it; null: none.</param>
-/// <param name="VictimNode">The victim where user space named it, or it is the witness; null: by address.</param>
-/// <param name="VictimBoot">The victim's boot where the sender knows it; zero: unknown.</param>
-/// <param name="BootCounter">Life tag from the last three digits of the window; 0: none.</param>
-/// <param name="Waiter">Who waits for the answer.</param>
+/// <summary>One witness's report. It contains no clock readings, so it is stored, hashed and sent in the same form on every node.</summary>
+/// <param name="VictimEid">The victim's DIE as the witness's kernel gives it, or null if the victim is given by name or CNA.</param>
+/// <param name="VictimCna">The victim's CNA as the kernel gives it, if any.</param>
+/// <param name="VictimNode">Set if the sender named the victim, or if the victim is the witness. Null if only its address is known.</param>
+/// <param name="VictimBoot">The victim's boot id, or zero if the sender does not know it.</param>
+/// <param name="BootCounter">The victim's boot counter, which sysSentry carries in the last three digits of the window. 0 if
+/// unknown.</param>
 /// <param name="WindowMs">The whole window as the sender set it, in ms; null: no window.</param>
-/// <param name="Detail">More about it; null: nothing.</param>
 public sealed record EventReport(
     ReportId Id,
     Eid? VictimEid,
@@ -120,34 +118,35 @@ public sealed record EventReport(
     EventDetail? Detail
 )
 {
-    /// <summary>What is claimed.</summary>
     public EventKind Kind => Id.Kind;
 
-    /// <summary>An operator tries the whole road: it is not true.</summary>
+    /// <summary>The event did not happen; an operator is testing the whole path.</summary>
     public bool IsDrill => Id.Origin == ReportOrigin.Drill;
 }
 
-/// <summary>Words with their times on this node's clock. On a wire the times travel as age and remaining duration.</summary>
-/// <param name="Event">What was said.</param>
-/// <param name="RaisedAt">When the kernel or sender first said it.</param>
+/// <summary>A report with its times on this node's clock. Between nodes, the times travel as an age and a remaining duration.</summary>
+/// <param name="RaisedAt">When the kernel or sender first reported the event.</param>
 /// <param name="WindowEnds">The last instant at which somebody waits; null: no window.</param>
-/// <param name="AgeIsAtLeast">Its witness has rebooted since: it was said at <paramref name="RaisedAt"/> or any time before.</param>
+/// <param name="AgeIsAtLeast">The witness has rebooted since, so the event happened at <paramref name="RaisedAt"/> or at any time
+/// before.</param>
 public sealed record Report(EventReport Event, Instant RaisedAt, Instant? WindowEnds, bool AgeIsAtLeast = false)
 {
-    /// <summary>Names it.</summary>
     public ReportId Id => Event.Id;
 
-    /// <summary>So much older it may be, as all that came by its last road may have been held alike. Never on the wire.</summary>
+    /// <summary>How much older the report may be than measured, if all frames on its last link were equally delayed. It is not
+    /// transmitted.</summary>
     public TimeSpan Doubt { get; init; }
 
-    /// <summary>Since when nobody waits any more; <see cref="Instant.Never"/>: no window.</summary>
-    /// <remarks>A kernel calls a window over when more than its time has passed: an ack at its very end is taken.</remarks>
+    /// <summary>The first instant after the window, or <see cref="Instant.Never"/> if there is no window.</summary>
+    /// <remarks>The kernel times out only when more than the window has passed, so it still accepts an ack at the very end.</remarks>
     public Instant WindowOverAt => WindowEnds?.Next ?? Instant.Never;
 
-    /// <summary>Somebody is held up until it is answered. A lack of memory has a window also where no task waits.</summary>
+    /// <summary>Someone is blocked until the report is answered. A window alone does not show that: an OOM record has one even if no task
+    /// waits.</summary>
     internal bool IsWaitedFor => Event.Waiter != Waiter.Nobody && WindowEnds is not null;
 
-    /// <summary>The answer must leave by then to reach who waits (protocol.md 3); <see cref="Instant.Never"/>: no window.</summary>
+    /// <summary>The latest time at which an ack still reaches the waiter (protocol.md 3), or <see cref="Instant.Never"/> if there is no
+    /// window.</summary>
     public Instant AckBy =>
         WindowEnds is { } ends
             ? ends

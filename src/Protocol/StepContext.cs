@@ -2,25 +2,27 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>How widely a message goes.</summary>
+/// <summary>Over how many routes a message is sent.</summary>
 internal enum Spread
 {
     /// <summary>The best link of the peer.</summary>
     One,
 
-    /// <summary>Every link that is up, and one hop through others where none is; during an election, its detour too.</summary>
+    /// <summary>Every link that is up, or one relay hop if none is. During an election, also the relay that is known to work.</summary>
     All,
 
-    /// <summary>Every link, and one hop through each peer that hears the addressee: for who has no time to find out what is cut (ADR 65).</summary>
+    /// <summary>Every link, and a relay through each peer that hears the recipient. A fast failover uses this, because it has no time to
+    /// find out which links are cut.</summary>
     Flood,
 }
 
-/// <summary>Where the machines of one node put what is to be done in the present step.</summary>
-/// <remarks>All writes of a step become one <see cref="Effect.Persist"/>; what depends on it waits for its ticket.</remarks>
+/// <summary>Collects the effects that the parts of a node produce in the current step.</summary>
+/// <remarks>All writes of a step become one <see cref="Effect.Persist"/>. Work that needs a write to be durable waits for its
+/// ticket.</remarks>
 internal sealed class StepContext(LinkTable links)
 {
-    /// <summary>So many writes may wait for the disk before words that come and go wait here: a disk can stay full for hours, and its
-    /// queue has an end.</summary>
+    /// <summary>Once this many writes wait for the disk, changes to the outbox are held here, where adding and dropping a report cancel
+    /// out. A disk can stay full for hours, and the write queue is bounded.</summary>
     private const int WaitingMax = 4_096;
 
     private readonly Queue<(Ticket After, Action Do)> gated = new();
@@ -35,22 +37,21 @@ internal sealed class StepContext(LinkTable links)
     private Snapshot? snapshot;
     private Ticket issued;
 
-    // The newest write that is answered: one that only drops words is not.
+    // The newest write that the disk will confirm with Input.Persisted. A write that only drops reports is not confirmed.
     private Ticket answered;
 
-    /// <summary>The instant of the present step.</summary>
     public Instant Now { get; private set; }
 
     /// <summary>This node's lineage, which every frame carries; set by the node machine.</summary>
     public Func<Lineage> Lineage { get; set; } = static () => default;
 
-    /// <summary>This process, which every frame names.</summary>
+    /// <summary>Identifies this process in every frame.</summary>
     public ProcessMark Process { get; init; }
 
     /// <summary>Everything up to here is on disk.</summary>
     public Ticket Persisted { get; private set; }
 
-    /// <summary>The ticket of the present step's write, if there is one by its end; else the last one's.</summary>
+    /// <summary>The ticket that the current step's write will get, or the last ticket if the step has written nothing so far.</summary>
     public Ticket Latest => HasWrite ? new Ticket(issued.Value + 1) : issued;
 
     private bool HasWrite => HasRaftWrite || (!IsDiskBehind && (outboxPut.Count > 0 || outboxDrop.Count > 0));
@@ -66,7 +67,8 @@ internal sealed class StepContext(LinkTable links)
         effects = into;
     }
 
-    /// <summary>Puts the step's write, if any, before nothing and after everything that does not depend on it.</summary>
+    /// <summary>Emits the step's write after the ordinary effects, so that sending does not wait for it. The effects of
+    /// <see cref="EmitAfterWrite"/> follow it.</summary>
     public void End()
     {
         if (HasWrite)
@@ -106,17 +108,17 @@ internal sealed class StepContext(LinkTable links)
 
     public void Emit(Effect effect) => effects.Add(effect);
 
-    /// <summary>Behind the write of this step: what the ledger calls committed must be in its log by then, or a crash in
-    /// between leaves it with the entries that stood there before, and they would be taken for committed.</summary>
+    /// <summary>Emits an effect after this step's write. The ledger must hold an entry before it marks that index as committed. Otherwise,
+    /// after a crash between the two, it would take the older entry at that index for committed.</summary>
     public void EmitAfterWrite(Effect effect) => behindWrite.Add(effect);
 
     public void Note(DiagnosticEvent diagnostic) => effects.Add(new Effect.Note(diagnostic));
 
-    /// <returns>False: no road leads there now, and nothing has left.</returns>
+    /// <returns>False if there is no route to the node, so that nothing was sent.</returns>
     public bool Send(NodeId to, Message message, Spread spread = Spread.One) =>
         links.Send(Now, to, message, spread, this);
 
-    /// <summary>Runs once a write that is not on disk yet is there.</summary>
+    /// <summary>Runs an action once a pending write is on disk.</summary>
     public void AfterWrites(Ticket after, Action then) => gated.Enqueue((after, then));
 
     public void OnPersisted(Ticket ticket)
@@ -152,7 +154,9 @@ internal sealed class StepContext(LinkTable links)
 
     public void DropFromOutbox(ReportId report)
     {
-        // A word that waits here never was on the disk, unless it took back its own drop. One that ends in its own step is written all the same.
+        // While the disk is behind, a report that is still held here was never written, so it needs no drop. The exception is a report that
+        // was added again and cancelled its own earlier drop. When the disk keeps up, both changes are written, even for a report that is
+        // added and dropped in one step.
         if (!IsDiskBehind || outboxPut.RemoveAll(kept => kept.Report.Id == report) == 0 || putAgain.Remove(report))
         {
             outboxDrop.Add(report);

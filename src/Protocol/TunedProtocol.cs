@@ -2,17 +2,16 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>The core's rhythms and limits, as the map has them.</summary>
+/// <summary>Derives the <see cref="ProtocolOptions"/> from the topology's tuning.</summary>
 public static class TunedProtocol
 {
-    /// <summary>What the core goes by under this map. Whose nodes have a CNA, their kernels send over UVB, too.</summary>
+    /// <summary>If any node has a CNA, the kernels are assumed to report over UVB too.</summary>
     public static ProtocolOptions Of(Topology topology) =>
         Of(topology.Tuning) with
         {
             UvbEnabled = topology.Nodes.Any(static node => node.Cna is not null),
         };
 
-    /// <summary>What the core goes by under this tuning.</summary>
     public static ProtocolOptions Of(Tuning tuning)
     {
         return new ProtocolOptions
@@ -27,7 +26,7 @@ public static class TunedProtocol
             LinkAckWithin = Span(ClusterOption.LinkAckMs),
             ResendEvery = Span(ClusterOption.ResendMs),
             DeliverEvery = Span(ClusterOption.DeliverMs),
-            // A node without a vote hears of a new master with its next beat, and only then tells it of its handlers.
+            // Allow at least two beats. A non-voter learns of a new master only from its next beat, and announces its handlers after that.
             HandlerPresentWithin = TimeSpan.FromMilliseconds(
                 Math.Max(tuning[ClusterOption.HandlerPresentMs], 2 * tuning[ClusterOption.BeatMs])
             ),

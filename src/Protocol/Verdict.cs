@@ -1,12 +1,12 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>What an answer says. It may only grow from <see cref="Recorded"/>.</summary>
+/// <summary>The master's answer to a report. Only <see cref="Recorded"/> can later change to another verdict.</summary>
 public enum Verdict
 {
     /// <summary>Not set; refused.</summary>
     None = 0,
 
-    /// <summary>Committed on a majority; no required handler has answered (in time, or there is none).</summary>
+    /// <summary>Committed on a majority. There is no required handler, or they have not finished in time.</summary>
     Recorded = 1,
 
     /// <summary>Committed, and every required handler did its work.</summary>
@@ -15,14 +15,14 @@ public enum Verdict
     /// <summary>Committed, and at least one required handler failed, was absent or is unknown.</summary>
     Failed = 3,
 
-    /// <summary>The claim was already closed; the word is stored as evidence and changes nothing.</summary>
+    /// <summary>The incident was already closed. The report is stored as evidence and changes nothing (F4).</summary>
     Closed = 4,
 
-    /// <summary>Stored, but the event had no victim in the topology; no incident.</summary>
+    /// <summary>The victim is not in the topology, so no incident was opened (F5).</summary>
     UnknownVictim = 5,
 }
 
-/// <summary>What became of letting the waiter go on. Only <see cref="Acked"/> may be told as "acked".</summary>
+/// <summary>The result of an attempt to ack. Only <see cref="Acked"/> may be shown as "acked".</summary>
 public enum ReleaseOutcome
 {
     /// <summary>Not set; refused.</summary>
@@ -37,13 +37,13 @@ public enum ReleaseOutcome
     /// <summary>The kernel knows no such message any more (ENOENT).</summary>
     NoSuchMessage = 3,
 
-    /// <summary>The device was reopened or another event has taken the number; nothing was written.</summary>
+    /// <summary>The device was reopened, or another event has reused the msgid; nothing was written (D1, D2).</summary>
     Overtaken = 4,
 
     /// <summary>Writing failed otherwise, or the caller had gone.</summary>
     Failed = 5,
 
-    /// <summary>Nobody waited for this word.</summary>
+    /// <summary>Nobody waited for this report.</summary>
     NobodyWaits = 6,
 }
 
@@ -53,22 +53,22 @@ public enum CloseReason
     /// <summary>Not set; refused.</summary>
     None = 0,
 
-    /// <summary>The victim is back with a new life.</summary>
+    /// <summary>The victim has joined with a new boot.</summary>
     Rebooted = 1,
 
-    /// <summary>The victim itself took its word back.</summary>
+    /// <summary>The victim has withdrawn its own report.</summary>
     Cancelled = 2,
 
-    /// <summary>The claimed life goes on long after the window.</summary>
+    /// <summary>The boot that was reported to be ending still runs long after the window.</summary>
     Contradicted = 3,
 
-    /// <summary>An operator said so.</summary>
+    /// <summary>An operator closed it.</summary>
     Operator = 4,
 
-    /// <summary>A local event: told, and nothing more to come.</summary>
+    /// <summary>The node survives this kind of event, so the incident closed at once.</summary>
     Noted = 5,
 
-    /// <summary>A silent node is heard again in the same life.</summary>
+    /// <summary>An unresponsive node has responded again in the same boot.</summary>
     HeardAgain = 6,
 }
 
@@ -90,6 +90,6 @@ public enum HandlerOutcome
     /// <summary>Did not answer by its deadline.</summary>
     TimedOut = 4,
 
-    /// <summary>The master or the agent that started it is gone, and it may not be started twice.</summary>
+    /// <summary>The master or the <c>rasd</c> that started it is gone, and it may not be started twice (H3).</summary>
     Unknown = 5,
 }

@@ -1,16 +1,14 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>The handlers that stand for the xalarm subscribers to other nodes' panics and reboots.</summary>
+/// <summary>The handlers that represent the xalarm subscribers to other nodes' panics and reboots.</summary>
 /// <remarks>
 /// A client that sends no registration may be a subscriber, or may only listen to other alarms. For such clients the handler is declared
 /// as not required. The master then waits for it while a node offers it, and does not miss it otherwise.
 /// </remarks>
 public static class XalarmHandlers
 {
-    /// <summary>The handler for panics.</summary>
     public const string Panic = "xalarm-panic";
 
-    /// <summary>The handler for reboots.</summary>
     public const string Reboot = "xalarm-reboot";
 
     internal static bool IsTentative(HandlerDeclaration? handler) =>

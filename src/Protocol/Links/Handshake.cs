@@ -83,7 +83,8 @@ internal sealed class Handshake(BackendContext context, ulong nonce, Backend bac
         {
             if (hello.Cluster == raft.Cluster && backend.Recoveries.Count > hello.Recoveries.Count)
             {
-                // Whose disk is out shall know by whom, and believes only what answers its own nonce.
+                // The peer has missed a recovery, which may have excluded its disk. Tell it before refusing it. It believes only a hello
+                // that echoes its own nonce.
                 (link.PeerNonceSeen, link.PeerHelloSentAt) = (hello.Nonce, frame.SentAt);
                 SendHello(link);
             }
@@ -100,7 +101,7 @@ internal sealed class Handshake(BackendContext context, ulong nonce, Backend bac
         var isAnother = link.IsUsable && link.PeerNonce != hello.Nonce;
         if (isAnother)
         {
-            // Another process of the peer: it numbers from the start, and must answer our nonce like any other.
+            // The peer has restarted. Its frame numbers start again, and the new process must echo our nonce before the link is usable.
             link.State = LinkState.Opening;
             link.Reset();
         }
@@ -108,7 +109,8 @@ internal sealed class Handshake(BackendContext context, ulong nonce, Backend bac
         (link.PeerNonceSeen, link.PeerHelloSentAt, link.Process) = (hello.Nonce, frame.SentAt, frame.Process);
         if (hello.Answers == nonce && processes.IsLatest(hello))
         {
-            // An empty disk belongs to no cluster yet, and believes no recovery before it does: another cluster's may be told, too.
+            // Learn of recoveries only from a peer of our own cluster. A node with an empty disk has no cluster yet, and could otherwise
+            // adopt the recoveries of a foreign one.
             if (hello.Cluster == raft.Cluster && backend.Learn(hello) is { } whyRetired)
             {
                 Refuse(link, whyRetired);
@@ -118,7 +120,8 @@ internal sealed class Handshake(BackendContext context, ulong nonce, Backend bac
             Accept(link, hello, frame.SentAt);
         }
 
-        // A late one may have taken the link from the process that runs, which is asked at once.
+        // A delayed hello from a former process may just have reset the link. Send a hello at once, so that the running process can restore
+        // it.
         if (hello.WantsAnswer || (isAnother && !link.IsUsable))
         {
             SendHello(link);
@@ -167,7 +170,7 @@ internal sealed class Handshake(BackendContext context, ulong nonce, Backend bac
 
         if (activeTopology.IsTakenOut && hello.Cluster.IsNone)
         {
-            // It would tell a new cluster the log of the one that it was taken out of.
+            // The peer may be about to bootstrap a new cluster, and would adopt the old cluster's log from this removed node.
             return $"{activeTopology.Name(self)} was removed from cluster {raft.Cluster}: stop rasd there";
         }
 
@@ -184,13 +187,14 @@ internal sealed class Handshake(BackendContext context, ulong nonce, Backend bac
             step.Note(new DiagnosticEvent.PeerRefused(link.Id, reason));
         }
 
-        // Who is out answers no hello. It would be heard with each new connection, and a master waits for the vector of whom it hears.
+        // A node with a retired disk stops echoing the peer's nonce. Otherwise the peer would accept it briefly on each new connection, and
+        // a master waits for the heartbeats of every node that it hears before it declares anyone unresponsive.
         link.PeerNonceSeen = backend.RetiredBy == 0 ? link.PeerNonceSeen : 0;
         LinkTable.Emit(step.Now, link, new Message.Refused(reason), step);
         step.Emit(new Effect.CloseLink(link.Id, reason));
         if (link.IsUsable)
         {
-            // It was let in before: nothing counts any more that comes before the connection has ended.
+            // The peer had been accepted. Ignore whatever still arrives before the connection closes.
             link.State = LinkState.Opening;
             link.Reset();
         }
@@ -207,15 +211,17 @@ internal sealed class Handshake(BackendContext context, ulong nonce, Backend bac
         NoteRejected(link);
     }
 
-    /// <summary>A node that answers is not silent, whatever keeps the link from coming up.</summary>
+    /// <summary>A peer that takes part in a failed handshake is running, so it must not be declared unresponsive (protocol.md
+    /// 10).</summary>
     private void NoteRejected(Link link) => link.NoteLoss(step.Now, LinkLoss.Rejected, options.SilentAfter * 2);
 
-    /// <summary>What a peer's former process had written may still come, over an older connection (ADR 46).</summary>
+    /// <summary>Whether a frame comes from another process of the peer than the current one. After the peer restarts, frames of its former
+    /// process can still arrive over an older connection.</summary>
     public bool IsOfAnotherProcess(Link? link, Frame frame) =>
         frame.Message switch
         {
             Message.Hello hello => processes.IsFormer(step.Now, hello, frame.SentAt),
-            // Who refuses need not have said hello.
+            // A peer may refuse us without having sent a hello, so we may not know its process.
             Message.Refused => false,
             _ => link is { State: not LinkState.Down } && frame.Process != link.Process,
         };
@@ -229,12 +235,13 @@ internal sealed class Handshake(BackendContext context, ulong nonce, Backend bac
             && step.Now - link.HelloSentAt >= options.HeartbeatEvery
         )
         {
-            // It may be the next one, whose hello was lost behind a late one of the former. Whoever runs there answers.
+            // The sender may be the newer process, if a delayed hello of the former one arrived after its own. Ask again; only the running
+            // process can answer.
             SendHello(link, wantsAnswer: true);
         }
     }
 
-    /// <summary>While our disk knows no cluster we keep asking: an answer may have been lost.</summary>
+    /// <summary>Repeats our hello until this node has a cluster, because a peer's answer may have been lost.</summary>
     public void RepeatHellos()
     {
         if (!raft.Cluster.IsNone)
@@ -251,8 +258,8 @@ internal sealed class Handshake(BackendContext context, ulong nonce, Backend bac
         }
     }
 
-    /// <summary>Once at the end of a step in which it changed whom this node belongs to: peers that were let in before are
-    /// checked again, and informed of a recovery.</summary>
+    /// <summary>Runs at the end of each step. If our cluster, recoveries, retirement or feature level have changed, checks the accepted
+    /// peers again and tells them of a new recovery.</summary>
     public void RecheckPeers()
     {
         if (
@@ -286,7 +293,7 @@ internal sealed class Handshake(BackendContext context, ulong nonce, Backend bac
         }
     }
 
-    /// <summary>What was told of recoveries before this node belonged to a cluster counts from now on, if it is of this one.</summary>
+    /// <summary>Applies the recoveries in hellos that arrived before this node had a cluster, and that were therefore ignored.</summary>
     private void LearnFromPeers()
     {
         foreach (var link in links.All)
