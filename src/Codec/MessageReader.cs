@@ -5,10 +5,11 @@ using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Codec;
 
-/// <summary>Generated messages of a link, as our vocabulary. Refusals go to the check; never throws.</summary>
+/// <summary>Converts protobuf messages to frames. It never throws; invalid input is recorded in the <c>FieldCheck</c>.</summary>
 internal static class MessageReader
 {
-    /// <summary>Stands where a refused message was, which nobody sees, or one of a kind that only a newer rasd knows.</summary>
+    /// <summary>The placeholder for an invalid message, which the core never sees, and for a kind that only a newer release
+    /// knows.</summary>
     private static readonly Message Nothing = new Message.LinkAck();
 
     public static Message Read(V1.Frame wire, Instant now, ref FieldCheck check)
@@ -160,8 +161,8 @@ internal static class MessageReader
             case V1.Frame.MessageOneofCase.TimeoutNow:
                 return new Message.TimeoutNow(check.Term(wire.TimeoutNow.Term), now);
             default:
-                // What a newer rasd says is lost on this one. That it came is not: a number that is never acknowledged would have the link
-                // doubted and dialled anew, again and again, until all nodes run the same.
+                // Ignore an unknown message from a newer release, but still acknowledge its frame. Otherwise the sender would suspect the
+                // link and redial over and over until the upgrade is complete.
                 if (wire.Sequence == 0)
                 {
                     check.Refuse("unknown message type");
@@ -235,7 +236,7 @@ internal static class MessageReader
         {
             TopologyVersion = check.Index(wire.MapVersion, "map version").Value,
             TakesTurns = wire.TakesTurns,
-            // A state from a newer release must not cost the heartbeat.
+            // An unknown state from a newer release must not invalidate the heartbeat.
             PanicReporting =
                 wire.PanicReporting <= (uint)PanicReportingState.SelfTestFailed
                     ? (PanicReportingState)wire.PanicReporting
@@ -256,7 +257,7 @@ internal static class MessageReader
                             .Take(ProblemCode.CountMax)
                             .Select(problem => new ProblemCode(problem.Code, problem.Critical)),
                     ],
-            // A clock that is wrong costs nobody a heartbeat: what is no time is as if it were not said.
+            // A wrong clock must not invalidate the heartbeat, so a time that is out of range counts as absent.
             WallUnixMs = wire.WallUnixMs <= CodecLimits.UnixMsMax ? (long)wire.WallUnixMs : 0,
         };
     }
@@ -276,7 +277,7 @@ internal static class MessageReader
             PreviousUnixMs = wire.PreviousUnixMs is > 0 and <= CodecLimits.UnixMsMax ? (long)wire.PreviousUnixMs : null,
         };
 
-    // A log takes no gap: the core would end the process for it.
+    // Reject entries that are not consecutive here, because a gap in the log would make the core end the process.
     private static EquatableArray<Entry> Appended(V1.AppendEntries wire, ref FieldCheck check)
     {
         var entries = LogReader.Entries(wire.Entries, CodecLimits.EntriesPerAppendMax, ref check);

@@ -5,7 +5,7 @@ using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Codec;
 
-/// <summary>What nodes say, as generated messages.</summary>
+/// <summary>Converts frames to protobuf messages.</summary>
 internal static class MessageWriter
 {
     public static V1.Frame Write(Frame frame, Instant now)

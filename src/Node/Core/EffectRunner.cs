@@ -8,9 +8,9 @@ using ClusterRas.Transport;
 
 namespace ClusterRas.Node;
 
-/// <summary>Carries out what the core asks for: hands each effect to the room that does it, and waits for none.</summary>
-/// <remarks>What leaves the process and was decided too long ago is given back instead: a stopped process that wakes up
-/// must not act on what it believed before (protocol.md 5).</remarks>
+/// <summary>Hands each effect of the core to the component that carries it out, without waiting for any.</summary>
+/// <remarks>An ack, handler call or alarm that was decided too long ago is returned to the core. A process that was paused may no longer be
+/// master, and must not act on its earlier decisions (protocol.md 5).</remarks>
 internal sealed class EffectRunner(
     CurrentTopology currentTopology,
     ProtocolOptions options,
@@ -26,7 +26,7 @@ internal sealed class EffectRunner(
 {
     private readonly Dictionary<int, IEventSource> sources = [];
 
-    /// <summary>Puts an input into the loop; set once the loop is there.</summary>
+    /// <summary>Posts an input to the loop.</summary>
     public required Action<Input> Post { get; init; }
 
     /// <summary>Starts a job on another thread.</summary>
@@ -35,31 +35,31 @@ internal sealed class EffectRunner(
     /// <summary>Null with the embedded Raft.</summary>
     public EtcdBackend? Etcd { get; init; }
 
-    /// <summary>Is told what is committed, and reads it from the ledger.</summary>
+    /// <summary>Is notified of commits, and reads the entries from the ledger itself.</summary>
     public Archive.ArchiveWorker? Archive { get; init; }
 
-    /// <summary>Programs and subscribers that react; set once they are there.</summary>
+    /// <summary>The handlers that are connected to this node.</summary>
     public required HandlerRoster Roster { get; init; }
 
-    /// <summary>Opens, moves and ends links as another map has them.</summary>
+    /// <summary>Opens, readdresses and closes links to match a new topology.</summary>
     public required Action<Effect.TopologyTaken> TopologyTaken { get; init; }
 
-    /// <summary>Says in heartbeats what time it is here.</summary>
+    /// <summary>Adds this node's wall clock to outgoing heartbeats.</summary>
     public required PeerClocks Clocks { get; init; }
 
     /// <summary>Adds to outgoing frames what the core does not know.</summary>
     public Func<Frame, Frame> Stamp { get; init; } = static frame => frame;
 
-    /// <summary>Told every fact, on the loop's thread: remembers it, and does no more.</summary>
+    /// <summary>Called with every diagnostic event. It runs on the loop's thread, so it must only note the event and return.</summary>
     public Action<DiagnosticEvent> Noted { get; init; } = static _ => { };
 
-    /// <summary>Told that something may look different now.</summary>
+    /// <summary>Called when the node's status may have changed.</summary>
     public required Action Touched { get; init; }
 
-    /// <summary>Told, with the reason, when the process must not go on.</summary>
+    /// <summary>Called with the reason when the process must stop.</summary>
     public required Action<string> Failed { get; init; }
 
-    /// <summary>A source whose words are released by it.</summary>
+    /// <summary>Registers a source, so that the acks for its reports go back to it.</summary>
     public void Add(IEventSource source) => sources.Add(source.Number, source);
 
     /// <summary>Carries out the effects of one step, in order; on the loop's thread.</summary>
@@ -128,7 +128,7 @@ internal sealed class EffectRunner(
                 log.Alarm(alarm.Incident.Index.Value, alarm.Kind, Name(alarm.Victim));
                 return true;
             case Effect.Release or Effect.StartHandler or Effect.Alarm:
-                // Given back above.
+                // IsFresh has returned the effect to the core.
                 return true;
             case Effect.WindowOver over:
                 callers.Answer(over.Report, new CallerAnswer(null, Verdict.None, 0, false));
@@ -155,7 +155,7 @@ internal sealed class EffectRunner(
     {
         if (!isTaken && !stop.IsCancellationRequested)
         {
-            // What comes later may not be written without this, so nothing may come later.
+            // Later writes depend on this one, so the node cannot continue without it.
             Failed("the ledger has failed or its write queue is full; check the disk");
         }
     }

@@ -6,10 +6,10 @@ using ClusterRas.Views;
 
 namespace ClusterRas.Node;
 
-/// <summary>Turns facts into log lines, with the topology's names in place of numbers. The only place that does.</summary>
+/// <summary>The only place that turns the core's diagnostic events into log lines. It replaces node ids with names.</summary>
 internal sealed class DiagnosticLog(ILogger log, CurrentTopology currentTopology)
 {
-    /// <summary>Writes one fact; called by the loop alone.</summary>
+    /// <summary>Must be called only on the loop's thread.</summary>
     public void Write(DiagnosticEvent diagnostic) => _ = WriteEvent(diagnostic);
 
     private bool WriteEvent(DiagnosticEvent diagnostic)
@@ -110,7 +110,7 @@ internal sealed class DiagnosticLog(ILogger log, CurrentTopology currentTopology
                 log.WindowEnded(ended.Report);
                 return true;
             case DiagnosticEvent.OutboxShed shed:
-                // No rate limits errors, and these come in floods.
+                // Errors are not rate-limited, and non-fatal events can be shed in floods, so those are only warnings.
                 log.OutboxShed(shed.Report.Kind.IsOnlyNoted() ? LogLevel.Warning : LogLevel.Error, shed.Report);
                 return true;
             case DiagnosticEvent.StorageStalled stalled:
@@ -156,7 +156,7 @@ internal sealed class DiagnosticLog(ILogger log, CurrentTopology currentTopology
                 WriteEntry(committed.Entry);
                 return true;
             case DiagnosticEvent.IncidentClosed { Reason: CloseReason.Noted }:
-                // Over as soon as it was opened, which is told.
+                // Such an incident closes as it opens, and the opening is already logged.
                 return true;
             case DiagnosticEvent.IncidentClosed closed:
                 log.IncidentClosed(closed.Incident.Index.Value, closed.Reason, closed.By);
@@ -248,7 +248,7 @@ internal sealed class DiagnosticLog(ILogger log, CurrentTopology currentTopology
                 );
                 break;
             case EntryPayload.Notified { Stage: NotificationStage.Started }:
-                // What came of it is told.
+                // Only the outcome of a notification is logged.
                 break;
             case EntryPayload.Notified { Stage: NotificationStage.Failed or NotificationStage.Unknown } lost:
                 log.NotificationFailed(

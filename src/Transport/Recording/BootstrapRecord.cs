@@ -5,7 +5,7 @@ using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Transport.Recording;
 
-/// <summary>An operator's order to found the cluster without some control nodes.</summary>
+/// <summary>Records an operator's order to bootstrap the cluster without some voters.</summary>
 internal static class BootstrapRecord
 {
     public static V1.RecordedFounding Write(Input.BootstrapOrdered input)

@@ -6,12 +6,12 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Transport.Recording;
 
-/// <summary>64 bits that stand for what one step has decided, the same in every process.</summary>
+/// <summary>A 64-bit hash of what one step has decided. It is the same in every process, so a replay can compare it.</summary>
 internal sealed class EffectDigest : IDisposable
 {
     private readonly IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
 
-    /// <summary>Of effects in their order, and of the next wake.</summary>
+    /// <summary>Hashes the effects, in order, and the next wake-up.</summary>
     public ulong Of(Instant now, IReadOnlyList<Effect> effects, Instant nextWake)
     {
         Add(nextWake.Nanoseconds);
@@ -23,7 +23,7 @@ internal sealed class EffectDigest : IDisposable
         return Take();
     }
 
-    /// <summary>Of a step that broke a rule.</summary>
+    /// <summary>Hashes the exception of a step that threw.</summary>
     public ulong Of(Exception thrown)
     {
         Add(thrown.GetType().FullName ?? "");
@@ -53,7 +53,7 @@ internal sealed class EffectDigest : IDisposable
                 Add(SnapshotCodec.Encode(restored.Snapshot));
                 break;
             default:
-                // Rare, and records of numbers and texts say all that is in them.
+                // The other effects are rare, and ToString() prints their fields.
                 Add(effect.ToString());
                 break;
         }
@@ -87,7 +87,7 @@ internal sealed class EffectDigest : IDisposable
 
     private void Add(string text) => Add(Encoding.UTF8.GetBytes(text));
 
-    // With its length, so that two things next to each other are not taken for two others.
+    // Include the length, so that "ab", "c" and "a", "bc" hash differently.
     private void Add(byte[] bytes)
     {
         Add(bytes.Length);

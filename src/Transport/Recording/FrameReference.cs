@@ -2,11 +2,11 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Transport.Recording;
 
-/// <summary>An instant from which the durations of a frame give back exactly the instants that are in it.</summary>
+/// <summary>Chooses the instant against which a recorded frame is encoded, so that a replay decodes exactly the same instants.</summary>
 internal static class FrameReference
 {
-    /// <summary>A frame has times of one word or one decision at most, made by counting whole microseconds from the instant of its arrival. So
-    /// each of them is a whole number of microseconds from the earliest.</summary>
+    /// <summary>The encoding keeps only whole microseconds. A frame has the times of at most one report or decision, and they were all
+    /// decoded as whole microseconds from its arrival. Using one of them as the reference therefore loses nothing.</summary>
     public static Instant Of(Message message) =>
         message switch
         {

@@ -2,7 +2,7 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Transport.Recording;
 
-/// <summary>Rhythms and limits as numbers by name.</summary>
+/// <summary>Stores the <see cref="ProtocolOptions"/> as named numbers.</summary>
 internal static class OptionsByName
 {
     public static IEnumerable<(string Name, long Value)> Write(ProtocolOptions options) =>

@@ -6,11 +6,11 @@ using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Transport.Recording;
 
-/// <summary>Records one behind the other in a file, each guarded: a changed byte is found wherever it is, and told from an end that is
-/// missing because the program was killed.</summary>
+/// <summary>A file of checksummed records. A changed byte is detected anywhere, and is distinguished from a file that was cut short because
+/// the process was killed.</summary>
 internal static class RecordStream
 {
-    /// <summary>Largest record: a step that brought the largest snapshot.</summary>
+    /// <summary>The largest record is a step that received the largest snapshot.</summary>
     private const int RecordBytesMax = CodecLimits.BulkBytesMax + (1024 * 1024);
 
     private const int HeadLength = 12;
@@ -37,7 +37,7 @@ internal static class RecordStream
         return HeadLength + body.Length;
     }
 
-    /// <summary>Throws <see cref="InvalidDataException"/> for anything else than the beginning of a recording.</summary>
+    /// <summary>Throws <see cref="InvalidDataException"/> unless the stream starts with a recording's header.</summary>
     public static void Open(Stream input)
     {
         Span<byte> magic = stackalloc byte[Magic.Length];
@@ -50,8 +50,8 @@ internal static class RecordStream
         }
     }
 
-    /// <summary>The next record; null: the end, or the last one is not whole. Throws <see cref="InvalidDataException"/> for a record that is
-    /// not what was written.</summary>
+    /// <summary>Returns the next record, or null at the end or at a truncated last record. Throws <see cref="InvalidDataException"/> for a
+    /// corrupt record.</summary>
     public static V1.Record? Read(Stream input)
     {
         var head = new byte[HeadLength];

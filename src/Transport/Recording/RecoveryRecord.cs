@@ -5,7 +5,7 @@ using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Transport.Recording;
 
-/// <summary>An operator's order to recover, with what each survivor said.</summary>
+/// <summary>Records an operator's order to recover the cluster, with the state that each survivor reported.</summary>
 internal static class RecoveryRecord
 {
     public static V1.RecordedRecovery Write(Input.RecoveryOrdered input)

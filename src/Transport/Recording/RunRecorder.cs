@@ -4,18 +4,19 @@ using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Transport.Recording;
 
-/// <summary>Writes a run of one machine: how it started, and each step with a digest of what it decided. One thread at a time.</summary>
-/// <remarks>Effects are not written: the same machine makes them again in a replay.</remarks>
+/// <summary>Records one run of a <see cref="NodeMachine"/>: its start, and each input with a digest of its effects. Not
+/// thread-safe.</summary>
+/// <remarks>The effects themselves are not stored, because a replay produces them again.</remarks>
 public sealed class RunRecorder : IDisposable
 {
     private readonly Stream output;
     private readonly EffectDigest digest = new();
 
-    // What is given back may wait behind any number of inputs, so its number is kept for as long as anybody holds it.
+    // Input.Returned is recorded as the number of its effect. An effect can come back after any number of steps, so its number is kept for
+    // as long as anyone holds the effect.
     private readonly ConditionalWeakTable<Effect, StrongBox<ulong>> returnable = [];
     private ulong returnableCount;
 
-    /// <summary>Begins a recording.</summary>
     /// <param name="output">Not disposed of here.</param>
     /// <exception cref="IOException">It cannot be written.</exception>
     public RunRecorder(Stream output, RunStart start)
@@ -25,13 +26,10 @@ public sealed class RunRecorder : IDisposable
             RecordStream.Begin(output) + RecordStream.Write(output, new V1.Record { Start = StepWriter.Write(start) });
     }
 
-    /// <summary>So far.</summary>
     public long BytesWritten { get; private set; }
 
-    /// <summary>One step.</summary>
-    /// <param name="effects">Its effects, in order.</param>
-    /// <param name="nextWake">As the machine said after it.</param>
-    /// <exception cref="IOException">It cannot be written; the recording is then of no use beyond the step before.</exception>
+    /// <param name="nextWake">The machine's <see cref="NodeMachine.NextWake"/> after the step.</param>
+    /// <exception cref="IOException">The write failed. The recording is then usable only up to the previous step.</exception>
     public void Step(Instant now, Input input, bool isFollowed, IReadOnlyList<Effect> effects, Instant nextWake)
     {
         Write(now, input, isFollowed, digest.Of(now, effects, nextWake));
@@ -41,12 +39,12 @@ public sealed class RunRecorder : IDisposable
         }
     }
 
-    /// <summary>The last step: it broke a rule.</summary>
+    /// <summary>Records a step that threw, which is the last of the run.</summary>
     /// <exception cref="IOException">It cannot be written.</exception>
     public void Threw(Instant now, Input input, bool isFollowed, Exception thrown) =>
         Write(now, input, isFollowed, digest.Of(thrown));
 
-    /// <summary>Says why nothing comes after this.</summary>
+    /// <summary>Records why the recording ends.</summary>
     /// <exception cref="IOException">It cannot be written.</exception>
     public void End(string reason) =>
         BytesWritten += RecordStream.Write(output, new V1.Record { End = new V1.RecordedEnd { Reason = reason } });
@@ -54,7 +52,8 @@ public sealed class RunRecorder : IDisposable
     /// <inheritdoc />
     public void Dispose() => digest.Dispose();
 
-    /// <summary>Runners and wires give back only what names when it was decided.</summary>
+    /// <summary>Only an effect that carries the time of its decision can become stale and come back as
+    /// <see cref="Input.Returned"/>.</summary>
     internal static bool IsReturnable(Effect effect) =>
         effect is Effect.Release or Effect.StartHandler or Effect.Alarm
         || (effect is Effect.Send send && Freshness.DecidedAt(send.Frame.Message) is not null);

@@ -3,9 +3,9 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Transport.Recording;
 
-/// <summary>All that a <see cref="NodeMachine"/> is made from, and by which program.</summary>
-/// <param name="Version">Of the program; for people.</param>
-/// <param name="CoreBuild">Names the build of the core: another one may decide otherwise.</param>
+/// <summary>The arguments from which a <see cref="NodeMachine"/> is built, and the build that ran it.</summary>
+/// <param name="Version">The version of <c>rasd</c>, for display.</param>
+/// <param name="CoreBuild">Identifies the build of the core. Another build may decide differently in a replay.</param>
 public sealed record RunStart(
     NodeIdentity Self,
     Topology Topology,
@@ -19,6 +19,5 @@ public sealed record RunStart(
     /// <summary>The build of the core in this program.</summary>
     public static Guid ThisCore => typeof(NodeMachine).Module.ModuleVersionId;
 
-    /// <summary>The machine at its start.</summary>
     public NodeMachine NewMachine() => new(Self with { Version = Version }, Topology, Options, Stored, Now);
 }

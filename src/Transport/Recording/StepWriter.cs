@@ -6,7 +6,7 @@ using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Transport.Recording;
 
-/// <summary>A run's start and inputs, as generated messages.</summary>
+/// <summary>Converts a run's start and inputs to protobuf messages.</summary>
 internal static class StepWriter
 {
     public static V1.RecordedStart Write(RunStart start)
@@ -46,7 +46,7 @@ internal static class StepWriter
     }
 
     /// <param name="into">Receives the input.</param>
-    /// <param name="numberOf">The number of an effect that was given back.</param>
+    /// <param name="numberOf">Gives the number of the effect in an <see cref="Input.Returned"/>.</param>
     public static V1.RecordedStep Put(V1.RecordedStep into, Input input, Func<Effect, ulong> numberOf)
     {
         // Every case returns a value and there is no default, so a forgotten kind of input fails the build.
@@ -173,7 +173,7 @@ internal static class StepWriter
         {
             Peer = (uint)link.Peer.Value,
             Die = (uint)link.Die.Value,
-            // The vocabulary's zero is a real transport.
+            // Zero means "not set" in the proto, but is a real transport in C#.
             Transport = (V1.TransportKind)(link.Transport + 1),
         };
 }
