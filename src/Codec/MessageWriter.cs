@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using Google.Protobuf;
@@ -19,20 +20,20 @@ internal static class MessageWriter
             Lineage = frame.Lineage.Value,
             Process = frame.Process.Value,
         };
-        return Put(wire, frame.Message, now);
+        Put(wire, frame.Message, now);
+        return wire;
     }
 
-    private static V1.Frame Put(V1.Frame wire, Message message, Instant now)
+    private static void Put(V1.Frame wire, Message message, Instant now)
     {
-        // Every case returns a value and there is no default, so a forgotten kind of message fails the build.
         switch (message)
         {
             case Message.Heartbeat heartbeat:
                 wire.Heartbeat = Heartbeat(heartbeat);
-                return wire;
+                break;
             case Message.AppendEntries append:
                 wire.AppendEntries = AppendEntries(append);
-                return wire;
+                break;
             case Message.AppendEntriesReply reply:
                 wire.AppendEntriesReply = new V1.AppendEntriesReply
                 {
@@ -43,43 +44,44 @@ internal static class MessageWriter
                     Matched = (ulong)reply.Matched.Value,
                     Probe = reply.Probe,
                 };
-                return wire;
+                break;
             case Message.LinkAck:
                 wire.LinkAck = new V1.LinkAck();
-                return wire;
+                break;
             case Message.LivenessProbe probe:
                 wire.LifeProbe = new V1.LifeProbe { Number = probe.Number };
-                return wire;
+                break;
             case Message.LivenessReply answer:
                 wire.LifeReply = new V1.LifeReply { Number = answer.Number, Life = LogWriter.Write(answer.Boot) };
-                return wire;
+                break;
             case Message.DeathQuery query:
                 wire.DeathQuery = FencingMessages.Write(query);
-                return wire;
+                break;
             case Message.DeathReply death:
                 wire.DeathReply = new V1.DeathReply { Nonce = death.Nonce, Objection = death.Objection };
-                return wire;
+                break;
             case Message.AgentsObserved observed:
                 wire.AgentsObserved = AgentEntries.Write(observed.Seen);
                 wire.AgentsObserved.AgeUs = TravelTime.Between((observed.ObservedAt ?? now) - observed.Held, now);
-                return wire;
+                break;
             case Message.SignsQuery query:
                 wire.SignsQuery = FencingMessages.Write(query);
-                return wire;
+                break;
             case Message.SignsReply signs:
                 wire.SignsReply = FencingMessages.Write(signs);
-                return wire;
+                break;
             case Message.Reporting reporting:
                 wire.Reporting = new V1.Reporting { Report = Report(reporting.Report, now) };
-                return wire;
+                break;
             case Message.Answering answering:
                 wire.Answering = Answering(answering);
-                return wire;
+                break;
             case Message.Releasing releasing:
                 wire.Releasing = Releasing(releasing);
-                return wire;
+                break;
             case Message.Relayed relayed:
-                var inner = Put(new V1.Frame { Lineage = relayed.Lineage.Value }, relayed.Inner, now);
+                var inner = new V1.Frame { Lineage = relayed.Lineage.Value };
+                Put(inner, relayed.Inner, now);
                 wire.Relayed = new V1.Relayed
                 {
                     Origin = (uint)relayed.Origin.Value,
@@ -88,19 +90,19 @@ internal static class MessageWriter
                     HopsLeft = (uint)relayed.HopsLeft,
                     Inner = inner,
                 };
-                return wire;
+                break;
             case Message.Hello hello:
                 wire.Hello = Hello(hello);
-                return wire;
+                break;
             case Message.Refused refused:
                 wire.Refused = new V1.Refused { Reason = FreeText.Clip(refused.Reason) };
-                return wire;
+                break;
             case Message.Adopt adopt:
                 wire.Adopt = new V1.Adopt { Founding = LogWriter.Write(adopt.BootstrapEntry) };
-                return wire;
+                break;
             case Message.Presence presence:
                 wire.Presence = Presence(presence);
-                return wire;
+                break;
             case Message.Asking asking:
                 wire.Asking = new V1.Asking
                 {
@@ -109,7 +111,7 @@ internal static class MessageWriter
                     Term = (ulong)asking.Term.Value,
                     Revocations = (uint)asking.Revocations,
                 };
-                return wire;
+                break;
             case Message.Granting granting:
                 wire.Granting = new V1.Granting
                 {
@@ -119,10 +121,10 @@ internal static class MessageWriter
                     Commit = (ulong)granting.Commit.Value,
                     Term = (ulong)granting.Term.Value,
                 };
-                return wire;
+                break;
             case Message.HandlerStart start:
                 wire.HandlerStart = HandlerStart(start, now);
-                return wire;
+                break;
             case Message.HandlerAnswer answer:
                 wire.HandlerAnswer = new V1.HandlerAnswer
                 {
@@ -130,7 +132,7 @@ internal static class MessageWriter
                     Result = LogWriter.Write(answer.Result),
                     Term = (ulong)answer.Term.Value,
                 };
-                return wire;
+                break;
             case Message.PreVote vote:
                 wire.PreVote = new V1.PreVote
                 {
@@ -141,7 +143,7 @@ internal static class MessageWriter
                     LastTerm = (ulong)vote.LastTerm.Value,
                     Because = OptionalReport(vote.Because, now),
                 };
-                return wire;
+                break;
             case Message.PreVoteReply reply:
                 wire.PreVoteReply = new V1.PreVoteReply
                 {
@@ -150,7 +152,7 @@ internal static class MessageWriter
                     DiskLow = LogWriter.Low(reply.Disk.Value),
                     Granted = reply.Granted,
                 };
-                return wire;
+                break;
             case Message.RequestVote vote:
                 wire.RequestVote = new V1.RequestVote
                 {
@@ -162,7 +164,7 @@ internal static class MessageWriter
                     Because = OptionalReport(vote.Because, now),
                     Transfer = vote.Transfer,
                 };
-                return wire;
+                break;
             case Message.RequestVoteReply reply:
                 wire.RequestVoteReply = new V1.RequestVoteReply
                 {
@@ -171,7 +173,7 @@ internal static class MessageWriter
                     DiskLow = LogWriter.Low(reply.Disk.Value),
                     Granted = reply.Granted,
                 };
-                return wire;
+                break;
             case Message.InstallSnapshot install:
                 wire.InstallSnapshot = new V1.InstallSnapshot
                 {
@@ -181,12 +183,12 @@ internal static class MessageWriter
                     Snapshot = LogWriter.Write(install.Snapshot),
                     Probe = install.Probe,
                 };
-                return wire;
+                break;
             case Message.TimeoutNow timeout:
                 wire.TimeoutNow = new V1.TimeoutNow { Term = (ulong)timeout.Term.Value };
-                return wire;
-            case null:
-                throw new ArgumentNullException(nameof(message));
+                break;
+            default:
+                throw new UnreachableException(message.GetType().Name);
         }
     }
 

@@ -3,7 +3,13 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>The handlers that are connected to this node: announces them to the master, starts their calls and returns their answers.</summary>
-internal sealed class LocalHandlers(BackendContext context, ulong nonce, ILogReplica raft, MasterMachine master, PendingProposals proposals)
+internal sealed class LocalHandlers(
+    BackendContext context,
+    ulong nonce,
+    ILogReplica raft,
+    MasterMachine master,
+    PendingProposals proposals
+)
 {
     private readonly NodeIdentity identity = context.Identity;
     private readonly NodeId self = context.Self;

@@ -186,16 +186,15 @@ public sealed partial class NodeMachine
             }
         }
 
-        _ = Dispatch(link, from, message);
+        Dispatch(link, from, message);
     }
 
-    private bool Dispatch(LinkId link, NodeId from, Message message)
+    private void Dispatch(LinkId link, NodeId from, Message message)
     {
-        // Every case returns a value and there is no default, so a forgotten kind of message fails the build.
         switch (message)
         {
             case Message.LinkAck:
-                return true;
+                break;
             case Message.Heartbeat heartbeat:
                 NoteTopologyVersion(from, heartbeat.TopologyVersion);
                 links.NoteVector(step.Now, from, heartbeat.Vector);
@@ -210,54 +209,54 @@ public sealed partial class NodeMachine
                 }
 
                 ReviewSuspects();
-                return true;
+                break;
             case Message.LivenessProbe probe:
                 OnProbe(link, from, probe);
-                return true;
+                break;
             case Message.LivenessReply reply:
                 watch.OnReply(from, reply, link.Peer);
-                return true;
+                break;
             case Message.DeathQuery or Message.DeathReply or Message.SignsQuery or Message.SignsReply:
                 deaths.OnMessage(from, message);
-                return true;
+                break;
             case Message.Relayed relayed:
                 if (links.Unwrap(step.Now, link.Peer, relayed, step) is { } inner)
                 {
                     Deliver(link, relayed.Origin, inner, relayed.Lineage);
                 }
 
-                return true;
+                break;
             case Message.Reporting reporting:
                 frames.Note(reporting.Report.Id, link);
                 deaths.Note(reporting.Report);
                 master.OnReport(reporting.Report, from);
                 backend.OnMessage(from, message);
-                return true;
+                break;
             case Message.Answering answering:
                 reporter.OnAnswer(answering);
-                return true;
+                break;
             case Message.Releasing releasing:
                 master.OnReleasing(releasing);
-                return true;
+                break;
             case Message.Presence presence:
                 master.OnPresence(from, presence, step.Now - presence.Held);
                 backend.OnMessage(from, message);
-                return true;
+                break;
             case Message.AgentsObserved observed:
                 agents.Note(from, observed.Seen, step.Now - observed.Held);
-                return true;
+                break;
             case Message.Asking asking:
                 judge.OnAsking(from, asking);
-                return true;
+                break;
             case Message.Granting granting:
                 proposals.OnGranting(granting);
-                return true;
+                break;
             case Message.HandlerStart start:
                 handlers.OnStart(from, start, links.Find(link)!.Transit.Doubt, IsCatchingUp);
-                return true;
+                break;
             case Message.HandlerAnswer answer:
                 master.OnHandlerAnswer(from, answer);
-                return true;
+                break;
             case Message.AppendEntries append:
                 backend.OnMessage(from, message);
                 if (append.Term == raft.Term)
@@ -265,10 +264,10 @@ public sealed partial class NodeMachine
                     copyLag.NoteMasterCommit(append.CommitIndex, raft.CommitIndex, step.Now);
                 }
 
-                return true;
+                break;
             case Message.InstallSnapshot install:
                 OnInstallSnapshot(from, install);
-                return true;
+                break;
             case Message.Adopt:
             case Message.PreVote:
             case Message.PreVoteReply:
@@ -280,9 +279,9 @@ public sealed partial class NodeMachine
             case Message.Hello:
             case Message.Refused:
                 backend.OnMessage(from, message);
-                return true;
-            case null:
-                throw new ArgumentNullException(nameof(message));
+                break;
+            default:
+                throw new InvalidOperationException($"no such message: {message.GetType().Name}");
         }
     }
 

@@ -208,7 +208,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         NoticePause(now);
         steppedAt = now;
         deaths.Note(input);
-        _ = Take(input);
+        Take(input);
         FollowMaster();
         if (now >= reporter.NextWake)
         {
@@ -244,26 +244,25 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
 
     void IMasterHost.ToOwnReporter(Message.Answering answer) => reporter.OnAnswer(answer);
 
-    private bool Take(Input input)
+    private void Take(Input input)
     {
-        // Every case returns a value and there is no default, so a forgotten kind of input fails the build.
         switch (input)
         {
             case Input.Woke:
                 OnWoke();
-                return true;
+                break;
             case Input.WallClockSet clock:
                 entryClock.OffsetMs = clock.OffsetMs;
-                return true;
+                break;
             case Input.Arrived arrived:
                 OnArrived(arrived);
-                return true;
+                break;
             case Input.LinkOpened opened:
                 OnLinkOpened(opened.Link);
-                return true;
+                break;
             case Input.LinkClosed closed:
                 OnLinkClosed(closed);
-                return true;
+                break;
             case Input.Raised raised:
                 if (raised.Device is { KeepsCopies: true })
                 {
@@ -272,12 +271,12 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
 
                 OnRaised(raised);
                 backend.OnReportRaised();
-                return true;
+                break;
             case Input.DeviceReopened reopened:
                 copiesUntil = step.Now + ReporterMachine.CopyWithin;
                 reporter.OnDeviceReopened(reopened.Device);
                 reclaim.OnDeviceReopened(reopened.Device);
-                return true;
+                break;
             case Input.Released released:
                 if (released.Outcome == ReleaseOutcome.Acked)
                 {
@@ -289,58 +288,56 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
                     reporter.OnReleased(released.Report, released.Outcome);
                 }
 
-                return true;
+                break;
             case Input.Persisted persisted:
                 OnPersisted(persisted.Ticket);
-                return true;
+                break;
             case Input.FromStore from:
                 OnStoreEvent(from.News);
-                return true;
+                break;
             case Input.JobDone { Kind: JobKind.BuildSnapshot }:
                 compactor.OnBuilt();
-                return true;
+                break;
             case Input.JobDone { Kind: JobKind.ReplaySnapshot }:
                 replayer.OnReplayed();
-                return true;
-            case Input.JobDone:
-                throw new InvalidOperationException($"no such input: {input.GetType().Name}");
+                break;
             case Input.StorageStalled stalled:
                 storageStalled = stalled.Reason;
                 step.Note(new DiagnosticEvent.StorageStalled(stalled.Reason));
-                return true;
+                break;
             case Input.HandlersPresent present:
                 handlers.OnPresent(present.Names);
-                return true;
+                break;
             case Input.HandlerAnswered answered:
                 OnHandlerAnswered(answered);
-                return true;
+                break;
             case Input.Asked asked:
                 proposals.OnAsked(asked);
-                return true;
+                break;
             case Input.BootstrapOrdered ordered:
                 backend.OnBootstrapOrdered(ordered);
-                return true;
+                break;
             case Input.RecoveryOrdered ordered:
                 backend.OnRecoveryOrdered(ordered);
-                return true;
+                break;
             case Input.DeathAsked asked:
                 deaths.OnAsked(asked.Query, raft.Leader);
-                return true;
+                break;
             case Input.AgentsObserved observed:
                 OnAgentsObserved(observed);
-                return true;
+                break;
             case Input.NameClaimed:
                 // DeathVerifier has noted it.
-                return true;
+                break;
             case Input.Withdrawn withdrawn:
                 proposals.Withdraw(withdrawn.Nonce);
                 backend.OnWithdrawn(withdrawn.Nonce);
-                return true;
+                break;
             case Input.Returned returned:
                 OnReturned(returned.Effect);
-                return true;
-            case null:
-                throw new ArgumentNullException(nameof(input));
+                break;
+            default:
+                throw new InvalidOperationException($"no such input: {input.GetType().Name}");
         }
     }
 

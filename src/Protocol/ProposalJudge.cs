@@ -3,7 +3,13 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>Decides on proposals as master. On any node, it also tells whether the committed state already satisfies a proposal.</summary>
-internal sealed class ProposalJudge(BackendContext context, Backend backend, MasterMachine master, AgentAdmission admission, TopologyChanger topologyChanger)
+internal sealed class ProposalJudge(
+    BackendContext context,
+    Backend backend,
+    MasterMachine master,
+    AgentAdmission admission,
+    TopologyChanger topologyChanger
+)
 {
     private readonly ActiveTopology activeTopology = context.ActiveTopology;
     private readonly StateVersions states = context.States;

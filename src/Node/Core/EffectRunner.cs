@@ -73,7 +73,7 @@ internal sealed class EffectRunner(
                     is Effect.Committed
                         or Effect.Restored
                         or Effect.Note { Diagnostic: not DiagnosticEvent.FrameDropped };
-            _ = Run(effect);
+            Run(effect);
         }
 
         if (isNews)
@@ -82,72 +82,69 @@ internal sealed class EffectRunner(
         }
     }
 
-    private bool Run(Effect effect)
+    private void Run(Effect effect)
     {
-        // Every case returns a value and there is no default, so a forgotten kind of effect fails the build.
         switch (effect)
         {
             case Effect.Send send:
                 transport.Send(send.Link, Stamp(Clocks.Stamp(send.Frame)));
-                return true;
+                break;
             case Effect.Relink relink:
                 transport.Relink(relink.Link);
-                return true;
+                break;
             case Effect.CloseLink close:
                 transport.Close(close.Link, close.Reason);
-                return true;
+                break;
             case Effect.TopologyTaken taken:
                 currentTopology.Take(taken);
                 TopologyTaken(taken);
-                return true;
+                break;
             case Effect.Persist persist:
                 MustTake(ledger.Enqueue(persist.Ticket, persist.Write));
-                return true;
+                break;
             case Effect.ToStore store when Etcd is not null:
                 Etcd.Send(store.Request);
-                return true;
-            case Effect.ToStore:
-                throw new InvalidOperationException($"nobody carries out {effect.GetType().Name}");
+                break;
             case Effect.RunJob job:
                 RunJob(job);
-                return true;
+                break;
             case Effect.Committed committed:
                 MustTake(ledger.Enqueue(committed));
                 Archive?.Follow(committed.Entries[^1].Index);
-                return true;
+                break;
             case Effect.Restored restored:
                 Archive?.Follow(restored);
-                return true;
+                break;
             case Effect.Release release when IsFresh(release, release.Decision):
                 Release(release);
-                return true;
+                break;
             case Effect.StartHandler start when IsFresh(start, start.Decision):
                 Roster.Start(start.Call, stop);
-                return true;
+                break;
             case Effect.Alarm alarm when IsFresh(alarm, alarm.Decision):
                 log.Alarm(alarm.Incident.Index.Value, alarm.Kind, Name(alarm.Victim));
-                return true;
+                break;
             case Effect.Release or Effect.StartHandler or Effect.Alarm:
                 // IsFresh has returned the effect to the core.
-                return true;
+                break;
             case Effect.WindowOver over:
                 callers.Answer(over.Report, new CallerAnswer(null, Verdict.None, 0, false));
-                return true;
+                break;
             case Effect.Delivered delivered:
                 callers.Answer(
                     delivered.Report,
                     new CallerAnswer(delivered.Incident, delivered.Verdict, delivered.Result, delivered.IsLate)
                 );
-                return true;
+                break;
             case Effect.Granted granted:
                 proposals.Answer(granted);
-                return true;
+                break;
             case Effect.Note note:
                 diagnostics.Write(note.Diagnostic);
                 Noted(note.Diagnostic);
-                return true;
-            case null:
-                throw new ArgumentNullException(nameof(effect));
+                break;
+            default:
+                throw new InvalidOperationException($"nobody carries out {effect.GetType().Name}");
         }
     }
 

@@ -10,53 +10,50 @@ namespace ClusterRas.Node;
 internal sealed class DiagnosticLog(ILogger log, CurrentTopology currentTopology)
 {
     /// <summary>Must be called only on the loop's thread.</summary>
-    public void Write(DiagnosticEvent diagnostic) => _ = WriteEvent(diagnostic);
-
-    private bool WriteEvent(DiagnosticEvent diagnostic)
+    public void Write(DiagnosticEvent diagnostic)
     {
-        // Every case returns a value and there is no default, so a forgotten kind of event fails the build.
         switch (diagnostic)
         {
             case DiagnosticEvent.LinkUp up:
                 log.LinkUp(Name(up.Link.Peer), up.Link.Die.Value);
-                return true;
+                break;
             case DiagnosticEvent.LinkDown down:
                 log.LinkDown(Name(down.Link.Peer), down.Link.Die.Value, down.Loss);
-                return true;
+                break;
             case DiagnosticEvent.LinkSuspect suspect:
                 log.LinkSuspect(
                     Name(suspect.Link.Peer),
                     suspect.Link.Die.Value,
                     (long)suspect.Waited.TotalMilliseconds
                 );
-                return true;
+                break;
             case DiagnosticEvent.LinkRecovered sound:
                 log.LinkSound(Name(sound.Link.Peer), sound.Link.Die.Value);
-                return true;
+                break;
             case DiagnosticEvent.PeerRefused refused:
                 log.PeerRefused(Name(refused.Link.Peer), refused.Link.Die.Value, Named(refused.Reason));
-                return true;
+                break;
             case DiagnosticEvent.RefusedByPeer refused:
                 log.RefusedByPeer(Name(refused.Link.Peer), refused.Link.Die.Value, Named(refused.Reason));
-                return true;
+                break;
             case DiagnosticEvent.RoleChanged role:
                 log.RoleChanged(role.Role, role.Term.Value);
-                return true;
+                break;
             case DiagnosticEvent.MasterChanged master:
                 log.MasterChanged(master.Master is { } node ? Name(node) : "unknown", master.Term.Value);
-                return true;
+                break;
             case DiagnosticEvent.FirstStartWaits waits:
                 log.FirstStartWaits(Named(waits.Reason));
-                return true;
+                break;
             case DiagnosticEvent.ClusterBootstrapped bootstrapped:
                 log.ClusterBootstrapped(bootstrapped.Cluster);
-                return true;
+                break;
             case DiagnosticEvent.ClusterAdopted adopted:
                 log.ClusterAdopted(adopted.Cluster);
-                return true;
+                break;
             case DiagnosticEvent.GroupChanging changing:
                 log.GroupChanging(Name(changing.Change.Changed.Node), Step(changing.Change), Cause(changing.Change));
-                return true;
+                break;
             case DiagnosticEvent.GroupChanged changed:
                 log.GroupChanged(
                     string.Join(", ", changed.Change.Voters.Select(voter => Name(voter.Node))),
@@ -64,37 +61,37 @@ internal sealed class DiagnosticLog(ILogger log, CurrentTopology currentTopology
                     Step(changed.Change),
                     Cause(changed.Change)
                 );
-                return true;
+                break;
             case DiagnosticEvent.GroupChangeWaits waits:
                 log.GroupChangeWaits(Name(waits.Node), Named(waits.Reason));
-                return true;
+                break;
             case DiagnosticEvent.DiskWentBack back:
                 log.DiskWentBack(Name(back.Node), back.Known.Value, back.Reported.Value);
-                return true;
+                break;
             case DiagnosticEvent.RecoveryLearned learned:
                 log.RecoveryLearned(learned.Mark.Epoch, Name(learned.Mark.Survivor.Node));
-                return true;
+                break;
             case DiagnosticEvent.Retired retired:
                 log.Retired(Named(retired.Reason));
-                return true;
+                break;
             case DiagnosticEvent.TopologyTaken taken:
                 log.TopologyTaken(taken.Version, taken.Digest[..12], taken.NodeCount);
-                return true;
+                break;
             case DiagnosticEvent.TopologyUnreadable unreadable:
                 log.TopologyUnreadable(unreadable.Version, unreadable.Problem);
-                return true;
+                break;
             case DiagnosticEvent.ReportRaised raised:
                 log.ReportRaised(raised.Report.Kind, About(raised.Report), raised.Report.Id, Left(raised.LeftMs));
-                return true;
+                break;
             case DiagnosticEvent.CopySwallowed copy:
                 log.CopySwallowed(copy.Report);
-                return true;
+                break;
             case DiagnosticEvent.ReportReceived received:
                 log.ReportReceived(received.Report.Kind, Name(received.Witness), received.Report);
-                return true;
+                break;
             case DiagnosticEvent.UnknownVictim unknown:
                 log.UnknownVictim(unknown.Report, unknown.Address);
-                return true;
+                break;
             case DiagnosticEvent.AnswerSent answer:
                 log.AnswerSent(
                     answer.Verdict,
@@ -102,67 +99,67 @@ internal sealed class DiagnosticLog(ILogger log, CurrentTopology currentTopology
                     answer.Report,
                     answer.Incident?.Index.Value ?? 0
                 );
-                return true;
+                break;
             case DiagnosticEvent.ReleaseDone release:
                 log.ReleaseDone(release.Outcome, release.Verdict, release.Report, Left(release.LeftMs));
-                return true;
+                break;
             case DiagnosticEvent.WindowEnded ended:
                 log.WindowEnded(ended.Report);
-                return true;
+                break;
             case DiagnosticEvent.OutboxShed shed:
                 // Errors are not rate-limited, and non-fatal events can be shed in floods, so those are only warnings.
                 log.OutboxShed(shed.Report.Kind.IsOnlyNoted() ? LogLevel.Warning : LogLevel.Error, shed.Report);
-                return true;
+                break;
             case DiagnosticEvent.StorageStalled stalled:
                 log.StorageStalled(stalled.Reason);
-                return true;
+                break;
             case DiagnosticEvent.StorageResumed:
                 log.StorageResumed();
-                return true;
+                break;
             case DiagnosticEvent.Paused paused:
                 log.Paused((long)paused.For.TotalMilliseconds);
-                return true;
+                break;
             case DiagnosticEvent.Starved starved:
                 log.Starved((long)starved.For.TotalMilliseconds);
-                return true;
+                break;
             case DiagnosticEvent.NodeSuspected suspected:
                 log.NodeSuspected(
                     Name(suspected.Node),
                     (long)suspected.For.TotalMilliseconds,
                     suspected.Through.Count == 0 ? "no other node" : string.Join(", ", suspected.Through.Select(Name))
                 );
-                return true;
+                break;
             case DiagnosticEvent.SuspicionRefuted refuted:
                 log.SuspicionRefuted(Name(refuted.Node), refuted.Through is { } peer ? $" through {Name(peer)}" : "");
-                return true;
+                break;
             case DiagnosticEvent.HealthChanged health:
                 log.HealthChanged(Name(health.Node), health.Health);
-                return true;
+                break;
             case DiagnosticEvent.StoreProblem { Problem: { } problem }:
                 log.EtcdUnavailable(problem);
-                return true;
+                break;
             case DiagnosticEvent.StoreProblem:
                 log.EtcdAvailable();
-                return true;
+                break;
             case DiagnosticEvent.HandlersUnannounced unreported:
                 log.HandlersUnannounced(unreported.Announced, unreported.Others);
-                return true;
+                break;
             case DiagnosticEvent.DecisionStale stale:
                 log.DecisionStale(Named(stale.What));
-                return true;
+                break;
             case DiagnosticEvent.FrameDropped:
-                return true;
+                break;
             case DiagnosticEvent.EntryCommitted committed:
                 WriteEntry(committed.Entry);
-                return true;
+                break;
             case DiagnosticEvent.IncidentClosed { Reason: CloseReason.Noted }:
                 // Such an incident closes as it opens, and the opening is already logged.
-                return true;
+                break;
             case DiagnosticEvent.IncidentClosed closed:
                 log.IncidentClosed(closed.Incident.Index.Value, closed.Reason, closed.By);
-                return true;
-            case null:
-                throw new ArgumentNullException(nameof(diagnostic));
+                break;
+            default:
+                throw new InvalidOperationException($"no log line for {diagnostic.GetType().Name}");
         }
     }
 

@@ -5,7 +5,13 @@ namespace ClusterRas.Protocol;
 /// <summary>Exchanges hellos with peers, decides which peers may join this node, and remembers refusals (protocol.md 7).</summary>
 /// <remarks>A link is usable only after the peer has echoed this process's random nonce. That proves that the peer's hello is recent, and
 /// was not left in a queue by a process that has ended since.</remarks>
-internal sealed class Handshake(BackendContext context, ulong nonce, Backend backend, FeatureLevelGate features, LinkTable links)
+internal sealed class Handshake(
+    BackendContext context,
+    ulong nonce,
+    Backend backend,
+    FeatureLevelGate features,
+    LinkTable links
+)
 {
     private readonly NodeIdentity identity = context.Identity;
     private readonly NodeId self = context.Self;

@@ -47,30 +47,29 @@ internal static class StepWriter
 
     /// <param name="into">Receives the input.</param>
     /// <param name="numberOf">Gives the number of the effect in an <see cref="Input.Returned"/>.</param>
-    public static V1.RecordedStep Put(V1.RecordedStep into, Input input, Func<Effect, ulong> numberOf)
+    public static void Put(V1.RecordedStep into, Input input, Func<Effect, ulong> numberOf)
     {
-        // Every case returns a value and there is no default, so a forgotten kind of input fails the build.
         switch (input)
         {
             case Input.Woke:
                 into.Woke = new V1.RecordedNothing();
-                return into;
+                break;
             case Input.Arrived arrived:
                 into.Arrived = Frame(arrived);
-                return into;
+                break;
             case Input.LinkOpened opened:
                 into.LinkOpened = Link(opened.Link);
-                return into;
+                break;
             case Input.LinkClosed closed:
                 into.LinkClosed = new V1.RecordedLoss { Link = Link(closed.Link), Loss = (uint)closed.Loss };
-                return into;
+                break;
             case Input.Raised raised:
                 into.Raised = new V1.RecordedWord
                 {
                     Report = LogWriter.Bytes(StoredReportCodec.Encode(new StoredReport(raised.Report, raised.Device))),
                     KeepsCopies = raised.Device?.KeepsCopies ?? false,
                 };
-                return into;
+                break;
             case Input.DeviceReopened reopened:
                 into.DeviceReopened = new V1.RecordedDevice
                 {
@@ -78,26 +77,26 @@ internal static class StepWriter
                     Epoch = reopened.Device.Epoch,
                     KeepsCopies = reopened.Device.KeepsCopies,
                 };
-                return into;
+                break;
             case Input.Released released:
                 into.Released = new V1.RecordedRelease
                 {
                     Report = LogWriter.Write(released.Report),
                     Outcome = (V1.ReleaseOutcome)released.Outcome,
                 };
-                return into;
+                break;
             case Input.Persisted persisted:
                 into.PersistedTicket = persisted.Ticket.Value;
-                return into;
+                break;
             case Input.StorageStalled stalled:
                 into.StorageStalled = stalled.Reason;
-                return into;
+                break;
             case Input.JobDone done:
                 into.JobDone = (uint)done.Kind;
-                return into;
+                break;
             case Input.HandlersPresent present:
                 into.HandlersPresent = new V1.RecordedNames { Names = { present.Names } };
-                return into;
+                break;
             case Input.HandlerAnswered answered:
                 into.HandlerAnswered = new V1.RecordedAnswer
                 {
@@ -105,7 +104,7 @@ internal static class StepWriter
                     Result = LogWriter.Write(answered.Result),
                     Term = (ulong)answered.Term.Value,
                 };
-                return into;
+                break;
             case Input.Asked asked:
                 into.Asked = new V1.Asking
                 {
@@ -113,23 +112,23 @@ internal static class StepWriter
                     Wish = LogWriter.Bytes(EntryCodec.EncodePayload(asked.Proposal)),
                     Term = (ulong)asked.OnlyIn.Value,
                 };
-                return into;
+                break;
             case Input.BootstrapOrdered ordered:
                 into.FoundingOrdered = BootstrapRecord.Write(ordered);
-                return into;
+                break;
             case Input.RecoveryOrdered ordered:
                 into.RecoveryOrdered = RecoveryRecord.Write(ordered);
-                return into;
+                break;
             case Input.WallClockSet clock:
                 into.WallClockOffsetMs = clock.OffsetMs;
-                return into;
+                break;
             case Input.AgentsObserved observed:
                 into.AgentsObserved = new()
                 {
                     Seen = AgentEntries.Write(observed.Seen),
                     AtNs = observed.At.Nanoseconds,
                 };
-                return into;
+                break;
             case Input.NameClaimed claimed:
                 into.NameClaimed = new()
                 {
@@ -137,21 +136,19 @@ internal static class StepWriter
                     BootHigh = LogWriter.High(claimed.Boot.Value),
                     BootLow = LogWriter.Low(claimed.Boot.Value),
                 };
-                return into;
+                break;
             case Input.DeathAsked death:
                 into.DeathAsked = FencingMessages.Write(death.Query);
-                return into;
+                break;
             case Input.Withdrawn withdrawn:
                 into.WithdrawnNonce = withdrawn.Nonce;
-                return into;
+                break;
             case Input.Returned returned:
                 into.Returned = numberOf(returned.Effect);
-                return into;
-            case Input.FromStore:
-                // The recording format has no field for events from etcd.
+                break;
+            default:
+                // This includes Input.FromStore: the recording format has no field for events from etcd.
                 throw new UnreachableException(input.GetType().Name);
-            case null:
-                throw new ArgumentNullException(nameof(input));
         }
     }
 
