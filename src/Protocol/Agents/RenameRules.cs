@@ -15,6 +15,7 @@ internal static class RenameRules
             return null;
         }
 
+        // Several agents can be registered with one address. The last has taken it from the others, so only that one can be this machine.
         return request
             .Addresses.SelectMany(address => state.Agents.At(address.Host).TakeLast(1))
             .Select(node => state.Agents.Active[node])

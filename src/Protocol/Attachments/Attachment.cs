@@ -56,7 +56,8 @@ public sealed record Attachment(string Type, string Source, long UnixMs, string 
     /// <summary>What the scheduler had on the node when it was marked as failed.</summary>
     public Casualties? Casualties { get; init; }
 
-    /// <summary>What the scheduler had on a node that was not marked. These are not lost, and never suspects.</summary>
+    /// <summary>The jobs or pods on the node, if it was not marked as failed in the scheduler.</summary>
+    /// <remarks>They do not count as lost, or as suspects for causing repeated crashes (docs/guides/jobs.md).</remarks>
     public Casualties? OnNode { get; init; }
 
     /// <summary>Identifies it within its incident.</summary>

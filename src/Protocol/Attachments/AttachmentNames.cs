@@ -6,7 +6,7 @@ public static class AttachmentTypes
     /// <summary>The oops or panic report, cut from a log.</summary>
     public const string StackTrace = "stack-trace";
 
-    /// <summary>The kernel printed a panic, which it has not reported.</summary>
+    /// <summary>The log of a node shows a panic, but no panic report has come from that node.</summary>
     public const string Panic = "panic";
 
     /// <summary>The end of the kernel log.</summary>
@@ -51,7 +51,7 @@ public static class AttachmentTypes
     /// <summary>Records of the BMC's system event log.</summary>
     public const string BmcLog = "bmc-log";
 
-    /// <summary>The jobs or pods that were on a node which was not marked as failed.</summary>
+    /// <summary>The jobs or pods that were on the node, if it was not marked as failed in Slurm or Kubernetes.</summary>
     public const string Jobs = "jobs";
 
     /// <summary>The outcome of a site's collector, with what it printed.</summary>
@@ -113,7 +113,7 @@ public static class AttachmentSources
     /// <summary>A file that an operator attached.</summary>
     public const string Operator = "operator";
 
-    /// <summary>The statistics of a release before 0.5.0, for an incident whose evidence it had dropped.</summary>
+    /// <summary>A cause and signature imported from the statistics of a release before 0.5.0, which did not keep the evidence.</summary>
     public const string History = "history";
 }
 
@@ -123,7 +123,7 @@ public static class AttachmentStates
     /// <summary>In progress.</summary>
     public const string Incomplete = "incomplete";
 
-    /// <summary>An analysis is in progress. Unlike incomplete, it may follow complete.</summary>
+    /// <summary>An analysis is in progress. Unlike incomplete, it may replace complete, so that a dump can be analyzed again.</summary>
     public const string Running = "running";
 
     /// <summary>No progress for too long; it may still resume.</summary>

@@ -45,12 +45,14 @@ internal static class QuarantineRule
     }
 
     /// <summary>A failure that counts towards quarantine: it is confirmed, and no administrator was working on the node.</summary>
+    /// <remarks>The statistics count a panic during maintenance as a failure. Here maintenance excuses that too, so it is checked separately.</remarks>
     private static bool IsStrike(ClusterState state, Incident incident) =>
         incident.IsFailure(inMaintenance: false) && IsConfirmed(incident) && !WasInMaintenance(state, incident);
 
     /// <summary>
     /// A panic counts once the node has rebooted or stopped responding. An unresponsive node may only be partitioned, so it counts only
-    /// once it has rebooted, and not while its incident is held for an operator.
+    /// once it has rebooted. If many nodes became unresponsive together, as in a power cut, their automatic actions are held until an
+    /// operator releases them (H6). Quarantine is such an action, so a held incident does not count.
     /// </summary>
     private static bool IsConfirmed(Incident incident) =>
         incident.Kind switch

@@ -5,7 +5,7 @@ namespace ClusterRas.Protocol;
 /// <summary>Whether a node is willing to vote. It announces this in its hello.</summary>
 public enum VotePreference
 {
-    /// <summary>An older release, or not connected yet. It may vote, but no other node gives up its vote for it.</summary>
+    /// <summary>An older release, or not connected yet. It may vote, but its votes may not survive a reboot, so it displaces no fallback voter.</summary>
     Unknown = 0,
 
     /// <summary>It may vote.</summary>
@@ -19,8 +19,10 @@ public enum VotePreference
 }
 
 /// <summary>Which preferences keep a node out of the control group at present (G9).</summary>
-/// <param name="ExcludesFallback">A node that keeps its votes is available.</param>
-/// <param name="ExcludesNever">Any other node is available. Otherwise the bootstrap voters stay, because a group needs one.</param>
+/// <param name="ExcludesFallback">A node whose votes survive a reboot is available, so no fallback voter is needed.</param>
+/// <param name="ExcludesNever">
+/// A node that is willing to vote is available. If none is, the first voters stay against their preference, because Raft needs a voter.
+/// </param>
 internal readonly record struct NonVoters(bool ExcludesFallback, bool ExcludesNever)
 {
     /// <param name="available">The nodes that vote or could be promoted now.</param>

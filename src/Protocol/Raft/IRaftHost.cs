@@ -8,19 +8,20 @@ internal interface IRaftHost
     /// <summary>This node's disk takes no writes.</summary>
     bool IsDiskStalled { get; }
 
-    /// <inheritdoc cref="BackendContext.MasterGrace"/>
+    /// <summary>Extra time before an unheard master is replaced. With much of a site down, an election would only add to the load.</summary>
     TimeSpan MasterGrace { get; }
 
-    /// <inheritdoc cref="IBackendHost.ReportOn"/>
+    /// <summary>A report known here that the node's current boot is ending, such as a panic; null: none.</summary>
     Report? ReportOn(NodeId node);
 
-    /// <inheritdoc cref="IBackendHost.IsAbout"/>
+    /// <summary>Whether the report says that the node's current boot is ending.</summary>
     bool IsAbout(Report report, NodeId node);
 
     /// <summary>Heard within the silence timeout.</summary>
     bool IsHeard(NodeId node);
 
-    /// <summary>The same, not counting frames that were delayed in transit.</summary>
+    /// <summary>Heard within the silence timeout, by a frame that was delayed for less than an election timeout.</summary>
+    /// <remarks>A congested master is replaced only if a majority is heard this promptly. Otherwise no other master would do better.</remarks>
     bool IsHeardInTime(NodeId node);
 
     /// <summary>The committed log declares this disk lost.</summary>

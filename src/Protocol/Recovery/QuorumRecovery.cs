@@ -15,9 +15,13 @@ internal sealed class QuorumRecovery(BackendContext context, RaftMachine raft)
 
         var seen = ordered.Order.Survivors.Max(state => state.Term);
         var committed = context.States.Committed;
+
+        // Incident ids are log indexes, and the lost voters may have used later ones. So every recovery skips to a much higher index
+        // (ADR 71), unless the cluster may still have older releases, which cannot read such an entry.
         var skipsAhead = committed.FeatureLevel >= FeatureLevels.HistoryLoss;
 
-        // rasd --restore gives a backup a new disk id, with which this node has never joined.
+        // rasd --restore gives a backup a new disk id, with which this node has never joined. Unlike a plain recovery, a restore
+        // also invalidates users' tokens. That needs the same feature level as the skip.
         var isRestore = skipsAhead && committed.NodeBoots.GetValueOrDefault(context.Self)?.Disk != context.Disk;
         recovering = (ordered.Nonce, raft.Recover(plan!, ordered.Order.Audit, seen, isRestore, skipsAhead));
     }
@@ -79,6 +83,7 @@ internal sealed class QuorumRecovery(BackendContext context, RaftMachine raft)
             : "the confirmation token does not match the current state: run again without --confirm for a new one";
     }
 
+    /// <summary>Reports success, as an empty refusal, once this node is master and has committed the recovery.</summary>
     public void AnswerOrder()
     {
         if (

@@ -3,12 +3,16 @@ namespace ClusterRas.Protocol;
 /// <summary>Holds back another node's large snapshot until a job has replayed it. To the log, it merely arrives later.</summary>
 internal sealed class SnapshotReplayer(ProtocolOptions options, IReplicatedLog log, StepContext step)
 {
+    // A larger snapshot would delay heartbeats if one step replayed it. A lower LogEntriesMax lowers this limit too, so that tests with
+    // short logs also use the job.
     private const int EntriesInOneStepMax = 4096;
 
     private (Snapshot Snapshot, Action Deliver, Job<ClusterState> State)? replaying;
     private (Snapshot? Snapshot, Action Deliver)? next;
 
-    /// <summary>Delivers an input once its snapshot, and the one before it, is replayed. Only the newest input waits for its turn.</summary>
+    /// <summary>Delivers an input once its snapshot, and the one before it, is replayed.</summary>
+    /// <remarks>During a replay one input can wait, and a newer one replaces it. To Raft that is a lost message, which the master resends.
+    /// With etcd only the end of the current read can arrive, because no other read starts before it is delivered.</remarks>
     /// <param name="snapshot">Null: the input has no snapshot to replay.</param>
     public void Admit(Snapshot? snapshot, Action deliver)
     {

@@ -3,7 +3,8 @@ namespace ClusterRas.Protocol;
 /// <summary>This node's copy of the store's committed entries, in memory and in its ledger. No ack waits for it.</summary>
 internal sealed class StoreCopy
 {
-    // The ledger's queue counts entries, and one write can have 120. So limit the queued entries as well as the queued writes.
+    // The ledger's queue counts entries, and one write can hold a whole etcd transaction of up to 120. So limit the queued entries as
+    // well as the queued writes: a full queue may average this many entries per write.
     private const int EntriesPerWriteAllowed = 16;
 
     private const string Reimport =
@@ -41,7 +42,6 @@ internal sealed class StoreCopy
         || unwrittenEntries >= (long)options.UnpersistedMax * EntriesPerWriteAllowed
         || snapshotWritten.Value > step.Persisted.Value;
 
-    /// <summary>Why what was read does not continue this copy; null: it does.</summary>
     /// <summary>Why the store's log does not continue this node's copy, or null if it does.</summary>
     public string? Mismatch(StoreRequest.Read read, StoreEvent.Loaded loaded, string topology)
     {
@@ -55,6 +55,8 @@ internal sealed class StoreCopy
         var entries = (loaded.Snapshot?.Entries ?? []).Concat(loaded.Entries);
         if (State.Cluster.IsNone)
         {
+            // A new node has no cluster id to compare, so it compares topology digests: its own must be the current one or an ancestor.
+            // Right after a migration the head has no digest, so there is nothing to check.
             var isRelated =
                 head.Topology.Length == 0
                 || head.Topology == topology
@@ -71,6 +73,7 @@ internal sealed class StoreCopy
             return $"etcd holds cluster {head.Cluster} under this name, but this node belongs to {State.Cluster}: check etcd_prefix and the data directory";
         }
 
+        // The head's serial counts its changes. Like the last index, it goes back only if etcd has lost data.
         var lacksChanges =
             head.LastIndex.Value < read.From.Value || head.Serial < read.Known?.Serial || entries.Any(Contradicts);
         return lacksChanges
@@ -102,6 +105,7 @@ internal sealed class StoreCopy
         NoteWrite(entries.Count);
     }
 
+    /// <summary>Replaces the log by the store's snapshot. The copy is backlogged until that is on disk, so snapshots cannot pile up.</summary>
     public void Install(Snapshot snapshot)
     {
         DropTail();
@@ -110,6 +114,7 @@ internal sealed class StoreCopy
         snapshotWritten = step.Latest;
     }
 
+    /// <summary>Replaces the start of the log by this node's own snapshot. This is no backlog, so a master keeps leading meanwhile.</summary>
     public void Compact(Snapshot snapshot)
     {
         Log.Install(snapshot);
@@ -131,6 +136,7 @@ internal sealed class StoreCopy
     }
 
     /// <summary>The store's entry differs from ours in term or time, or it skips over the index of our last entry.</summary>
+    /// <remarks>The first entry after a restore skips indexes (ADR 71). If our last entry is in that gap, the store has lost it.</remarks>
     private bool Contradicts(Entry entry) =>
         (Log.TermAt(entry.Index) is { } term && term != entry.Term)
         || (Log.Find(entry.Index) is { } own && own.UnixMs != entry.UnixMs)
