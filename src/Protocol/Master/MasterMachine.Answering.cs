@@ -82,7 +82,7 @@ internal sealed partial class MasterMachine
             case CorrelationDecision.UnknownVictim:
                 step.Note(new DiagnosticEvent.UnknownVictim(report.Id, Address(report.Event)));
                 break;
-            default:
+            case CorrelationDecision.Known:
                 break;
         }
     }

@@ -93,27 +93,13 @@ internal sealed partial class MasterMachine
             )
         );
 
-    /// <summary>A node has booted again, and dies before anybody has registered that: a word that names no life is on the one that it has told itself.
-    /// So is one with the tag of that life: the log may know that tag of an earlier one, on another disk.</summary>
+    /// <summary>Applies <see cref="BootCorrelation.WithAnnouncedBoot"/>, unless the announced boot has been registered before.</summary>
     private Report WithItsBoot(Report report, ClusterState state) =>
-        !report.AgeIsAtLeast
-        && Correlation.Victim(report.Event, nodes) is { } victim
+        Correlation.Victim(report.Event, nodes) is { } victim
         && state.NodeBoots.TryGetValue(victim, out var boots)
-        && liveness.AnnouncedBoot(victim) is { } reported
-        && (
-            !Correlation.NamesBoot(report.Event, boots)
-            || (report.Event.VictimBoot == default && report.Event.BootCounter == reported.Counter)
-        )
-        && reported != boots.Current
-        && !registered.Contains(reported)
-        && liveness.LivedAt(victim, reported) is { } lived
-        && !(lived > report.RaisedAt + Correlation.Slack)
-        // One that never registered may as well lie before the one that has, where this node had no link to that.
-        && !(lived < boots.JoinedAt && reported.IsBefore(boots.Current))
-            ? report with
-            {
-                Event = report.Event with { VictimBoot = reported.Id, BootCounter = reported.Counter },
-            }
+        && liveness.AnnouncedBoot(victim) is { } announced
+        && !registered.Contains(announced)
+            ? BootCorrelation.WithAnnouncedBoot(report, boots, announced, liveness.LivedAt(victim, announced))
             : report;
 
     /// <summary>The victim of another master's claim is heard in a life that is yet to register, and whose tag lies before the claim's.</summary>

@@ -68,9 +68,9 @@ internal sealed partial class MasterMachine
         }
 
         // Where two disks in a row have given its tag, time tells, as when it is folded.
-        return Correlation.NamesBoot(report.Event, boots) && !boots.ShareBootCounter(report.Event.BootCounter)
+        return BootCorrelation.NamesBoot(report.Event, boots) && !boots.ShareBootCounter(report.Event.BootCounter)
             ? report.Event.BootCounter == boots.Current.Counter || report.Event.BootCounter == reported.Counter
-            : !Correlation.IsAboutPreviousBoot(report, boots, PresentAt(node, boots.Current));
+            : !BootCorrelation.IsAboutPreviousBoot(report, boots, PresentAt(node, boots.Current));
     }
 
     /// <summary>A request to power off that was let go by what this leader has appended: the machine may be off before it has that entry.</summary>

@@ -198,7 +198,7 @@ internal sealed partial class MasterMachine
             && boots.CurrentIndex.CompareTo(incident.ClosedAt!.Value) < 0
             && liveness.SpokeAt(incident.Victim, boots.Current) is { } lived
             && step.Now - lived <= liveness.SilentAfter(incident.Victim)
-            && Correlation.IsSurvived(incident, lived)
+            && IncidentCorrelation.IsSurvived(incident, lived)
         )
         {
             // Closed it stays, and by whom. Older nodes leave it at that.
