@@ -19,7 +19,7 @@ internal sealed partial class MasterMachine
     private void CorrelateHeld()
     {
         (isCorrelationRefused, isCorrelationDeferred) = (false, false);
-        foreach (var held in poolOrder.Where(held => !held.IsForgotten).ToArray())
+        foreach (var held in pool.All.Where(held => !held.IsForgotten).ToArray())
         {
             Correlate(held);
             if (isCorrelationRefused)
@@ -53,7 +53,7 @@ internal sealed partial class MasterMachine
         switch (Decide(report))
         {
             case CorrelationDecision.New fresh:
-                DeclarePendingChannels();
+                notifications.DeclarePendingChannels();
                 isCorrelationRefused |= !raft.Propose(
                     new EntryPayload.Opened(
                         fresh.Victim,
@@ -101,7 +101,7 @@ internal sealed partial class MasterMachine
     }
 
     private CorrelationDecision Correlate(ClusterState state, Report report) =>
-        Correlation.Decide(state, WithItsBoot(report, state), nodes, options, PresentAt);
+        Correlation.Decide(state, bootRegistry.WithAnnouncedBoot(report, state), nodes, options, bootRegistry.PresentAt);
 
     /// <summary>Those that are connected where a task waits for memory have been asked there (protocol.md 9).</summary>
     private EquatableArray<HandlerDeclaration> HandlersFor(EventReport report) =>
@@ -267,7 +267,7 @@ internal sealed partial class MasterMachine
         var earliest = Instant.Never;
         foreach (var recorded in FindCommitted(incident.Id)?.Reports ?? [])
         {
-            if (pool.TryGetValue(recorded.Report.Id, out var held) && held.AckBy > after)
+            if (pool.Find(recorded.Report.Id) is { } held && held.AckBy > after)
             {
                 earliest = Instant.Min(earliest, held.AckBy);
             }

@@ -128,7 +128,7 @@ internal sealed partial class MasterMachine
 
         if (incident is null)
         {
-            DeclarePendingChannels();
+            notifications.DeclarePendingChannels();
             raft.Propose(
                 new EntryPayload.Opened(
                     node,

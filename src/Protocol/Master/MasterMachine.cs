@@ -16,6 +16,11 @@ internal sealed partial class MasterMachine : IHandlerContext
     private readonly ProtocolOptions options;
     private readonly StepContext step;
     private readonly IReplicatedLog raft;
+    private readonly UnansweredReports unanswered = new();
+    private readonly ReportPool pool;
+    private readonly BootRegistry bootRegistry;
+    private readonly OutcomeBatch outcomes;
+    private readonly NotificationRequests notifications;
     private readonly HandlerPlaces places;
     private readonly HandlerDispatcher dispatcher;
     private readonly HandoverCoordinator handover;
@@ -40,6 +45,10 @@ internal sealed partial class MasterMachine : IHandlerContext
     {
         (this.self, this.activeTopology, this.nodes, this.liveness) = (self, activeTopology, nodes, liveness);
         (this.options, this.step, this.raft, this.states, this.host) = (options, step, raft, states, host);
+        pool = new ReportPool(activeTopology, nodes, step, raft, states, unanswered, FullIncident);
+        bootRegistry = new BootRegistry(nodes, liveness, options, step, raft, states, pool);
+        outcomes = new OutcomeBatch(step, raft, states);
+        notifications = new NotificationRequests(raft, states, host);
         places = new HandlerPlaces(options, step, self, nodes, liveness, states);
         dispatcher = new HandlerDispatcher(options, step, self, places, liveness, this)
         {
@@ -82,7 +91,7 @@ internal sealed partial class MasterMachine : IHandlerContext
                 return Instant.Never;
             }
 
-            var wake = Instant.Min(Instant.Min(dispatcher.NextWake, nextReview), outcomesDue);
+            var wake = Instant.Min(Instant.Min(dispatcher.NextWake, nextReview), outcomes.NextWake);
             return Instant.Min(wake, Instant.Min(handover.NextWake, unanswered.NextWake));
         }
     }
@@ -96,7 +105,7 @@ internal sealed partial class MasterMachine : IHandlerContext
             return;
         }
 
-        if (pool.TryGetValue(report.Id, out var held))
+        if (pool.Find(report.Id) is { } held)
         {
             held.IsForgotten = false;
             if (report.RaisedAt < held.Report.RaisedAt)
@@ -114,8 +123,8 @@ internal sealed partial class MasterMachine : IHandlerContext
         else
         {
             held = new PooledReport(report, step.Now);
-            Hold(held);
-            Prune();
+            pool.Add(held);
+            pool.Prune();
             step.Note(new DiagnosticEvent.ReportReceived(report.Id, report.Id.Witness));
         }
 
@@ -141,6 +150,33 @@ internal sealed partial class MasterMachine : IHandlerContext
             Answer(held);
         }
     }
+
+    /// <summary>A node announces its boot and the handlers that are connected to it.</summary>
+    /// <param name="reportedAt">When the message left the node, as far as this process can tell.</param>
+    public void OnPresence(NodeId node, Message.Presence presence, Instant reportedAt)
+    {
+        if (!raft.IsLeader || bootRegistry.IsStale(node, presence.Boot, reportedAt))
+        {
+            return;
+        }
+
+        places.Note(node, presence.Process, presence.Handlers, step.Now - reportedAt);
+        bootRegistry.OnPresence(node, presence, reportedAt);
+        dispatcher.Wake(raft.Term);
+    }
+
+    /// <inheritdoc cref="BootRegistry.OnCommitted"/>
+    public void NoteBoots(IEnumerable<Entry> committed) => bootRegistry.OnCommitted(committed);
+
+    /// <inheritdoc cref="OutcomeBatch.IsRecorded"/>
+    public static bool IsRecorded(Incident incident, Message.Releasing releasing) =>
+        OutcomeBatch.IsRecorded(incident, releasing);
+
+    /// <inheritdoc cref="OutcomeBatch.Add"/>
+    public void OnReleasing(Message.Releasing releasing) => outcomes.Add(releasing);
+
+    /// <inheritdoc cref="OutcomeBatch.AppendIfDue"/>
+    public void AppendOutcomes() => outcomes.AppendIfDue();
 
     /// <summary>The master asks nobody: what a handler's node says goes to the desk.</summary>
     public void OnHandlerAnswer(NodeId from, Message.HandlerAnswer answer)
@@ -184,7 +220,7 @@ internal sealed partial class MasterMachine : IHandlerContext
                     : raft.Propose(dropped) ? ""
                     : MasterReply.Busy;
             case EntryPayload.Notified or EntryPayload.ChannelDeclared or EntryPayload.Muted or EntryPayload.Unmuted:
-                return OnNotificationProposal(proposal);
+                return notifications.Decide(proposal);
             case EntryPayload.Revoked revoked:
                 return Appended.Revocations.Decide(revoked, entry => raft.Propose(entry));
             case EntryPayload.SessionEnded end:
@@ -198,7 +234,7 @@ internal sealed partial class MasterMachine : IHandlerContext
             case EntryPayload.BootDescribed described:
                 return BootIndex.Decide(Appended, described, entry => raft.Propose(entry));
             case EntryPayload.Opened { IsFoundAtBoot: true } ended:
-                DeclarePendingChannels();
+                notifications.DeclarePendingChannels();
                 return UncleanEnd.Decide(Appended, ended, IncidentsSurvived(ended.Victim, ended.Boot), entry =>
                     raft.Propose(entry)
                 );
@@ -227,7 +263,7 @@ internal sealed partial class MasterMachine : IHandlerContext
         dispatcher.Clear();
         unanswered.UnparkAll();
         handover.Clear();
-        ForgetOutcomes();
+        outcomes.Clear();
         if (!leads)
         {
             return;
@@ -246,8 +282,8 @@ internal sealed partial class MasterMachine : IHandlerContext
     /// <summary>Entries are committed; on the ready master, what waited for them goes out.</summary>
     public void OnCommitted(EquatableArray<Entry> entries)
     {
-        NoteBoots(entries);
-        NoteReleased(entries);
+        bootRegistry.OnCommitted(entries);
+        pool.OnCommitted(entries);
         if (!raft.IsReady)
         {
             return;
@@ -387,7 +423,7 @@ internal sealed partial class MasterMachine : IHandlerContext
             liveness.LivedAt(incident.Victim, reported)
         )
             ? liveness.IsThere(incident.Victim)
-        : MayBeFollowed(incident) ? null
+        : bootRegistry.MayBeFollowed(incident) ? null
         : false;
 
     // Where the disks are slow, or the master has changed, the silence may be over before the log says so.
@@ -395,9 +431,11 @@ internal sealed partial class MasterMachine : IHandlerContext
         incident.FellSilent
         && !(liveness.AnnouncedBoot(incident.Victim) == incident.Boot && liveness.IsHeard(incident.Victim));
 
+    private MasterReply Take(EntryPayload proposal) => raft.Propose(proposal) ? "" : MasterReply.Busy;
+
     private bool OpenWithHandlers(EntryPayload.Opened opened)
     {
-        DeclarePendingChannels();
+        notifications.DeclarePendingChannels();
         return raft.Propose(opened with { Handlers = HandlersFor(opened.Kind) });
     }
 
@@ -409,7 +447,7 @@ internal sealed partial class MasterMachine : IHandlerContext
             return false;
         }
 
-        DeclarePendingChannels();
+        notifications.DeclarePendingChannels();
         raft.Propose(opened with { SurvivedIncidents = IncidentsSurvived(node, opened.Boot) });
         return true;
     }

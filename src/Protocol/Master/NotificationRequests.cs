@@ -1,10 +1,13 @@
 namespace ClusterRas.Protocol;
 
-internal sealed partial class MasterMachine
+/// <summary>Decides requests about notifications: declaring a channel, muting, and recording who sends a notification.</summary>
+internal sealed class NotificationRequests(IReplicatedLog raft, StateVersions states, IMasterHost host)
 {
+    private ClusterState Appended => states.Appended;
+
     /// <summary>Call before opening an incident: a channel covers only incidents that follow its declaration in the log.</summary>
     /// <remarks>A log that refuses the declaration also refuses the incident.</remarks>
-    private void DeclarePendingChannels()
+    public void DeclarePendingChannels()
     {
         foreach (var channel in host.PendingChannels().ToArray())
         {
@@ -21,7 +24,7 @@ internal sealed partial class MasterMachine
     }
 
     /// <summary>Records of notices, and what operators want no notices of. Whoever comes first in the log has a notice.</summary>
-    private MasterReply OnNotificationProposal(EntryPayload proposal)
+    public MasterReply Decide(EntryPayload proposal)
     {
         switch (proposal)
         {
