@@ -1,9 +1,13 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>Handlers that masters have started at this node, and what they answered: a master that has not heard it says its start again.</summary>
+/// <summary>The handler calls that masters have started on this node, and their answers.</summary>
+/// <remarks>
+/// A master resends a start until it gets the answer. This table makes a repeat return the answer instead of running the handler twice
+/// (H3).
+/// </remarks>
 internal sealed class CallsHere
 {
-    /// <summary>Most that run at once, and most answers that are kept of those that have ended.</summary>
+    /// <summary>The limit on running calls, and also on the answers kept for finished ones (S12).</summary>
     private const int CallsMax = 1024;
 
     private readonly Dictionary<
@@ -12,7 +16,8 @@ internal sealed class CallsHere
     > calls = [];
     private readonly Queue<Message.HandlerAnswer> ended = new();
 
-    /// <returns>False: it was begun before, or a later master has begun it since; or too many run, and its master says it again.</returns>
+    /// <returns>False if this master or a later one has already started the call, or if too many are running. The master will
+    /// retry.</returns>
     public bool Begin(HandlerCall call)
     {
         var name = (call.Incident, call.Handler);
@@ -27,13 +32,13 @@ internal sealed class CallsHere
         return isFree;
     }
 
-    /// <summary>What a call was answered; null: nothing yet.</summary>
+    /// <summary>The call's answer; null if there is none yet.</summary>
     public Message.HandlerAnswer? AnswerTo(HandlerCall call) =>
         calls.TryGetValue((call.Incident, call.Handler), out var known) && known.Term == call.Term
             ? known.Answer
             : null;
 
-    /// <summary>It was begun and did not start: its master says it again, if it is wanted still.</summary>
+    /// <summary>Forgets a call that was accepted but did not start, so that the master's next resend can start it.</summary>
     public void Forget(HandlerCall call)
     {
         var name = (call.Incident, call.Handler);
@@ -43,7 +48,7 @@ internal sealed class CallsHere
         }
     }
 
-    /// <summary>A handler has answered; the first answer to a call counts, and a later master's call is another.</summary>
+    /// <summary>Records the first answer to a call. It is ignored if a later master has started the handler again.</summary>
     public void Note(Message.HandlerAnswer answer)
     {
         var name = (answer.Incident, answer.Result.Handler);
@@ -56,7 +61,7 @@ internal sealed class CallsHere
         ended.Enqueue(answer);
         if (ended.Count > CallsMax)
         {
-            // Whoever still runs is never forgotten: its master's next word would start it a second time.
+            // Evict only finished calls. If a running one were forgotten, the master's next resend would start it a second time.
             var oldest = ended.Dequeue();
             name = (oldest.Incident, oldest.Result.Handler);
             if (ReferenceEquals(calls.GetValueOrDefault(name).Answer, oldest))

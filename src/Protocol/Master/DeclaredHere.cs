@@ -1,15 +1,19 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>The handlers of which this process has said that they are declared (H1).</summary>
-/// <remarks>It says so by its own book, or none could run while there is no master. That book may not have read yet that one was dropped while this
-/// node was away; and a master that does not hear this node may drop one at any time.</remarks>
+/// <summary>The handler declarations that this process has confirmed, so that it can declare them again if they are dropped (H1).</summary>
+/// <remarks>
+/// A node confirms a declaration from its own copy of the state, or no handler could connect while there is no master. That copy may not
+/// yet show that the handler was dropped while the node was down. A master that cannot hear the node may also drop it at any time.
+/// </remarks>
 internal sealed class DeclaredHere
 {
     private readonly Dictionary<string, EntryPayload.HandlerDeclared> granted = [];
 
     public void Note(EntryPayload.HandlerDeclared proposal) => granted[proposal.Handler.Name] = proposal;
 
-    /// <summary>Forgets what is neither connected nor in the book. One that was granted a moment ago is not connected yet.</summary>
+    /// <summary>
+    /// Forgets handlers that are neither connected nor declared. Both are checked because a handler connects only after it is confirmed.
+    /// </summary>
     public void Retain(EquatableArray<string> connected, ClusterState state)
     {
         foreach (var name in granted.Keys.Where(name => !connected.Contains(name) && !state.Handlers.ContainsKey(name)))
@@ -18,7 +22,9 @@ internal sealed class DeclaredHere
         }
     }
 
-    /// <summary>The declaration of a connected handler that the book has no more; null: it has one of that name, or none was granted here.</summary>
+    /// <summary>
+    /// The declaration of a connected handler that the state no longer has; null if it is declared, or was never confirmed here.
+    /// </summary>
     public EntryPayload.HandlerDeclared? Dropped(string connected, ClusterState state) =>
         state.Handlers.ContainsKey(connected) ? null : granted.GetValueOrDefault(connected);
 }

@@ -21,7 +21,7 @@ internal sealed class HandlerDispatcher(
 
     public Instant NextWake => deadlines.Earliest;
 
-    /// <summary>The log has it that a node is silent: what it had is to be found elsewhere, until it says anew that it is there.</summary>
+    /// <summary>A node was declared unresponsive, so the idempotent handlers that ran there must be started elsewhere.</summary>
     public void OnSilent(NodeId node)
     {
         if (!places.Forget(node))
@@ -33,10 +33,10 @@ internal sealed class HandlerDispatcher(
         {
             foreach (var run in work.All)
             {
-                // What may not run twice may be at work there yet, where nobody hears it.
+                // A non-idempotent handler stays, because it may still be running behind a partition (H3).
                 if (run is { Result: null, Declaration.Idempotent: true } && run.StartedAt == node)
                 {
-                    StartedInVain(run);
+                    AbandonStart(run);
                     run.Due = step.Now;
                     deadlines.Note(work);
                 }
@@ -44,7 +44,7 @@ internal sealed class HandlerDispatcher(
         }
     }
 
-    /// <summary>A new master, or none any more: nothing of the old runs counts.</summary>
+    /// <summary>Call when leadership changes. A new master rebuilds its runs from the log.</summary>
     public void Clear()
     {
         runs.Clear();
@@ -52,8 +52,9 @@ internal sealed class HandlerDispatcher(
         deadlines.Clear();
     }
 
-    /// <summary>The incident is committed: begins what it needs. Called again, it does nothing.</summary>
-    /// <param name="firstOfTerm">What was called for by an earlier entry, another master may have started.</param>
+    /// <summary>Starts the handlers of a committed incident. A second call does nothing.</summary>
+    /// <param name="firstOfTerm">This master's first entry. An earlier master may have started any handler that was called before
+    /// it.</param>
     public void Begin(Incident incident, Term term, LogIndex firstOfTerm)
     {
         if (incident.Handlers.Count == 0 || incident.IsOver || runs.ContainsKey(incident.Id))
@@ -68,7 +69,7 @@ internal sealed class HandlerDispatcher(
             var run = new HandlerRun(declaration);
             if ((incident.IsAnswered || !declaration.Idempotent) && MayHaveBegun(incident, declaration, firstOfTerm))
             {
-                // It may not be started twice (H3), nor is it where nobody waits for it.
+                // An earlier master may have started it. Do not repeat a non-idempotent handler, or any handler after the verdict (H3).
                 run.Result = new HandlerResult(
                     declaration.Name,
                     HandlerOutcome.Unknown,
@@ -95,8 +96,8 @@ internal sealed class HandlerDispatcher(
             is { Count: > 0 } awaited
         && awaited.TrueForAll(run => Slots.IsOutOfReach(incident, run, by, step.Now));
 
-    /// <summary>A handler's answer.</summary>
-    /// <param name="from">Where it ran.</param>
+    /// <summary>Records a handler's answer.</summary>
+    /// <param name="from">The node on which it ran.</param>
     public void OnAnswer(NodeId from, Message.HandlerAnswer answer, Term term)
     {
         if (runs.TryGetValue(answer.Incident, out var work) && context.FindCommitted(answer.Incident) is { } incident)
@@ -124,7 +125,8 @@ internal sealed class HandlerDispatcher(
         }
     }
 
-    /// <summary>It had left its node before its start, and another one has it: nothing was started, so it may run there whatever it is.</summary>
+    /// <summary>The handler had disconnected before its start. If another node has it, prepares to start it there.</summary>
+    /// <remarks>That is safe even for a non-idempotent handler, because nothing ran.</remarks>
     private bool IsSoughtElsewhere(HandlerRun run, NodeId left)
     {
         run.LeftFrom.Add(left);
@@ -137,14 +139,17 @@ internal sealed class HandlerDispatcher(
         return true;
     }
 
-    /// <summary>An idempotent handler may still run for an earlier master, here or elsewhere (H3). What is done there is done, as both runs
-    /// have the incident for their key; what fails there ends that run alone, and ours may yet do it. Any other handler has one run.</summary>
+    /// <summary>Whether an answer ends this run.</summary>
+    /// <remarks>
+    /// An idempotent handler may also still be running for an earlier master (H3). If that run succeeds, the work is done, since both runs
+    /// are for the same incident. If it fails, ours may still succeed, so the failure is ignored. Any other handler has only one run.
+    /// </remarks>
     private static bool Counts(HandlerRun run, NodeId from, Message.HandlerAnswer answer, Term term) =>
         answer.Result.Outcome == HandlerOutcome.Done
         || answer.Term == default // An xalarm client may answer on any node, which has no call.
         || (answer.Term == term && from == run.StartedAt);
 
-    /// <summary>A start was given back as too old: it did not happen.</summary>
+    /// <summary>A start was not carried out because the decision had become too old. Schedules it again.</summary>
     public void OnReturned(HandlerCall call, Term term)
     {
         if (call.Term == term && runs.TryGetValue(call.Incident, out var work))
@@ -159,7 +164,7 @@ internal sealed class HandlerDispatcher(
         }
     }
 
-    /// <summary>Only this incident has changed.</summary>
+    /// <summary>Advances one incident's runs, and drops them when no work is left.</summary>
     public void Wake(IncidentId id, Term term)
     {
         if (!runs.TryGetValue(id, out var work))
@@ -195,7 +200,7 @@ internal sealed class HandlerDispatcher(
         StartQueued(term);
     }
 
-    /// <summary>Who is not waited for has his work to do also when the others have had their verdict, as long as the incident is open.</summary>
+    /// <summary>Optional handlers keep running after the verdict, while the incident is open. One that is over only needs its verdict.</summary>
     private bool IsWorkedOn(Incident incident) =>
         incident.IsOver
             ? !incident.IsAnswered && incident.Called.Any()
@@ -238,7 +243,7 @@ internal sealed class HandlerDispatcher(
         }
     }
 
-    /// <summary>The verdict waits for those who are required; where nobody is, for all.</summary>
+    /// <summary>The verdict waits for the required handlers, or for all of them if none is required.</summary>
     private static bool IsWaitedFor(Incident incident, HandlerRun run) =>
         incident.CalledAt(run.Declaration) is not null && (run.Declaration.Required || !incident.RequiresHandlers);
 
@@ -248,7 +253,7 @@ internal sealed class HandlerDispatcher(
         var name = run.Declaration.Name;
         if (IsItsProcessGone(run) || IsBetterElsewhere(run))
         {
-            StartedInVain(run);
+            AbandonStart(run);
         }
 
         if (run.Result is not null)
@@ -277,15 +282,16 @@ internal sealed class HandlerDispatcher(
 
         if (isBack != false)
         {
-            // It may be gone again before the log says that it was here.
+            // The victim is or may be back, so start nothing against it (H3). Check again later: it may fail again before it registers.
             run.Due = step.Now + options.HeartbeatEvery;
             return false;
         }
 
         if (run.Declaration.NeedsSilence && !context.IsSilent(incident))
         {
-            // Also beyond AckBy: the witness is answered without it by then, and the dead machine is to be fenced all the same.
-            // And a quick one is not given up before the silence can be known.
+            // Wait for the silence even past AckBy: the witness is then answered without this handler, but the dead node must still be
+            // fenced. Wait at least two heartbeat timeouts, or a handler with a short deadline would expire before silence can be detected
+            // (H4).
             run.SilenceKnownBy = Instant.Max(
                 run.SilenceKnownBy,
                 calledAt + (liveness.LongestSilence(incident.Victim) * 2)
@@ -318,7 +324,7 @@ internal sealed class HandlerDispatcher(
             run.Due = soughtAt + options.HandlerPresentWithin;
             if (places.FindAway(name) is not null)
             {
-                // Its second begins when the agent is back.
+                // The handler's rasd is restarting. Its second to connect begins when rasd is back.
                 run.SoughtAt = null;
                 run.Due = step.Now + options.HandlerPresentWithin;
             }
@@ -336,8 +342,9 @@ internal sealed class HandlerDispatcher(
             && step.Now < soughtAt + options.HandlerPresentWithin
         )
         {
-            // Elsewhere its program may be between two connections, and it can do more where the machine lives. One to which no link is up may
-            // have no power, or its agent may have ended: that is known by then, and what peers would carry there reaches nobody.
+            // The only candidate is failing or has no link, so wait a second for a better one (H1). The handler may be reconnecting on a
+            // healthy node. A node without a link may have lost power or its rasd, and a relayed start would then be lost; a second is
+            // enough to find out.
             run.Due = soughtAt + options.HandlerPresentWithin;
             return;
         }
@@ -347,7 +354,7 @@ internal sealed class HandlerDispatcher(
             return;
         }
 
-        // Nothing was started, so it may run elsewhere whatever it is, if it connects there meanwhile.
+        // The start could not be sent. Nothing ran, so even a non-idempotent handler may start on another node if it connects there.
         run.Due = step.Now + options.BeatEvery;
         if (step.Now >= soughtAt + run.Declaration.Deadline)
         {
@@ -368,17 +375,19 @@ internal sealed class HandlerDispatcher(
         }
         else if (step.Now >= run.SayAt)
         {
-            SayAgain(incident, run);
+            ResendStart(incident, run);
         }
     }
 
-    /// <summary>When the next answer that needs this handler must leave. Never: nobody waits for it, or not any more, and its work is still wanted.</summary>
+    /// <summary>
+    /// When the next ack that waits for this handler is due. If none does, this is never, and the handler gets its full deadline (H5).
+    /// </summary>
     private Instant AwaitedUntil(Incident incident, HandlerRun run) =>
         run.Declaration.Required && !run.WasQueued && !incident.IsAnswered
             ? context.AckByOf(incident, step.Now)
             : Instant.Never;
 
-    /// <returns>False: no road leads to its node now.</returns>
+    /// <returns>False if there is no route to the node now.</returns>
     private bool Start(Incident incident, HandlerRun run, NodeId node, Term term)
     {
         var ackBy = AwaitedUntil(incident, run);
@@ -425,20 +434,24 @@ internal sealed class HandlerDispatcher(
         return true;
     }
 
-    /// <summary>The agent of its node was started anew and has the handler again: it knows of no start, and takes none that was meant for the one before.</summary>
+    /// <summary>
+    /// The node's rasd has restarted and has the handler again. It knows nothing of the call, and rejects starts sent to the old process.
+    /// </summary>
     private bool IsItsProcessGone(HandlerRun run) =>
         run is { StartedAt: { } node, SentStart: { } start }
         && places.ProcessWith(node, run.Declaration.Name) is { } process
         && process != start.Process;
 
-    /// <summary>The agent of its node has ended, and another node has the handler, too. What may not run twice may have begun.</summary>
+    /// <summary>
+    /// The node's rasd has ended, and a healthy node also has the handler. Only an idempotent one may move, since it may have begun.
+    /// </summary>
     private bool IsBetterElsewhere(HandlerRun run) =>
         run is { StartedAt: { } node, SentStart: { } start, Declaration: { Idempotent: true, Name: var name } }
         && places.HasEnded(node, start.Process)
         && places.Find(name) is { } other
         && !places.IsDying(other);
 
-    private static void StartedInVain(HandlerRun run)
+    private static void AbandonStart(HandlerRun run)
     {
         (run.StartedAt, run.SoughtAt, run.SentStart, run.SayAt) = (null, null, null, Instant.Never);
         if (!run.Declaration.Idempotent)
@@ -452,8 +465,10 @@ internal sealed class HandlerDispatcher(
         }
     }
 
-    /// <summary>Where all roads are cut for a moment, the start or its answer is lost. A copy starts nothing, and has the answer said again.</summary>
-    private void SayAgain(Incident incident, HandlerRun run)
+    /// <summary>
+    /// Resends the start, because it or its answer may have been lost. A node that has already run the call only repeats the answer.
+    /// </summary>
+    private void ResendStart(Incident incident, HandlerRun run)
     {
         var isBack = incident.IsOver ? true : context.IsBack(incident);
         run.SayAt = step.Now + (isBack is null ? options.HeartbeatEvery : options.ResendEvery);
@@ -463,7 +478,8 @@ internal sealed class HandlerDispatcher(
             && places.ProcessWith(node, run.Declaration.Name) is not null
         )
         {
-            // Without time it starts nothing against who is back, should the first one have been lost, and asks for the answer all the same.
+            // If the victim is back, send a deadline of zero. That still fetches the answer of a call that ran, but if the first start was
+            // lost, it does not fence a healthy node.
             var left =
                 isBack.Value || (run.Declaration.NeedsSilence && !context.IsSilent(incident))
                     ? TimeSpan.Zero

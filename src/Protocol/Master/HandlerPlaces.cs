@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Where handlers are connected, by what their nodes say of themselves (H1).</summary>
+/// <summary>Tracks which handlers are connected to which node, from the nodes' presence messages (H1).</summary>
 internal sealed class HandlerPlaces(
     ProtocolOptions options,
     StepContext step,
@@ -18,17 +18,18 @@ internal sealed class HandlerPlaces(
     private readonly Dictionary<NodeId, Instant> reportedAt = [];
     private readonly Seen<ulong> replaced = new(256);
 
-    /// <summary>The log has it that this node is ending, or has fallen silent; or it is not heard, or in the map no more.</summary>
+    /// <summary>The node has an open fatal incident, is not heard, or has left the topology.</summary>
     public bool IsDying(NodeId node) =>
         states.Committed.OpenFatal(node) is not null || !liveness.IsHeard(node) || nodes.FindNode(node) is null;
 
-    /// <summary>A node's process says what is connected to it.</summary>
-    /// <param name="held">For how long that was on its way.</param>
+    /// <summary>Records the handlers that are connected to a node's rasd process.</summary>
+    /// <param name="held">How long the message was in transit.</param>
     public void Note(NodeId node, ulong process, EquatableArray<string> names, TimeSpan held = default)
     {
         if (present.TryGetValue(node, out var there) && there.Process != process)
         {
-            // Held on a slow rail since before that process ended. Unless it was the other one that came late: that says no more, or no hello.
+            // Ignore a message that a slow rail delayed until its process had been replaced. But the two processes may have been seen in
+            // the wrong order, so accept it if the link's hello names its process, or if the supposed successor has stopped sending.
             if (
                 replaced.Contains(process)
                 && liveness.ProcessOf(node) != process
@@ -40,14 +41,14 @@ internal sealed class HandlerPlaces(
 
             if (liveness.ProcessOf(node) == there.Process)
             {
-                // The same, of one that this master has never known.
+                // The link's hello confirms the known process, so this is a late message of an earlier one that this master never saw.
                 return;
             }
 
             replaced.IsNew(there.Process);
         }
 
-        // Overtaken by what it has said since. Roads differ a little, and that tells no order.
+        // Ignore a message that a newer one has overtaken. Routes differ slightly in delay, so a gap of under one beat proves no order.
         if (there.Process == process && step.Now - held + options.BeatEvery < reportedAt.GetValueOrDefault(node))
         {
             return;
@@ -57,8 +58,8 @@ internal sealed class HandlerPlaces(
         present[node] = (process, names, step.Now);
     }
 
-    /// <summary>The log has it that a node is silent: what it had is to be found elsewhere, until it says anew that it is there.</summary>
-    /// <returns>False: nothing is known to be there, or it is back already.</returns>
+    /// <summary>Forgets the handlers of a node that was declared unresponsive, until its next presence message.</summary>
+    /// <returns>False if nothing is known about the node, or if it is already back.</returns>
     public bool Forget(NodeId node)
     {
         if (!present.TryGetValue(node, out var there) || step.Now - there.At <= options.SilentAfter)
@@ -66,14 +67,17 @@ internal sealed class HandlerPlaces(
             return false;
         }
 
-        // Its process is kept: a late word of it must not replace the next one.
+        // Keep the process id, so that a late message of this process cannot displace its successor.
         present[node] = (there.Process, [], default);
         return true;
     }
 
-    /// <summary>The node where a handler is connected: this one if it is here, else the lowest; one to which no link is up only if there is none, and
-    /// one that is dying only if nobody else has it.</summary>
-    /// <param name="except">Where it is not to be sought.</param>
+    /// <summary>The best node that has the handler; null if none has it.</summary>
+    /// <remarks>
+    /// Healthy nodes with a direct link come first, then those without a link, and then failing ones. Within each group the master itself
+    /// comes first, and then the lowest id.
+    /// </remarks>
+    /// <param name="except">Nodes to skip.</param>
     public NodeId? Find(string name, IReadOnlyCollection<NodeId>? except = null)
     {
         NodeId? far = null;
@@ -102,7 +106,7 @@ internal sealed class HandlerPlaces(
         return far ?? dying;
     }
 
-    /// <summary>A node whose process had the handler and has just ended: the next one will say whether it has it, too. Null: none.</summary>
+    /// <summary>A node that had the handler and whose rasd has just ended. Its next process may offer the handler again.</summary>
     public NodeId? FindAway(string name)
     {
         foreach (var (node, there) in present)
@@ -121,12 +125,12 @@ internal sealed class HandlerPlaces(
         return null;
     }
 
-    /// <summary>That process of a node has ended, as far as can be told.</summary>
+    /// <summary>Whether that rasd process is known to have stopped or been replaced.</summary>
     public bool HasEnded(NodeId node, ulong process) =>
         liveness.IsAgentDown(node) || (liveness.ProcessOf(node) is { } now && now != process);
 
-    /// <summary>The process of a node to which a handler is connected; null: none, as far as is known. One that has ended has none, also where the
-    /// next one has said hello and no more.</summary>
+    /// <summary>The node's rasd process, if the handler is connected to it; otherwise null.</summary>
+    /// <remarks>After a restart it is null until the new process has listed its handlers.</remarks>
     public ulong? ProcessWith(NodeId node, string name)
     {
         if (

@@ -8,9 +8,12 @@ internal readonly record struct HandlerQueue(string Handler, CallUrgency Urgency
         new(handler.Name, UrgencyOf(incident), handler.Required);
 
     private static CallUrgency UrgencyOf(Incident incident) =>
-        incident.Kind.IsOnlyNoted() ? CallUrgency.Noted
-        : incident.Kind.IsFatal() && !incident.IsDrill ? CallUrgency.Fatal
-        : CallUrgency.PowerOffOrDrill;
+        incident.Kind switch
+        {
+            var kind when kind.IsOnlyNoted() => CallUrgency.Noted,
+            var kind when kind.IsFatal() && !incident.IsDrill => CallUrgency.Fatal,
+            _ => CallUrgency.PowerOffOrDrill,
+        };
 }
 
 internal enum CallUrgency

@@ -7,13 +7,13 @@ internal sealed class HandlerRun(HandlerDeclaration declaration)
 {
     public HandlerDeclaration Declaration => declaration;
 
-    /// <summary>Since when it is called for, and waits for silence where it needs that. Null: its kind has not come yet.</summary>
+    /// <summary>When it became due to start, not counting any wait for silence; null until the incident has a kind that it handles.</summary>
     public Instant? CalledAt { get; set; }
 
-    /// <summary>By when the silence of its victim can be known. It only grows: a slow witness is waited for until the moment at which it is missed.</summary>
+    /// <summary>By when the victim's silence can be detected. It only grows, so a peer with slow heartbeats is given its full timeout.</summary>
     public Instant SilenceKnownBy { get; set; }
 
-    /// <summary>Since when a node is sought where it may start; it must be connected within a second of this. Null: it is not yet.</summary>
+    /// <summary>When the search for a node with this handler began; null before that. The handler has about a second to connect (H1).</summary>
     public Instant? SoughtAt { get; set; }
 
     /// <summary>The queue in which it waits for a slot; null: none. Its deadline has not begun.</summary>
@@ -25,18 +25,17 @@ internal sealed class HandlerRun(HandlerDeclaration declaration)
     /// <summary>Where it was started; null: not yet.</summary>
     public NodeId? StartedAt { get; set; }
 
-    /// <summary>What its node was told; null: it was started here, or not yet.</summary>
+    /// <summary>The start message sent to its node; null if it runs on the master or has not started.</summary>
     public Message.HandlerStart? SentStart { get; set; }
 
-    /// <summary>When that is said again; never: it need not be.</summary>
+    /// <summary>When to resend <see cref="SentStart"/>; never if there is none.</summary>
     public Instant SayAt { get; set; } = Instant.Never;
 
     /// <summary>When to look at it again: its deadline once it is started, else the end of waiting for its start.</summary>
     public Instant Due { get; set; } = Instant.Never;
 
-    /// <summary>Nodes that had it, and where it had left before its start.</summary>
+    /// <summary>The nodes that answered that the handler had disconnected before it could start.</summary>
     public List<NodeId> LeftFrom { get; } = [];
 
-    /// <summary>What it answered; null: nothing yet.</summary>
     public HandlerResult? Result { get; set; }
 }

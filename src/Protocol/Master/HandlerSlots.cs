@@ -6,7 +6,7 @@ namespace ClusterRas.Protocol;
 /// <param name="isAckingStorm">Optional handlers then run one call at a time, which leaves the processors to the acks.</param>
 internal sealed class HandlerSlots(Func<int> callsMax, Func<bool> isAckingStorm)
 {
-    /// <summary>The speed of a shorter queue says too little.</summary>
+    /// <summary>A call nearer to the front is never given up, because a short queue gives no reliable estimate of its speed.</summary>
     private const int EstimateFromPlace = 100;
 
     /// <summary>A handler may become this much faster than it has been.</summary>

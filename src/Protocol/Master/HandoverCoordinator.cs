@@ -2,8 +2,8 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>An operator has another node made master: first the wish is committed, then leadership moves (protocol.md 5).</summary>
-/// <remarks>One at a time. The wish stands in the log whatever comes of it; the next term says what came.</remarks>
+/// <summary>Moves leadership at an operator's request: it commits the request first, and then transfers (protocol.md 5).</summary>
+/// <remarks>One handover runs at a time. The request stays in the log even if it fails; the next term's leader shows the result.</remarks>
 internal sealed class HandoverCoordinator(
     NodeId self,
     ActiveTopology activeTopology,
@@ -24,15 +24,20 @@ internal sealed class HandoverCoordinator(
 
     public Instant NextWake => running is null ? Instant.Never : Instant.Min(giveUpAt, nextLook);
 
-    /// <summary>A wish, for the first time or again.</summary>
-    /// <returns>Why it is refused; empty: appended, or so already.</returns>
+    /// <summary>Takes a handover request, or a repeat of it.</summary>
+    /// <returns>The refusal; empty if the request is appended or under way, or if the term has changed since.</returns>
     public MasterReply OnProposal(EntryPayload.HandoverAsked proposal)
     {
         if (states.Appended.Audit.Find(proposal) is { } entry)
         {
-            // A wish of this term that is over has failed, though only the last one's reason is kept.
-            return entry.Term != raft.Term || proposal == (running ?? appended) ? ""
-                : failed is { } ended && ended.Proposal == proposal ? ended.Reason
+            if (entry.Term != raft.Term || proposal == (running ?? appended))
+            {
+                return "";
+            }
+
+            // The handover is over and the term is the same, so it failed. Only the last failure's reason is kept.
+            return failed is { } ended && ended.Proposal == proposal
+                ? ended.Reason
                 : $"the handover failed and another has started; {Name(self)} is still master";
         }
 
@@ -55,7 +60,7 @@ internal sealed class HandoverCoordinator(
         return "";
     }
 
-    /// <summary>The wish is committed: leadership may move.</summary>
+    /// <summary>Starts the handover, once its request is committed.</summary>
     public void Begin(EntryPayload.HandoverAsked proposal)
     {
         (appended, running, hasLeft, failed) = (null, proposal, false, null);
@@ -64,7 +69,7 @@ internal sealed class HandoverCoordinator(
         Wake();
     }
 
-    /// <summary>Moves it as soon as the successor has the whole log, and looks whether it went.</summary>
+    /// <summary>Transfers leadership as soon as the successor has the whole log, and gives up after an election timeout.</summary>
     public void Wake()
     {
         if (running is not { } proposal)
@@ -88,7 +93,7 @@ internal sealed class HandoverCoordinator(
         }
     }
 
-    /// <summary>Another term: whatever was going on is over.</summary>
+    /// <summary>Call when leadership changes, which ends any handover.</summary>
     public void Clear() => (appended, running, failed) = (null, null, null);
 
     private string? WhyNot(NodeId? to, bool isBegun)
@@ -114,8 +119,13 @@ internal sealed class HandoverCoordinator(
             reasons.Add($"{Name(voter.Node)} cannot take over: {reason}");
         }
 
-        return reasons.Count > 0 ? string.Join("; ", reasons)
-            : to is { } node ? $"{Name(node)} is not a voter; voters are {VoterNames()}"
+        if (reasons.Count > 0)
+        {
+            return string.Join("; ", reasons);
+        }
+
+        return to is { } node
+            ? $"{Name(node)} is not a voter; voters are {VoterNames()}"
             : $"{Name(self)} is the only voter";
     }
 

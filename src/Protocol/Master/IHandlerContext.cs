@@ -13,7 +13,7 @@ internal interface IHandlerContext
     /// <summary>The log says that the victim went silent, and it has not been heard since in that boot.</summary>
     bool IsSilent(Incident incident);
 
-    /// <summary>The handler may have just ended with the master that it ran for, and is to be started again.</summary>
+    /// <summary>Whether the previous master's failure may have interrupted the handler, so that it should be started again.</summary>
     bool IsCutShort(Incident incident, HandlerDeclaration handler);
 
     /// <summary>When the incident's next answer after this instant is due; never: nobody waits for one.</summary>

@@ -4,17 +4,17 @@ namespace ClusterRas.Protocol;
 
 internal sealed partial class MasterMachine
 {
-    // Voters with full disks answer, and take nothing: for days, perhaps (S12).
+    // Voters with full disks keep the leader in office but store nothing, perhaps for days, so the uncommitted log needs a limit (S12).
     private const int UncommittedMax = 4_096;
 
-    /// <summary>The log took no entry for some word: its witness may be dead by the time that it does.</summary>
+    /// <summary>The log refused a report. Retry it ourselves, because its witness may be dead by the time the log has room.</summary>
     private bool isCorrelationRefused;
 
-    /// <summary>Some word for which nobody waits was kept out of the log.</summary>
+    /// <summary>A non-fatal report that no kernel waits for was kept out of the log; see <see cref="IsDeferring"/>.</summary>
     private bool isCorrelationDeferred;
 
-    /// <summary>A successor is to catch up, or the voters are: what nobody waits for stays out of the log.</summary>
-    private bool PutsOff => raft.AwaitsSuccessor || raft.UncommittedCount >= UncommittedMax;
+    /// <summary>A successor or the voters must catch up with the log, so it should not grow by reports that can wait.</summary>
+    private bool IsDeferring => raft.AwaitsSuccessor || raft.UncommittedCount >= UncommittedMax;
 
     private void CorrelateHeld()
     {
@@ -29,19 +29,19 @@ internal sealed partial class MasterMachine
         }
     }
 
-    /// <summary>The log may have room again, or the handover be over: a dying kernel must not wait for its witness to say the word again.</summary>
+    /// <summary>Retries refused and deferred reports, so that a dying kernel does not have to wait for its witness to resend.</summary>
     private void CorrelateRefused()
     {
-        if (isCorrelationRefused || (isCorrelationDeferred && !PutsOff))
+        if (isCorrelationRefused || (isCorrelationDeferred && !IsDeferring))
         {
             CorrelateHeld();
         }
     }
 
-    /// <summary>Appends what a word means, if the log does not have it yet.</summary>
+    /// <summary>Appends the report to a new or an existing incident, unless the log already has it.</summary>
     private void Correlate(PooledReport held)
     {
-        if (PutsOff && !held.Report.IsWaitedFor && held.Report.Event.Kind.IsOnlyNoted())
+        if (IsDeferring && !held.Report.IsWaitedFor && held.Report.Event.Kind.IsOnlyNoted())
         {
             isCorrelationDeferred = true;
             return;
@@ -95,7 +95,8 @@ internal sealed partial class MasterMachine
             return decision;
         }
 
-        // A cut ends with the first frames of who was behind it, and these may be his words: what he says now is not why he was silent.
+        // After a partition, the node's own report may be among the first frames to arrive. A reboot that it announces now does not explain
+        // its earlier silence. So first close that incident if the node is heard again, and then correlate once more.
         ReviewFatalIncident(silence);
         return Correlate(Appended, report);
     }
@@ -103,7 +104,7 @@ internal sealed partial class MasterMachine
     private CorrelationDecision Correlate(ClusterState state, Report report) =>
         Correlation.Decide(state, bootRegistry.WithAnnouncedBoot(report, state), nodes, options, bootRegistry.PresentAt);
 
-    /// <summary>Those that are connected where a task waits for memory have been asked there (protocol.md 9).</summary>
+    /// <summary>For a synchronous OOM, leaves out the handlers on the witness, which has already called them itself (protocol.md 9).</summary>
     private EquatableArray<HandlerDeclaration> HandlersFor(EventReport report) =>
         report is { WindowMs: not null, Detail: EventDetail.OutOfMemory { Sync: true } }
             ? new([
@@ -112,7 +113,8 @@ internal sealed partial class MasterMachine
             ])
             : HandlersFor(report.Kind);
 
-    /// <summary>Also those of the kinds into which the claim may grow: a machine that hangs falls silent before its watchdog has it panic.</summary>
+    /// <summary>The handlers of this kind, and of the kinds to which the incident may escalate (H2).</summary>
+    /// <remarks>The list is fixed when the incident opens, and a node that hangs is unresponsive before its watchdog makes it panic.</remarks>
     private EquatableArray<HandlerDeclaration> HandlersFor(EventKind kind)
     {
         var handlers = new List<HandlerDeclaration>();
@@ -128,7 +130,7 @@ internal sealed partial class MasterMachine
             }
         }
 
-        // Masters of earlier versions declared any number. The answer waits for those that are required.
+        // Earlier releases did not limit the number of handlers. If there are too many, keep the required ones, for which the ack waits.
         return handlers.Count <= HandlerDeclaration.CountMax
             ? new([.. handlers])
             : new([.. handlers.OrderByDescending(handler => handler.Required).Take(HandlerDeclaration.CountMax)]);
@@ -159,7 +161,7 @@ internal sealed partial class MasterMachine
         }
     }
 
-    /// <summary>Answers a witness, if the committed log says what (S5) and the time has come (H4).</summary>
+    /// <summary>Answers a witness once the committed log determines the answer (S5) and no handler is worth waiting for (H4).</summary>
     private void Answer(PooledReport held)
     {
         if (!raft.IsReady)
@@ -171,8 +173,9 @@ internal sealed partial class MasterMachine
         var incident = State.FindByReport(report.Id) ?? CommittedBeyondLimit(report);
         if (incident is null)
         {
-            // A word that is appended stands, whoever has left the map meanwhile. And no entry says that a victim is unknown: a master
-            // that was deposed without knowing it yet must not say so by its old map.
+            // An appended report will get its incident, even if the victim has left the topology since. "Unknown victim" is the only answer
+            // that no committed entry backs, so a majority must have confirmed this leader since the witness asked (F5). Otherwise a
+            // deposed master could answer from a stale topology.
             if (
                 Appended.FindByReport(report.Id) is null
                 && Correlation.Victim(report.Event, nodes) is null
@@ -214,12 +217,16 @@ internal sealed partial class MasterMachine
         }
     }
 
-    /// <summary>Nothing but a veto is safe to say for handlers that have not spoken, also where the incident was closed meanwhile.</summary>
+    /// <summary>The result for an answer that does not wait for the verdict. For a power-off, 1 is a veto.</summary>
+    /// <remarks>If a required handler has not consented, only a veto is safe, even if the incident has been closed meanwhile.</remarks>
     private static ulong WithoutHandlers(Incident incident) =>
-        incident.Kind != EventKind.PowerOff ? 0
-        : incident.IsAnswered ? incident.Result
-        : incident.RequiresHandlers ? 1UL
-        : 0;
+        incident switch
+        {
+            { Kind: not EventKind.PowerOff } => 0,
+            { IsAnswered: true } => incident.Result,
+            { RequiresHandlers: true } => 1,
+            _ => 0,
+        };
 
     private void SendAnswer(PooledReport held, Incident? incident, Verdict verdict, ulong result)
     {
@@ -239,8 +246,8 @@ internal sealed partial class MasterMachine
         }
     }
 
-    /// <summary>Beyond the limit of stored words, the incident itself is what the answer stands on.</summary>
-    /// <remarks>Not for a word that is appended and waits for its own commit.</remarks>
+    /// <summary>The committed incident that answers a report which it is too full to store.</summary>
+    /// <remarks>Null for an appended report, which must wait for its own commit.</remarks>
     private Incident? CommittedBeyondLimit(Report report) =>
         beyondLimit.Count > 0
         && Appended.FindByReport(report.Id) is null
@@ -249,7 +256,7 @@ internal sealed partial class MasterMachine
             ? incident
             : null;
 
-    /// <summary>F4: the word was appended after the incident had closed.</summary>
+    /// <summary>Whether the report reached the log only after its incident was closed (F4).</summary>
     private static bool IsLateEvidence(Incident incident, ReportId report)
     {
         if (incident.ClosedAt is not { } closedAt || incident.Closed == CloseReason.Noted)
@@ -261,7 +268,6 @@ internal sealed partial class MasterMachine
         return recorded is null || recorded.Index.CompareTo(closedAt) > 0;
     }
 
-    /// <summary>When the first of its witnesses must have an answer, of those who must later than this; never: nobody.</summary>
     public Instant AckByOf(Incident incident, Instant after)
     {
         var earliest = Instant.Never;

@@ -4,7 +4,7 @@ namespace ClusterRas.Protocol;
 
 internal sealed partial class MasterMachine
 {
-    /// <summary>A word held here about the life that a node is in now, not closed in the book; null: none.</summary>
+    /// <summary>A report that the node's current boot is failing, from the pool or from an open incident; null if there is none.</summary>
     public Report? ReportOn(NodeId node)
     {
         foreach (var held in pool.FailureReportsOn(node))
@@ -16,7 +16,7 @@ internal sealed partial class MasterMachine
         }
 
         return
-            (LetGoByOwnEntry(node) ?? State.OpenFatal(node)) is { Reports.Count: > 0 } incident
+            (AppendedPowerOff(node) ?? State.OpenFatal(node)) is { Reports.Count: > 0 } incident
             && IsCurrentBoot(incident)
             ? new Report(
                 incident.Reports[0].Report,
@@ -26,19 +26,20 @@ internal sealed partial class MasterMachine
             : null;
     }
 
-    /// <summary>Whether a word claims the end of the life that a node is in now.</summary>
+    /// <summary>Whether a report says that the node's current boot is ending.</summary>
     public bool IsAbout(Report report, NodeId node)
     {
         if (pool.ReportedFailing(report) != node)
         {
-            // A request to power off claims it once it was let go, which only the book can tell.
+            // A power-off request counts only once it is granted, and only its incident shows that.
             return State.OpenFatal(node) is { } open
                 && open.Id == State.FindByReport(report.Id)?.Id
                 && IsCurrentBoot(open);
         }
 
-        // One of two voters can commit nothing of the other's death before it has removed it: what it has appended must do.
-        if ((State.FindByReport(report.Id) ?? OwnFinding(report.Id) ?? FullIncident(report)) is { } known)
+        // An appended entry has to be enough. In a group of two, the survivor cannot commit the other voter's panic until it has removed
+        // that voter, and it removes the voter because of this report.
+        if ((State.FindByReport(report.Id) ?? AppendedIncidentOf(report.Id) ?? FullIncident(report)) is { } known)
         {
             return known.IsOpen && IsCurrentBoot(known);
         }
@@ -49,27 +50,27 @@ internal sealed partial class MasterMachine
             return true;
         }
 
-        // What it has told itself may not be in the log yet.
-        var reported = liveness.AnnouncedBoot(node) is { } boot && boot != boots.Previous ? boot : boots.Current;
+        // The boot that the node has announced may not be in the log yet.
+        var announced = liveness.AnnouncedBoot(node) is { } boot && boot != boots.Previous ? boot : boots.Current;
         if (report.Event.VictimBoot != default)
         {
-            return report.Event.VictimBoot == boots.Current.Id || report.Event.VictimBoot == reported.Id;
+            return report.Event.VictimBoot == boots.Current.Id || report.Event.VictimBoot == announced.Id;
         }
 
-        // Where two disks in a row have given its tag, time tells, as when it is folded.
+        // If the counter is missing, or two boots share it after a disk was replaced, the time decides, as in BootCorrelation.
         return BootCorrelation.NamesBoot(report.Event, boots) && !boots.ShareBootCounter(report.Event.BootCounter)
-            ? report.Event.BootCounter == boots.Current.Counter || report.Event.BootCounter == reported.Counter
+            ? report.Event.BootCounter == boots.Current.Counter || report.Event.BootCounter == announced.Counter
             : !BootCorrelation.IsAboutPreviousBoot(report, boots, bootRegistry.PresentAt(node, boots.Current));
     }
 
-    /// <summary>A request to power off that was let go by what this leader has appended: the machine may be off before it has that entry.</summary>
-    private Incident? LetGoByOwnEntry(NodeId node) =>
+    /// <summary>A power-off whose grant this leader has appended. The machine may be off before that entry commits.</summary>
+    private Incident? AppendedPowerOff(NodeId node) =>
         raft.IsLeader && Appended.OpenFatal(node) is { Kind: EventKind.PowerOff } incident ? incident : null;
 
-    /// <summary>The incident that this leader has appended the word to; null: none, or it does not lead.</summary>
-    private Incident? OwnFinding(ReportId reportId) => raft.IsLeader ? Appended.FindByReport(reportId) : null;
+    /// <summary>The incident to which this leader has appended the report; null on a follower.</summary>
+    private Incident? AppendedIncidentOf(ReportId reportId) => raft.IsLeader ? Appended.FindByReport(reportId) : null;
 
-    /// <summary>The incident that the word belongs to, and that stores no more of them; null: none.</summary>
+    /// <summary>The incident to which the report belongs, if that incident is too full to store it.</summary>
     private Incident? FullIncident(Report report) => FullIncident(State, report);
 
     private Incident? FullIncident(ClusterState state, Report report) =>
@@ -77,10 +78,12 @@ internal sealed partial class MasterMachine
             ? full
             : null;
 
-    /// <summary>The committed book is about to drop these closed incidents, and so does all that is known of them here.</summary>
-    /// <remarks>A leader that knew their words for longer than its book would neither open an incident for one that is said again
-    /// nor have one to answer with.</remarks>
-    /// <param name="before">The book that has them.</param>
+    /// <summary>Forgets closed incidents that the committed state is about to drop.</summary>
+    /// <remarks>
+    /// The appended state must drop them too. Otherwise a resent report would count as known, so it would open no incident, and there would
+    /// be no committed incident to answer it with.
+    /// </remarks>
+    /// <param name="before">The state that still has them.</param>
     public void Forget(ClusterState before, EquatableArray<Incident> incidents)
     {
         pool.ForgetBeyondLimit(before, incidents);
@@ -93,7 +96,7 @@ internal sealed partial class MasterMachine
         }
     }
 
-    /// <summary>The committed book is a snapshot now, whose sender may have dropped what this node has read, and what it has not.</summary>
+    /// <summary>A snapshot has replaced the committed state. Its sender may have dropped incidents that this node still had.</summary>
     public void OnRestored(ClusterState before)
     {
         var state = State;

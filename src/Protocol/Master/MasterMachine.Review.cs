@@ -7,15 +7,15 @@ internal sealed partial class MasterMachine
     private static readonly TimeSpan ContradictedAfterPanic = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ContradictedAfterReboot = TimeSpan.FromSeconds(60);
 
-    private readonly AgentTurns claimTurns = new();
+    private readonly AgentTurns incidentTurns = new();
     private Instant nextReview;
     private Instant nextSiteReview;
 
-    /// <summary>The log has it that this node is silent, be it told or not.</summary>
+    /// <summary>Whether the log records that the node is silent, with or without a report of its failure.</summary>
     public bool IsKnownSilent(NodeId node) =>
         Appended.OpenFatal(node) is { } incident ? incident.FellSilent : IsDismissed(node);
 
-    /// <summary>Calls a node silent if it is; the word that was missing may have come.</summary>
+    /// <summary>Reviews one node at once, because the last observation needed to declare it unresponsive may have just arrived.</summary>
     public void ReviewSilence(NodeId node)
     {
         if (raft.IsReady && Appended.NodeBoots.TryGetValue(node, out var boots))
@@ -24,7 +24,7 @@ internal sealed partial class MasterMachine
         }
     }
 
-    /// <summary>Looks at every node and open claim: silence, its end, and words that time has contradicted.</summary>
+    /// <summary>Declares silent nodes unresponsive, and closes the incidents of nodes that turn out to be running.</summary>
     private void Review()
     {
         StepAside();
@@ -46,12 +46,12 @@ internal sealed partial class MasterMachine
         // With much of a site down, the work below would take the time that acks need.
         var isSiteDue = Appended.Open.Count <= AgentTurns.PerRound || step.Now >= nextSiteReview;
         nextSiteReview = isSiteDue ? step.Now + AgentTiming.ObserveEvery : nextSiteReview;
-        var claimed = Appended
+        var victims = Appended
             .Open.Keys.TakeWhile(static node => !node.IsAgent)
-            .Concat(isSiteDue ? claimTurns.Next(Appended.Open.Keys) : []);
-        foreach (var id in claimed.SelectMany(node => Appended.Open[node]).Order().ToArray())
+            .Concat(isSiteDue ? incidentTurns.Next(Appended.Open.Keys) : []);
+        foreach (var id in victims.SelectMany(node => Appended.Open[node]).Order().ToArray())
         {
-            // A power-off too: one that was let go need not happen, and would pass for the cause of any later death.
+            // This includes power-offs. A granted one may never happen, and if it stayed open it would be blamed for any later failure.
             if (Appended.Incidents[id] is { IsOpen: true } incident)
             {
                 ReviewFatalIncident(incident);
@@ -116,8 +116,8 @@ internal sealed partial class MasterMachine
             || Appended.TopologyRecord.IsFormer(node);
         if (incident is null && (isOut || Appended.IsYetToReturn(node) || IsDismissed(node)))
         {
-            // Whoever was removed is linked for a while yet, and may be switched off meanwhile: nobody is to be told. Who was added again may
-            // be started days later. And an operator who has closed it knows.
+            // Open no incident. A removed node stays linked for a while and may be switched off meanwhile. A node that was added again may
+            // not be started for days. And an operator who closed the node's incident already knows that it is down.
             return;
         }
 
@@ -150,7 +150,7 @@ internal sealed partial class MasterMachine
             raft.Propose(new EntryPayload.FellSilent(incident.Id, boots.Current));
         }
 
-        // A reboot and a power-off may both be told of one life, and each has handlers of its own.
+        // One boot can have both a reboot and a power-off incident. Each has its own handlers, which may be waiting for the silence.
         foreach (var id in Appended.Open.GetValueOrDefault(node) ?? [])
         {
             if (
@@ -163,14 +163,14 @@ internal sealed partial class MasterMachine
             }
         }
 
-        // An entry of its own, since older nodes know the ones above in their old bytes only.
+        // The evidence is a separate entry, because nodes of older releases could not read the entries above with more fields.
         if (Appended.OpenFatal(node) is { FellSilent: true, Silence: null } found)
         {
             raft.Propose(liveness.EvidenceOf(found.Id, node));
         }
     }
 
-    /// <summary>An operator has closed what was said of its silence, and it has not lived since: that is known, and no news.</summary>
+    /// <summary>An operator has closed the node's last silence, and the node has not been heard since. It must not be reopened.</summary>
     private bool IsDismissed(NodeId node)
     {
         if (Appended.NodeBoots.GetValueOrDefault(node) is not { } boots)
@@ -178,19 +178,21 @@ internal sealed partial class MasterMachine
             return false;
         }
 
-        // Whatever life it was about: one that was too short to register is none that the log has.
-        // By when they were closed: a power-off may stay open through a silence that ends, and fall silent itself after it.
+        // Do not filter by boot, because the incident may be about one that was too short to register. Order by closing and not by opening:
+        // a power-off can stay open through a temporary silence, and fall silent itself afterwards.
         var last = Appended
             .OutagesOf(node)
             .Where(static incident => incident.FellSilent)
             .MaxBy(static incident => incident.ClosedAt?.Value);
-        // The log knows of a later life, also where this process has started since and heard nothing of it.
+        // A registration after the closing also shows that the node came back, even if this process started later and never heard it.
         return last?.DismissedAt is { } at
             && !(liveness.LivedAt(node, boots.Current) > at)
             && boots.CurrentIndex.CompareTo(last.ClosedAt!.Value) < 0;
     }
 
-    /// <summary>Only who has heard it knows that a node has lived on since an operator closed what was said of it: the next master reads it in the log.</summary>
+    /// <summary>
+    /// Records in the log that a node was heard after an operator closed its incident. The next master could not know that otherwise.
+    /// </summary>
     private void ReviewDismissed(Incident incident)
     {
         if (
@@ -201,21 +203,25 @@ internal sealed partial class MasterMachine
             && IncidentCorrelation.IsSurvived(incident, lived)
         )
         {
-            // Closed it stays, and by whom. Older nodes leave it at that.
+            // The incident keeps its close reason and operator, and is only marked as outlived. Nodes of older releases ignore the entry.
             raft.Propose(new EntryPayload.Closed(incident.Id, CloseReason.HeardAgain, ""));
         }
     }
 
-    /// <summary>A handler that nobody waits for: the log does not say whether it has done its work, and it may do it twice.</summary>
-    /// <remarks>Only where this node has heard the victim so lately that it can be at work yet. Else each new master would fence a machine
-    /// that stays dead for a week.</remarks>
+    /// <summary>
+    /// After the verdict, the log does not show whether an optional handler finished. An idempotent one can safely run again (H3).
+    /// </summary>
+    /// <remarks>
+    /// Restart it only if the victim was heard so recently that the handler may still have been running. Otherwise every new master would
+    /// again fence a machine that has been dead for a week.
+    /// </remarks>
     public bool IsCutShort(Incident incident, HandlerDeclaration handler) =>
         incident.IsOpen
         && handler.Idempotent
         && !incident.Results.Any(result => result.Handler == handler.Name)
-        && liveness.AnnouncedBoot(incident.Victim) is { } reported
-        && liveness.LivedAt(incident.Victim, reported) is { } lived
-        // Who has not been heard since the word is not back, however short ago that was.
+        && liveness.AnnouncedBoot(incident.Victim) is { } announced
+        && liveness.LivedAt(incident.Victim, announced) is { } lived
+        // A victim that was last heard around the time of the report is not back, however recent that was.
         && (!liveness.IsHeard(incident.Victim) || lived <= incident.DeadBy)
         && step.Now - lived
             <= liveness.LongestSilence(incident.Victim) + handler.Deadline + (options.ElectionTimeoutMax * 2);
@@ -233,10 +239,12 @@ internal sealed partial class MasterMachine
 
         if (incident.Boot != current)
         {
-            // With another disk tags begin anew: who is heard after the word is in a later life, whatever its tag.
+            // The node runs in a boot other than the incident's. That boot is the later one unless its counter is lower. Counters restart
+            // with a new disk, so it is also the later one if it was heard well after the report.
             if (!current.IsBefore(incident.Boot) || lived > incident.DeadBy)
             {
-                // It never registered, and is over: the registration that would have closed it lies before it in the log, and it would hide the next death.
+                // The incident's boot ended without registering. The registration that would have closed the incident is earlier in the
+                // log, so close it here. If it stayed open, it would hide the node's next failure.
                 raft.Propose(new EntryPayload.Closed(incident.Id, CloseReason.Rebooted, ""));
             }
 
@@ -249,7 +257,8 @@ internal sealed partial class MasterMachine
             return;
         }
 
-        // Of the words of this kind alone: a panic that follows a reboot which did not come has a time of its own.
+        // The node is still heard, so the report is false once the node has had ample time to go down. Use only reports of the current
+        // kind: a panic that follows a reboot which never happened has its own deadline.
         var shortest = incident
             .Reports.Where(reported => reported.Report.Kind == incident.Kind)
             .Min(reported => reported.Report.WindowMs);
@@ -266,16 +275,16 @@ internal sealed partial class MasterMachine
 
     private int IncidentsSurvived(NodeId node, BootIdentity boot)
     {
-        // By the last one's number: those before it may be forgotten.
-        var claims = 0;
+        // Use the highest number and not a count, because earlier incidents may have been dropped from the state.
+        var survived = 0;
         foreach (var incident in Appended.OutagesOf(node))
         {
             if (incident.Boot == boot && incident.Kind.IsFatal())
             {
-                claims = Math.Max(claims, incident.SurvivedIncidents + 1);
+                survived = Math.Max(survived, incident.SurvivedIncidents + 1);
             }
         }
 
-        return claims;
+        return survived;
     }
 }

@@ -2,7 +2,11 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Words coming in at a control node: held as follower; folded, committed and answered as master (protocol.md 2, 3, 8).</summary>
+/// <summary>Turns reports into incidents, runs their handlers and answers the witnesses (protocol.md 2, 3, 8).</summary>
+/// <remarks>
+/// It runs on followers too, where it only keeps the reports in case this node is elected. The master decides what to append from the
+/// appended state, but answers witnesses and starts handlers only from the committed state.
+/// </remarks>
 internal sealed partial class MasterMachine : IHandlerContext
 {
     private static readonly TimeSpan StormLasts = TimeSpan.FromMilliseconds(500);
@@ -26,9 +30,15 @@ internal sealed partial class MasterMachine : IHandlerContext
     private readonly HandoverCoordinator handover;
     private readonly ConditionController conditions;
     private readonly OrderRunner orders;
+
+    // The incidents about this node for which it has handed leadership over.
     private readonly HashSet<IncidentId> transferred = [];
+
+    // The incidents that were too full to store a report.
     private readonly HashSet<IncidentId> beyondLimit = [];
     private Instant leadsSince;
+
+    // Until then, acks are backlogged and optional handlers are throttled (see HandlerSlots).
     private Instant stormUntil;
 
     public MasterMachine(
@@ -96,8 +106,8 @@ internal sealed partial class MasterMachine : IHandlerContext
         }
     }
 
-    /// <summary>A word of a witness, for the first time or again.</summary>
-    /// <param name="from">The member that sent it; null: this one.</param>
+    /// <summary>Takes a witness's report, or a repeat of it.</summary>
+    /// <param name="from">The member that sent it; null for this node.</param>
     public void OnReport(Report report, NodeId? from = null)
     {
         if (!report.Event.Kind.IsReportable())
@@ -110,13 +120,13 @@ internal sealed partial class MasterMachine : IHandlerContext
             held.IsForgotten = false;
             if (report.RaisedAt < held.Report.RaisedAt)
             {
-                // A copy that was held on its way looks younger than the word is, and none looks older.
+                // A delay in transit can only make a report look younger, so the earliest time is the best.
                 held.Report = held.Report with { RaisedAt = report.RaisedAt };
             }
 
             if (report.WindowEnds is { } ends && held.Report.WindowEnds is { } known && ends < known)
             {
-                // A later copy may lower what is left, never raise it.
+                // For the same reason, a copy may shorten the window but never extend it.
                 held.Report = held.Report with { WindowEnds = ends };
             }
         }
@@ -133,7 +143,7 @@ internal sealed partial class MasterMachine : IHandlerContext
             held.AnswerTo.Add(from ?? self);
         }
 
-        // The witness waits for a word of us: it has said it (again) since the last answer.
+        // A repeat means that the witness still needs an answer, even if one was sent before.
         if (unanswered.Add(held))
         {
             held.AskedAt = step.Now;
@@ -178,19 +188,20 @@ internal sealed partial class MasterMachine : IHandlerContext
     /// <inheritdoc cref="OutcomeBatch.AppendIfDue"/>
     public void AppendOutcomes() => outcomes.AppendIfDue();
 
-    /// <summary>The master asks nobody: what a handler's node says goes to the desk.</summary>
+    /// <summary>Takes a handler's answer from the node on which it ran.</summary>
     public void OnHandlerAnswer(NodeId from, Message.HandlerAnswer answer)
     {
         if (raft.IsReady)
         {
-            // A handler that runs out of time tells it at the very instant of the answer: who must be answered by now is, first (H4).
+            // A required handler's deadline is capped by AckBy, so its timeout can arrive just as the ack is due. Answer the witness first,
+            // so that the ack does not wait for the verdict's commit (H4).
             AnswerDue();
             dispatcher.OnAnswer(from, answer, raft.Term);
         }
     }
 
-    /// <summary>A wish of an operator or program.</summary>
-    /// <returns>Why it is refused; empty: appended, or so already.</returns>
+    /// <summary>Validates a request of an operator or program, and appends it.</summary>
+    /// <returns>The refusal; empty if the request was appended or is already satisfied.</returns>
     public MasterReply OnProposal(EntryPayload proposal)
     {
         if (!raft.IsReady)
@@ -214,11 +225,7 @@ internal sealed partial class MasterMachine : IHandlerContext
             case EntryPayload.HandoverAsked asked:
                 return handover.OnProposal(asked);
             case EntryPayload.HandlerDropped dropped:
-                return !Appended.Handlers.ContainsKey(dropped.Name) ? ""
-                    : (places.Find(dropped.Name) ?? places.FindAway(dropped.Name)) is { } holder
-                        ? $"{nodes.NameOf(holder)} still has this handler: remove it from that node's configuration and reload rasd there first"
-                    : raft.Propose(dropped) ? ""
-                    : MasterReply.Busy;
+                return OnDropped(dropped);
             case EntryPayload.Notified or EntryPayload.ChannelDeclared or EntryPayload.Muted or EntryPayload.Unmuted:
                 return notifications.Decide(proposal);
             case EntryPayload.Revoked revoked:
@@ -254,10 +261,9 @@ internal sealed partial class MasterMachine : IHandlerContext
         }
     }
 
-    /// <summary>This leader appended an entry: later words are folded into what it says.</summary>
+    /// <summary>Applies an entry that this leader has appended, so that the next report is correlated with it before it commits.</summary>
     public void OnAppended(Entry entry) => states.Appended = Appended.Apply(entry, step.Now);
 
-    /// <summary>This node has become leader, or is not any more.</summary>
     public void OnLeadership(bool leads)
     {
         dispatcher.Clear();
@@ -279,7 +285,7 @@ internal sealed partial class MasterMachine : IHandlerContext
         CorrelateHeld();
     }
 
-    /// <summary>Entries are committed; on the ready master, what waited for them goes out.</summary>
+    /// <summary>Takes committed entries. A ready master sends the answers and starts the handlers that waited for them.</summary>
     public void OnCommitted(EquatableArray<Entry> entries)
     {
         bootRegistry.OnCommitted(entries);
@@ -307,7 +313,7 @@ internal sealed partial class MasterMachine : IHandlerContext
                     AnnounceOpened(new IncidentId(entry.Index), opened);
                     AnswerOnce();
 
-                    // It may have been parked before its calls were queued.
+                    // The report may have been parked before its handler calls were queued. Check again whether they can start in time.
                     AnswerEach(unanswered.ParkedFor(new IncidentId(entry.Index)));
                     break;
                 // No handler runs on an agent, so its entries concern one incident. Thousands may come in a row.
@@ -352,7 +358,8 @@ internal sealed partial class MasterMachine : IHandlerContext
         orders.Continue();
         conditions.Review();
 
-        // The book has all of these entries already. To look through a backlog for each would keep the master from its beats.
+        // The committed state already includes the whole batch, so one pass over the unanswered reports is enough. With a backlog, one pass
+        // for each entry would delay the master's heartbeats.
         void AnswerOnce()
         {
             if (!hasAnswered)
@@ -363,7 +370,7 @@ internal sealed partial class MasterMachine : IHandlerContext
         }
     }
 
-    /// <summary>Deadlines of windows and handlers; and, by its own rhythm, the review of open claims.</summary>
+    /// <summary>Handles the deadlines of acks and handlers, and reviews nodes and open incidents once per heartbeat interval.</summary>
     public void Wake()
     {
         if (!raft.IsReady)
@@ -374,7 +381,7 @@ internal sealed partial class MasterMachine : IHandlerContext
         AnswerEach(unanswered.Undecided());
         AnswerDue();
 
-        // Many kinds of entry can close an incident.
+        // Many kinds of entry can close an incident, so poll the parked reports instead of reacting to each kind.
         AnswerEach(unanswered.NextTurn());
         dispatcher.Wake(raft.Term);
         handover.Wake();
@@ -387,7 +394,9 @@ internal sealed partial class MasterMachine : IHandlerContext
         }
     }
 
-    /// <summary>A start or an alarm was decided too long ago when the process woke up.</summary>
+    /// <summary>
+    /// Takes back a handler start or an alarm that was too old to carry out, as after a pause of this process, and decides it again.
+    /// </summary>
     public void OnReturned(Effect effect)
     {
         if (!raft.IsReady)
@@ -409,24 +418,40 @@ internal sealed partial class MasterMachine : IHandlerContext
 
     public Incident? FindCommitted(IncidentId id) => State.Incidents.GetValueOrDefault(id);
 
-    // After an outage the log has old words of it before its new life. Who has fallen silent since is waited for no longer.
-    public bool? IsBack(Incident incident) =>
-        raft.MayBeReplaced ? null
-        : incident.Kind == EventKind.Silent && !IsSilent(incident) ? true
-        // A memory fault outlasts its life, and its handler is not directed against the next one.
-        : (incident.IsOpen || incident.Kind == EventKind.PowerOff)
-        && liveness.AnnouncedBoot(incident.Victim) is { } reported
-        && State.IsFollowed(
-            incident,
-            reported,
-            liveness.AnnouncedDisk(incident.Victim),
-            liveness.LivedAt(incident.Victim, reported)
-        )
-            ? liveness.IsThere(incident.Victim)
-        : bootRegistry.MayBeFollowed(incident) ? null
-        : false;
+    // After a loss of quorum, the log can get an old panic before it gets the victim's next boot. Ask liveness as well as the log, or the
+    // handlers would fence a node that has already rebooted (H3).
+    public bool? IsBack(Incident incident)
+    {
+        if (raft.MayBeReplaced)
+        {
+            return null;
+        }
 
-    // Where the disks are slow, or the master has changed, the silence may be over before the log says so.
+        if (incident.Kind == EventKind.Silent && !IsSilent(incident))
+        {
+            return true;
+        }
+
+        // Events that are closed at once are exempt: a memory fault outlasts the boot, and its handler does not harm the next one.
+        if (
+            (incident.IsOpen || incident.Kind == EventKind.PowerOff)
+            && liveness.AnnouncedBoot(incident.Victim) is { } announced
+            && State.IsFollowed(
+                incident,
+                announced,
+                liveness.AnnouncedDisk(incident.Victim),
+                liveness.LivedAt(incident.Victim, announced)
+            )
+        )
+        {
+            // If the later boot has gone silent too, the handlers need not wait for it to register.
+            return liveness.IsThere(incident.Victim);
+        }
+
+        return bootRegistry.MayBeFollowed(incident) ? null : false;
+    }
+
+    // With slow disks or after a failover, the node may be heard again before the log says so.
     public bool IsSilent(Incident incident) =>
         incident.FellSilent
         && !(liveness.AnnouncedBoot(incident.Victim) == incident.Boot && liveness.IsHeard(incident.Victim));
@@ -439,7 +464,7 @@ internal sealed partial class MasterMachine : IHandlerContext
         return raft.Propose(opened with { Handlers = HandlersFor(opened.Kind) });
     }
 
-    /// <returns>False: the node has not gone down with the servers.</returns>
+    /// <returns>False if a shutdown of the servers does not explain why the node is gone (F7).</returns>
     private bool TryOpenShutdown(NodeId node)
     {
         if (Shutdown?.EndOf(Appended, node) is not { } opened)
@@ -454,7 +479,7 @@ internal sealed partial class MasterMachine : IHandlerContext
 
     private void OnSilent(NodeId node, BootIdentity boot)
     {
-        // Where the disks are slow, the silence may be over long before it is in the log.
+        // With slow disks, the node may be back before its silence commits. Its handlers are then still there.
         if (liveness.AnnouncedBoot(node) != boot || !liveness.IsHeard(node))
         {
             dispatcher.OnSilent(node);
@@ -476,6 +501,21 @@ internal sealed partial class MasterMachine : IHandlerContext
                 + "drop unused ones (rasctl handlers drop NAME)";
     }
 
+    private MasterReply OnDropped(EntryPayload.HandlerDropped dropped)
+    {
+        if (!Appended.Handlers.ContainsKey(dropped.Name))
+        {
+            return "";
+        }
+
+        if ((places.Find(dropped.Name) ?? places.FindAway(dropped.Name)) is { } holder)
+        {
+            return $"{nodes.NameOf(holder)} still has this handler: remove it from that node's configuration and reload rasd there first";
+        }
+
+        return Take(dropped);
+    }
+
     private void OnReady(LogIndex firstOfTerm)
     {
         foreach (var incident in State.Incidents.Values)
@@ -490,7 +530,8 @@ internal sealed partial class MasterMachine : IHandlerContext
     {
         var incident = State.Incidents[id];
 
-        // Once per incident: the master in whose term it was opened tells people, a later one only answers and sees to what is left to start.
+        // Only the master of the term that opened the incident raises the alarm, so there is one alarm. A later master answers the
+        // witnesses and starts the remaining handlers (see OnReady).
         if (incident.OpenedIn == raft.Term)
         {
             dispatcher.Begin(incident, raft.Term, id.Index);
@@ -508,7 +549,8 @@ internal sealed partial class MasterMachine : IHandlerContext
         }
     }
 
-    /// <summary>Our own last words: somebody else had better be master by the time that they come true. Once each.</summary>
+    /// <summary>If this master is reported to be failing, hands leadership over before it dies, so that no election timeout is needed.</summary>
+    /// <remarks>It does so once for each incident. A leader appends nothing during a transfer, so it must not keep retrying.</remarks>
     private void StepAside()
     {
         if (
@@ -526,7 +568,7 @@ internal sealed partial class MasterMachine : IHandlerContext
     {
         if (Appended.Incidents.GetValueOrDefault(incident.Id)?.Kind != incident.Kind)
         {
-            // A word that is not committed yet calls for others, who may be required.
+            // An uncommitted report has escalated the incident, for example from silent to panic. That may call more required handlers.
             return false;
         }
 
@@ -535,7 +577,7 @@ internal sealed partial class MasterMachine : IHandlerContext
         var isAnyRequired = incident.RequiresHandlers;
         foreach (var answer in results)
         {
-            // Who is not required may fail or be late, and spoils nothing for those who are.
+            // If any handler is required, an optional one that fails or is late does not affect the verdict.
             var counts = !isAnyRequired || incident.Handlers.Any(one => one.Required && one.Name == answer.Handler);
             if (counts && answer.Outcome != HandlerOutcome.Done && !XalarmHandlers.IsExcused(answer, State))
             {
@@ -547,12 +589,12 @@ internal sealed partial class MasterMachine : IHandlerContext
 
         if (incident.Kind == EventKind.PowerOff && !isAnyRequired)
         {
-            // Nobody must consent, and who asked first was let go at once.
+            // Only required handlers can veto. Without any, the first request was already granted at once, and the verdict must agree.
             result = 0;
         }
         else if (incident.Kind == EventKind.PowerOff && verdict == Verdict.Failed && result == 0)
         {
-            // A required handler that did not answer vetoes, as in the incumbent.
+            // A required handler that failed or did not answer vetoes the power-off, as in sysSentry.
             result = 1;
         }
 

@@ -23,7 +23,7 @@ internal sealed class NotificationRequests(IReplicatedLog raft, StateVersions st
         }
     }
 
-    /// <summary>Records of notices, and what operators want no notices of. Whoever comes first in the log has a notice.</summary>
+    /// <summary>Decides a request. If two nodes ask to send the same notification, the first in the log gets it.</summary>
     public MasterReply Decide(EntryPayload proposal)
     {
         switch (proposal)
@@ -46,11 +46,11 @@ internal sealed class NotificationRequests(IReplicatedLog raft, StateVersions st
 
                 if (raft.AwaitsSuccessor && incident.Kind.IsOnlyNoted())
                 {
-                    // Put off like the words that it tells of (ADR 48): its sender says it again.
+                    // During a handover, defer this like the non-fatal report that it is about. The sender repeats the request.
                     return "";
                 }
 
-                // What has been sent is to be known, whenever there is room for it: its sender says it again until it is committed.
+                // The result of a delivery must be recorded eventually, so never refuse it. The sender repeats it until it is committed.
                 var refusal = Take(notified);
                 return notified.Stage is NotificationStage.Sent or NotificationStage.Failed ? "" : refusal;
             case EntryPayload.ChannelDeclared declared:

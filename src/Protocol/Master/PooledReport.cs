@@ -2,21 +2,22 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>A word that a control node holds: for its leader's sake as a follower, to be answered as leader.</summary>
+/// <summary>A report in the <see cref="ReportPool"/>, with what is needed to answer it.</summary>
 internal sealed class PooledReport(Report report, Instant receivedAt)
 {
-    /// <summary>The word; its window is the shortest heard.</summary>
+    /// <summary>The report, with the earliest time and the shortest window of all its copies.</summary>
     public Report Report { get; set; } = report;
 
     public Instant ReceivedAt { get; } = receivedAt;
 
-    /// <summary>Said for the first time since its last answer.</summary>
+    /// <summary>When the witness first sent it since its last answer.</summary>
     public Instant AskedAt { get; set; } = receivedAt;
 
-    /// <summary>Its incident was closed long ago and is kept no more, or it was nobody's by the map before: it is no news, unless its witness says it again.</summary>
+    /// <summary>It must not open an incident unless its witness resends it.</summary>
+    /// <remarks>For example, its incident was closed and has been dropped, or its victim was unknown in the previous topology.</remarks>
     public bool IsForgotten { get; set; }
 
-    /// <summary>It is a death that the book lacked when the log was committed up to here; null: nobody has looked.</summary>
+    /// <summary>The commit index at which the log was last found to lack this failure; null if that was never checked.</summary>
     public LogIndex? LackedAt { get; set; }
 
     /// <summary>Where the answer goes: the witness, or each server that has forwarded an agent's report.</summary>
@@ -25,6 +26,6 @@ internal sealed class PooledReport(Report report, Instant receivedAt)
     /// <summary>It has waited for handlers as long as it could, so a repeat is answered at once.</summary>
     public bool IsDue { get; set; }
 
-    /// <summary>The answer must leave by then, whatever handlers do; never: nobody waits.</summary>
+    /// <summary>The answer must be sent by then, even if handlers are still running; never if nobody waits.</summary>
     public Instant AckBy => Report.AckBy;
 }

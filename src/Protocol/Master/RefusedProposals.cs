@@ -2,7 +2,11 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>The newest wishes that this node has refused as master. A wish comes in copies, and the reason may have passed by the next (S10).</summary>
+/// <summary>Remembers the requests that this master has recently refused, so that it also refuses their copies (S10).</summary>
+/// <remarks>
+/// A request is sent several times. If the obstacle went away between two copies, a change would be made after the operator had seen it
+/// refused.
+/// </remarks>
 internal sealed class RefusedProposals
 {
     private const int RefusalsMax = 1024;
@@ -10,7 +14,7 @@ internal sealed class RefusedProposals
     private readonly Dictionary<(Term, NodeId, ulong), MasterReply> reasons = [];
     private readonly Queue<(Term, NodeId, ulong)> oldestFirst = new();
 
-    /// <summary>Judges a wish, unless a copy of it was refused in this term.</summary>
+    /// <summary>Judges a request, unless a copy of it was refused in this term.</summary>
     public MasterReply Judge(Term term, NodeId asker, ulong nonce, Func<MasterReply> judge)
     {
         var name = (term, asker, nonce);

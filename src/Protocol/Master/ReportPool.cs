@@ -18,7 +18,7 @@ internal sealed class ReportPool(
     private const int PoolMax = 4096;
     private static readonly TimeSpan PoolKeeps = TimeSpan.FromMinutes(1);
 
-    // A word goes to all control nodes at once.
+    // A witness sends a report to all voters at about the same time.
     private static readonly TimeSpan ReachesAllWithin = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<ReportId, PooledReport> byId = [];
@@ -35,20 +35,20 @@ internal sealed class ReportPool(
     /// <summary>The panic and reboot reports about a node, for any of its boots.</summary>
     public List<PooledReport> FailureReportsOn(NodeId node) => failureReports.GetValueOrDefault(node) ?? [];
 
-    /// <summary>The victim of a word that says that its life ends; null: it says no such thing.</summary>
-    /// <remarks>Who has just left the map gets no incident (F5), but may lead and vote still (ADR 53).</remarks>
+    /// <summary>The victim of a real panic or reboot report; null for any other report.</summary>
+    /// <remarks>A node that has just left the topology gets no incident (F5), but still counts here, because it may still lead or vote.</remarks>
     public NodeId? ReportedFailing(Report report) =>
         report.Event is { Kind: EventKind.Panic or EventKind.KernelReboot, IsDrill: false }
             ? Correlation.Victim(report.Event, nodes) ?? activeTopology.FormerVictim(report.Event)
             : null;
 
-    /// <summary>Words older than this, and those beyond the limit, are not held; their witnesses say them again.</summary>
+    /// <summary>Drops old reports that need no more work, and then any excess. A witness that still waits resends its report.</summary>
     public void Prune()
     {
         while (
             oldestFirst.First is { Value: var oldest } first
             && step.Now - oldest.ReceivedAt > PoolKeeps
-            && (oldest.IsForgotten || IsKnownOrNobodys(oldest.Report))
+            && (oldest.IsForgotten || IsSettled(oldest.Report))
             && !OwesAnswer(oldest)
         )
         {
@@ -61,7 +61,7 @@ internal sealed class ReportPool(
         }
     }
 
-    /// <summary>The oldest of those that are needed least; never the newest, which is yet to be folded.</summary>
+    /// <summary>The oldest of the least needed reports. It is never the newest one, which has yet to be correlated.</summary>
     private LinkedListNode<PooledReport> LeastNeeded()
     {
         var least = (Place: oldestFirst.First!, Need: Need.Highest);
@@ -76,7 +76,11 @@ internal sealed class ReportPool(
         return least.Place;
     }
 
-    /// <summary>A storm of memory faults pushes out no death that the log lacks, whose witness may be dead, and no other word for which somebody waits (S12).</summary>
+    /// <summary>Ranks a report for eviction (S12).</summary>
+    /// <remarks>
+    /// A storm of memory faults must not evict a report for which a kernel waits, or a failure that the log lacks, because the witness of
+    /// that failure may be dead.
+    /// </remarks>
     private Need NeedOf(PooledReport held)
     {
         if (held.IsForgotten || !unanswered.Contains(held))
@@ -89,8 +93,8 @@ internal sealed class ReportPool(
             return held.Report.Event.Kind.IsOnlyNoted() ? Need.AwaitedNote : Need.Highest;
         }
 
-        // That is a look through all incidents, and each word of a storm asks it anew while nothing is committed.
-        if (held.Report.Event.Kind.IsFatal() && (held.LackedAt == raft.CommitIndex || !IsKnownOrNobodys(held.Report)))
+        // IsSettled searches the incidents, and every report of a storm comes here. So cache its result until the next commit.
+        if (held.Report.Event.Kind.IsFatal() && (held.LackedAt == raft.CommitIndex || !IsSettled(held.Report)))
         {
             held.LackedAt = raft.CommitIndex;
             return Need.Highest;
@@ -112,7 +116,9 @@ internal sealed class ReportPool(
         }
     }
 
-    /// <summary>What was said of a full incident is in no book, and would be news to the next master.</summary>
+    /// <summary>
+    /// Marks the reports that dropped incidents were too full to store. The next master would otherwise take them for new failures.
+    /// </summary>
     public void ForgetBeyondLimit(ClusterState before, EquatableArray<Incident> incidents)
     {
         if (!incidents.Any(incident => incident.IsFull))
@@ -130,7 +136,8 @@ internal sealed class ReportPool(
     /// <summary>Call when a snapshot has replaced the committed state.</summary>
     public void OnRestored()
     {
-        // Whoever sent it had these words long ago, too. One that was never answered is said again; a death is not left to that.
+        // The snapshot's sender also received these older reports, and may have dropped their incidents already. If one was never answered,
+        // its witness resends it. Failures are kept, because their witnesses may be dead.
         foreach (var held in oldestFirst)
         {
             held.IsForgotten |=
@@ -155,14 +162,14 @@ internal sealed class ReportPool(
         }
     }
 
-    /// <summary>The log has the word, or nobody is in the map whom it could be about (F5): there is nothing to make of it.</summary>
-    private bool IsKnownOrNobodys(Report report) =>
+    /// <summary>Nothing is left to append: the report is committed, its victim is unknown (F5), or its incident is full.</summary>
+    private bool IsSettled(Report report) =>
         State.ByReport.ContainsKey(report.Id)
         || Correlation.Victim(report.Event, nodes) is null
         || fullIncident(State, report) is not null;
 
-    /// <summary>The log has the word, and this master has yet to say so to its witness: by AckBy at the latest.</summary>
-    /// <remarks>A group that had no master for longer than words are kept commits them when they are already old.</remarks>
+    /// <summary>The report is committed, and this master has yet to answer its witness, by AckBy at the latest.</summary>
+    /// <remarks>After more than a minute without a master, reports are already old enough to be pruned when they commit.</remarks>
     private bool OwesAnswer(PooledReport held) =>
         raft.IsLeader && unanswered.Contains(held) && State.ByReport.ContainsKey(held.Report.Id);
 
@@ -173,13 +180,14 @@ internal sealed class ReportPool(
         NoteFailureReport(held);
     }
 
-    /// <summary>Another map is in force: a word may be about somebody by now who was nobody, or the other way round.</summary>
+    /// <summary>Rebuilds the index of failures, because the new topology may resolve a report's address differently.</summary>
     public void OnTopologyTaken(Topology before)
     {
         failureReports.Clear();
         foreach (var held in oldestFirst)
         {
-            // What was nobody's is answered so, and must not be somebody's by this map: who still waits says it again.
+            // A report about an unknown victim was answered as such, and must not be blamed on a node that has that address now. A witness
+            // that still waits resends it.
             held.IsForgotten |= Correlation.Victim(held.Report.Event, before) is null;
             NoteFailureReport(held);
         }

@@ -7,7 +7,7 @@ namespace ClusterRas.Protocol;
 /// <param name="stoppedAt">The end of its log when its machine was shut down in order.</param>
 internal sealed class SiteShutdown(NodeIdentity self, LogIndex stoppedAt, ILiveness liveness, StepContext step)
 {
-    /// <summary>The largest site is probed in less. A later silence began while the servers watched.</summary>
+    /// <summary>Even the largest site is probed within this time. A silence that is found later began while the servers were running.</summary>
     private static readonly TimeSpan FoundWithin = TimeSpan.FromMinutes(5);
 
     private Instant? clusterUpAt;

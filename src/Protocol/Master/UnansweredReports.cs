@@ -4,7 +4,7 @@ namespace ClusterRas.Protocol;
 /// <remarks>Thousands of acks take seconds to send. So the more failures are parked, the earlier they fall due (H4).</remarks>
 internal sealed class UnansweredReports
 {
-    /// <summary>So many acks can leave within the margin of AckBy.</summary>
+    /// <summary>This many acks can be sent within the margin between AckBy and the window's end.</summary>
     private const int BacklogFrom = 100;
 
     /// <summary>The interval at which a backlog is answered, so that acks and receipts overflow no socket.</summary>
