@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol.Tests;
 
-/// <summary>F1 to F5, each from both sides of its edge: which life a word is about, and which claim.</summary>
+/// <summary>Tests both sides of each boundary of F1 to F5: which boot a report is about, and which incident.</summary>
 public class CorrelationRuleTests
 {
     private const int Window = 10;
@@ -14,7 +14,7 @@ public class CorrelationRuleTests
     private int index;
     private ulong msgid;
 
-    /// <summary>The victim's last sign of its present life.</summary>
+    /// <summary>When the victim was last heard.</summary>
     private Instant? livedAt = At(1_000);
 
     private static Instant At(double seconds) => new((long)(seconds * 1_000_000_000));
@@ -27,8 +27,8 @@ public class CorrelationRuleTests
     private void Joins(int bootCounter, double at) =>
         Take(new EntryPayload.Joined(Victim, BootOf(bootCounter), new DiskId(1)), at);
 
-    /// <summary>A claim that was made at this time, by a word with a window of ten seconds.</summary>
-    private IncidentId Claimed(
+    /// <summary>Opens an incident at this time, by default with a report whose window is ten seconds.</summary>
+    private IncidentId Opens(
         double at,
         int bootCounter = 1,
         EventKind kind = EventKind.Panic,
@@ -89,7 +89,7 @@ public class CorrelationRuleTests
     [Fact]
     public void Report_ThatTheStateHas_IsKnown_AlsoWhereNobodyIsInTheTopologyAnyMore()
     {
-        var id = Claimed(100);
+        var id = Opens(100);
         var known = state.Incidents[id].Reports[0].Report;
         Decide(known, 0).ShouldBe(new CorrelationDecision.Known(state.Incidents[id]));
     }
@@ -99,11 +99,11 @@ public class CorrelationRuleTests
     {
         Decide(Report(kind: EventKind.MemoryFault), 0).ShouldBe(new CorrelationDecision.New(Victim, default, 0));
         Joins(1, 10);
-        Claimed(20);
+        Opens(20);
         Decide(Report(bootCounter: 7, kind: EventKind.MemoryFault), 21).ShouldBe(New(1));
     }
 
-    // A power-off was asked for, no master could be reached, and the word was kept through the reboot.
+    // The node asked to power off, reached no master, and kept the report through the reboot.
     [Theory]
     [InlineData(3, 3, 3)]
     [InlineData(2, 2, 2)]
@@ -147,7 +147,7 @@ public class CorrelationRuleTests
             );
     }
 
-    // Tags count boots, wrap from 999 to 1, and begin at 1 with another disk.
+    // The counter wraps from 999 to 1, and restarts at 1 with a new disk.
     [Theory]
     [InlineData(20, 12, true)]
     [InlineData(20, 11, false)]
@@ -160,7 +160,7 @@ public class CorrelationRuleTests
     [InlineData(377, 9, false)]
     [InlineData(4, 995, true)]
     [InlineData(4, 994, false)]
-    public void BootCounter_ManyBootsAwayFromThePresentLifes_NamesNoBoot(int present, int bootCounter, bool isOne)
+    public void BootCounter_ManyBootsAwayFromTheCurrentOne_NamesNoBoot(int present, int bootCounter, bool isOne)
     {
         Joins(present, 10);
         Decide(Report(bootCounter), 900)
@@ -173,7 +173,7 @@ public class CorrelationRuleTests
     public void FirstBootCounter_OfAnotherDisk_IsNotOfTheIncidentThatWasOverLongAgo()
     {
         Joins(1, 10);
-        Claimed(20, bootCounter: 1);
+        Opens(20, bootCounter: 1);
         var old = new IncidentId(new LogIndex(index));
         Joins(12, 30);
         Joins(13, 40);
@@ -210,7 +210,7 @@ public class CorrelationRuleTests
         Decide(Report(2), 1_000, isAtLeast: true).ShouldBe(Into(old), "nobody knows its age");
     }
 
-    // The last life on the old disk never registered, and its word comes late.
+    // The last boot on the old disk never registered, and its report arrives late.
     [Fact]
     public void BootCounter_NearThatOfThePreviousBoot_NamesABoot()
     {
@@ -219,13 +219,13 @@ public class CorrelationRuleTests
         Decide(Report(841), 900).ShouldBe(new CorrelationDecision.New(Victim, new BootIdentity(default, 841), 0));
     }
 
-    // By a panic timeout of 35500 ms, which somebody else has set, each life says that it is the 500th.
+    // Another program has set the panic timeout to 35500 ms, so every boot seems to be boot 500.
     [Fact]
     public void Panic_WithTheFractionOfATimeoutForABootCounter_IsOfTheCurrentBootEachTime()
     {
         Joins(3, 10);
         Decide(Report(bootCounter: 500), 900).ShouldBe(New(3));
-        Claimed(900, bootCounter: 3);
+        Opens(900, bootCounter: 3);
         Decide(Report(bootCounter: 500), 901).ShouldBe(Into(new IncidentId(new LogIndex(index))));
         Joins(4, 1_000);
         livedAt = At(2_000);
@@ -242,7 +242,7 @@ public class CorrelationRuleTests
         Decide(Report(), at).ShouldBe(New(boot));
     }
 
-    // A machine is founded or added to the map healthy, and somebody has kept what was said of it before that.
+    // A healthy node joins for the first time, and a witness still has a report about it from before that.
     [Fact]
     public void Boot_OfAReportFromBeforeTheFirstRegistration_IsNoneThatTheLogHas()
     {
@@ -254,7 +254,7 @@ public class CorrelationRuleTests
         Decide(Report(), 5).ShouldBe(New(1), "it may have died of it");
     }
 
-    // Who has just started sees registered only now who was long before; a fresh death would pass for one that is over.
+    // A process that has just started dates old registrations to its start. It must not take a new crash for an old one.
     [Theory]
     [InlineData(null, 3)]
     [InlineData(27.0, 3)]
@@ -267,44 +267,44 @@ public class CorrelationRuleTests
         Decide(Report(), 25).ShouldBe(New(boot));
     }
 
-    // Its age is a least one: it goes where a claim already is, and else to the life that is over.
+    // The report's age is only a minimum. It goes to the current boot if that has an incident, and otherwise to the previous one.
     [Theory]
     [InlineData(false, false, 2)]
     [InlineData(true, false, 2)]
     [InlineData(false, true, 3)]
     [InlineData(true, true, 3)]
     public void Boot_OfAReportKeptThroughAReboot_IsTheOneWithAnIncident(
-        bool isClaimedBefore,
-        bool isClaimedNow,
+        bool hasPreviousIncident,
+        bool hasCurrentIncident,
         int boot
     )
     {
         Joins(2, 20);
-        var id = isClaimedBefore ? Claimed(25, bootCounter: 2) : default;
+        var id = hasPreviousIncident ? Opens(25, bootCounter: 2) : default;
         Joins(3, 30);
-        id = isClaimedNow ? Claimed(35, bootCounter: 3) : id;
+        id = hasCurrentIncident ? Opens(35, bootCounter: 3) : id;
         Decide(Report(), 40, isAtLeast: true)
-            .ShouldBe(isClaimedBefore || isClaimedNow ? Into(id) : (CorrelationDecision)New(boot));
-        Decide(Report(), 40).ShouldBe(isClaimedNow ? Into(id) : (CorrelationDecision)New(3));
+            .ShouldBe(hasPreviousIncident || hasCurrentIncident ? Into(id) : (CorrelationDecision)New(boot));
+        Decide(Report(), 40).ShouldBe(hasCurrentIncident ? Into(id) : (CorrelationDecision)New(3));
     }
 
-    // Every short cut leaves a claim of silence that its node has survived.
+    // Every short partition leaves a silent incident that the node has survived.
     [Fact]
     public void ReportKeptThroughAReboot_IsNoNewDeathOfWhoLivesOn()
     {
         Joins(2, 20);
-        var reported = Claimed(25, bootCounter: 2);
+        var reported = Opens(25, bootCounter: 2);
         Joins(3, 30);
-        Closes(Claimed(35, bootCounter: 3, kind: EventKind.Silent), CloseReason.HeardAgain);
+        Closes(Opens(35, bootCounter: 3, kind: EventKind.Silent), CloseReason.HeardAgain);
         Decide(Report(), 40, isAtLeast: true).ShouldBe(Into(reported));
     }
 
-    // Nobody has heard it since, and it may have died of what was said then.
+    // The current boot has not been heard since, so it may have ended with the reported panic.
     [Fact]
     public void ReportKeptThroughAReboot_IsOfTheBootThatMayHaveEnded_ThoughTheOneBeforeHasAnIncident()
     {
         Joins(2, 20);
-        Claimed(25, bootCounter: 2);
+        Opens(25, bootCounter: 2);
         Joins(3, 30);
         livedAt = At(35);
         Decide(Report(), 40, isAtLeast: true).ShouldBe(New(3));
@@ -322,7 +322,7 @@ public class CorrelationRuleTests
     )
     {
         Joins(1, 10);
-        var id = Claimed(100);
+        var id = Opens(100);
         Decide(Report(), at, options with { UvbEnabled = hasUvb })
             .ShouldBe(isSame ? Into(id) : (CorrelationDecision)New(1, 1));
         Decide(Report(bootCounter: 1), 900).ShouldBe(Into(id), "an armed life ends once");
@@ -335,7 +335,7 @@ public class CorrelationRuleTests
     public void Incident_WithoutAWindow_HasTheUsualOne(double at, bool isSame)
     {
         Joins(1, 10);
-        var id = Claimed(100, windowMs: null);
+        var id = Opens(100, windowMs: null);
         Decide(Report(), at).ShouldBe(isSame ? Into(id) : (CorrelationDecision)New(1, 1));
     }
 
@@ -343,14 +343,14 @@ public class CorrelationRuleTests
     public void Silence_IsOneWithTheReportsThatSayWhy_UnlessItWasRefuted()
     {
         Joins(1, 10);
-        var id = Claimed(100, kind: EventKind.Silent);
+        var id = Opens(100, kind: EventKind.Silent);
         Decide(Report(), 900).ShouldBe(Into(id));
         Closes(id, CloseReason.HeardAgain);
         Decide(Report(), 100).ShouldBe(New(1, 1));
         Decide(Report(bootCounter: 1), 100).ShouldBe(New(1, 1));
     }
 
-    // A machine that hangs is silent for minutes before its watchdog has it panic, and then two witnesses tell of it.
+    // A node that hangs is silent for minutes before its watchdog makes it panic. Two witnesses then report the panic.
     [Theory]
     [InlineData(901, true)]
     [InlineData(976, true)]
@@ -358,12 +358,12 @@ public class CorrelationRuleTests
     public void Silence_ThatReportsHaveJoined_TakesAllThatAreSaidInTheirWindow(double at, bool isOne)
     {
         Joins(1, 10);
-        var id = Claimed(100, kind: EventKind.Silent);
+        var id = Opens(100, kind: EventKind.Silent);
         Take(new EntryPayload.Reported(id, Report(), 0, 35_000), 900);
         Decide(Report(), at, options with { UvbEnabled = true }).ShouldBe(isOne ? Into(id) : New(1, 1));
     }
 
-    // Who has survived one claim may still die of an earlier one.
+    // A report that the boot has survived does not explain a later failure.
     [Theory]
     [InlineData(CloseReason.Rebooted, true, true)]
     [InlineData(CloseReason.Operator, false, false)]
@@ -376,26 +376,26 @@ public class CorrelationRuleTests
     )
     {
         Joins(1, 10);
-        var first = Claimed(100, kind: EventKind.KernelReboot);
+        var first = Opens(100, kind: EventKind.KernelReboot);
         Closes(first, reason);
         Decide(Report(), 111).ShouldBe(Into(first), "within its window it may be said again");
         Decide(Report(), 900).ShouldBe(alsoLacksCounter ? Into(first) : (CorrelationDecision)New(1, 1));
         Decide(Report(bootCounter: 1), 900).ShouldBe(isArmedToo ? Into(first) : (CorrelationDecision)New(1, 1));
     }
 
-    // Closed by somebody who knows of it: what is said of the dead later is no news.
+    // The operator knows of the failure, so later reports about the dead node need no new incident.
     [Fact]
     public void IncidentThatAnOperatorClosed_TakesLaterReports_OfWhoHasNotLivedOn()
     {
         livedAt = At(100);
         Joins(1, 10);
-        var id = Claimed(100);
+        var id = Opens(100);
         Closes(id, CloseReason.Operator, at: 105);
         Decide(Report(), 111).ShouldBe(Into(id));
         Decide(Report(bootCounter: 1), 900).ShouldBe(Into(id));
     }
 
-    // A process that starts reads all closings at once, as if they were of now; and a node may die soon after it has survived.
+    // A process that starts dates every closing to its start. A node may also crash soon after it has survived an incident.
     [Theory]
     [InlineData(CloseReason.Contradicted)]
     [InlineData(CloseReason.Cancelled)]
@@ -403,7 +403,7 @@ public class CorrelationRuleTests
     public void IncidentThatWasSurvived_TakesNoReportOfAFreshDeath(CloseReason reason)
     {
         Joins(1, 10);
-        Closes(Claimed(100), reason, at: 100);
+        Closes(Opens(100), reason, at: 100);
         livedAt = At(110);
         Decide(Report(), 109).ShouldBe(New(1, 1));
         Decide(Report(bootCounter: 1), 109).ShouldBe(New(1, 1));
@@ -413,13 +413,13 @@ public class CorrelationRuleTests
     public void ArmedReport_AfterASurvivedIncident_IsOfTheEarlierOneThatStands()
     {
         Joins(1, 10);
-        var stands = Claimed(100, kind: EventKind.KernelReboot);
-        var survived = Claimed(200);
+        var stands = Opens(100, kind: EventKind.KernelReboot);
+        var survived = Opens(200);
         Closes(survived, CloseReason.Contradicted);
         Decide(Report(bootCounter: 1), 900).ShouldBe(Into(stands));
         Decide(Report(boot: 1), 900).ShouldBe(Into(stands));
         Decide(Report(), 900).ShouldBe(New(1, 1));
-        Claimed(300, bootCounter: 2);
+        Opens(300, bootCounter: 2);
         Decide(Report(bootCounter: 1), 900).ShouldBe(Into(stands), "another life's claim is another's");
     }
 }

@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol.Tests;
 
-/// <summary>Which words make one incident, and which make another: the cases in which folding goes wrong easily.</summary>
+/// <summary>Which reports share an incident and which do not, in the cases that are easy to get wrong.</summary>
 public class CorrelationTests
 {
     private const int Victim = 4;
@@ -33,7 +33,7 @@ public class CorrelationTests
             .ShouldBeTrue();
     }
 
-    /// <summary>The victim is back in its next boot, and says so.</summary>
+    /// <summary>The victim comes back and announces its next boot.</summary>
     private static void Rejoin(MiniCluster cluster, int victim = Victim)
     {
         cluster.Boot[victim]++;
@@ -110,13 +110,13 @@ public class CorrelationTests
         Say(cluster, cluster.Panic(Victim, 1, msgid: 8, bootCounter: 2));
         Fatal(cluster).Select(one => one.Boot.Counter).ShouldBe([1, 2]);
 
-        // The boot that registers with that tag is the one that panicked: it is back, and no third one is opened.
+        // The boot that registers with that counter is the one that panicked, so no third incident opens.
         Rejoin(cluster);
         cluster.Run(2);
         Fatal(cluster).Length.ShouldBe(2);
     }
 
-    // Life 771122335939 of 5 nodes: what is said of a healthy node goes on to stand against it, and some of it for longer than the rest.
+    // Seed 771122335939, 5 nodes: false reports about a healthy node are contradicted at different times, depending on their kind.
     [Fact]
     public void Panic_AfterALaterIncidentWasContradicted_BelongsToTheRebootThatStillStands()
     {
@@ -142,7 +142,7 @@ public class CorrelationTests
         }
     }
 
-    // Life 5550000000814: its last beats came after a panic's time had run out, if that had been told when the reboot was.
+    // Seed 5550000000814: counted from the reboot's report, the panic's deadline had passed before the node's last heartbeats.
     [Fact]
     public void Panic_LongAfterARebootThatDidNotCome_IsNotContradictedByTheBeatsBeforeIt()
     {
@@ -222,7 +222,7 @@ public class CorrelationTests
 
         Fatal(cluster).Select(one => one.Boot.Counter).ShouldBe([BootIdentity.CounterMax, 1]);
 
-        // What is said late of the one before the wrap goes to it, and not to the newer one with the smaller number.
+        // A late report about the boot before the wrap goes to that boot, and not to the newer one with the smaller counter.
         Say(cluster, cluster.Panic(Victim, 2, msgid: 9, bootCounter: BootIdentity.CounterMax));
         Fatal(cluster).Select(one => one.Reports.Count).ShouldBe([2, 1]);
     }
@@ -254,7 +254,7 @@ public class CorrelationTests
         cluster.Give(1, new Input.DeviceReopened(reopened));
         cluster.Run(0.001);
 
-        // The new driver begins to count anew: the same number, at another time.
+        // The new driver restarts its count, so the same number appears with another time.
         var after = cluster.Panic(Victim, 1);
         after.Id.High.ShouldBe(before.Id.High);
         Say(cluster, after, reopened);
@@ -335,7 +335,7 @@ public class CorrelationTests
         cluster.RunUntil(() => cluster.Of<Effect.Release>().Count() == 2).ShouldBeTrue();
     }
 
-    // F1: its tag alone, or its boot alone, says which life it was.
+    // F1: either the counter or the boot id is enough to identify the boot.
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -353,7 +353,7 @@ public class CorrelationTests
         one.Closed.ShouldBe(CloseReason.Rebooted);
     }
 
-    // F3: clocks of kernels and the way to the master differ by two seconds at most.
+    // F3: a report's time may be off by two seconds.
     [Theory]
     [InlineData(11.5, 1)]
     [InlineData(12.5, 2)]

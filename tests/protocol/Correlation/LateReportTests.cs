@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol.Tests;
 
-/// <summary>What comes long after it was said: of a life that is over, or about an incident that is kept no more (protocol.md 2, 4).</summary>
+/// <summary>Late reports: about a boot that is over, or an incident that has been dropped (protocol.md 2, 4).</summary>
 public class LateReportTests
 {
     private const int Node = 3;
@@ -17,8 +17,9 @@ public class LateReportTests
         return cluster;
     }
 
-    // Seed 736000000034315: it took the last beats of the dead, which had waited for it, for a sign that the word was wrong.
-    // Two boots on an emptied disk since: the log never had the life of the word, whose tag is the highest, and near enough to be a later one.
+    // Seed 736000000034315: the dead node's last heartbeats had been queued, and were taken as proof that the report was false. The node
+    // has since booted twice on an emptied disk. The log never had the reported boot, whose counter is the highest, and near enough to pass
+    // for a later one.
     [Fact]
     public void Report_OnABootThatWasOverLongAgo_IsClosedWhateverTheBootCountersOfTheNextDiskAre()
     {
@@ -60,7 +61,7 @@ public class LateReportTests
         Incident? Incident() => cluster.Status(master).State.FindByReport(panic.Id);
     }
 
-    // The others' disks are enough to let a kernel go, and nobody else knows that it went.
+    // The other nodes' disks are enough for the ack, and only the witness knows that it acked.
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -112,7 +113,7 @@ public class LateReportTests
         Incident? Incident() => cluster.Status(master).State.Incidents.Values.FirstOrDefault();
     }
 
-    // The new master has the word in its log before the new life, whose registration takes a moment longer.
+    // The new master appends the report just before it registers the victim's new boot.
     [Theory]
     [InlineData(null)]
     [InlineData(17)]
@@ -140,7 +141,7 @@ public class LateReportTests
         cluster.Stop(down);
         cluster.Stop(victim);
 
-        // Its log alone has this, so that none but the witness can be elected.
+        // Only the witness's log has this entry, so only the witness can be elected.
         cluster.Give(witness, new Input.Asked(2, new EntryPayload.ChannelDeclared("people")));
         cluster.Run(10);
         var panic = cluster.Panic(victim, witness);
@@ -149,7 +150,7 @@ public class LateReportTests
         cluster.MoreDelay = message => TimeSpan.FromMilliseconds(message is Message.Presence ? 10 : 0);
         if (withNewDisk)
         {
-            // Its tags begin anew, and it has no vote.
+            // Its boot counter restarts, and it has no vote.
             cluster.Wipe(victim);
             cluster.Boot[victim] = 2;
             cluster.Boot[down]++;
@@ -169,7 +170,7 @@ public class LateReportTests
         Incident? Incident() => cluster.Status(witness).State.FindByReport(panic.Id);
     }
 
-    // Life 1033000000144750. Here the disk was put back, and gives a lower tag under its own id.
+    // Seed 1033000000144750. The disk was rolled back, so it has the same id and gives a lower counter.
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -218,7 +219,7 @@ public class LateReportTests
         cluster.Of<Effect.StartHandler>().Count().ShouldBe(livesOn ? 0 : 1);
     }
 
-    // It panics before anybody has heard its new life: what was heard last is the life before, and that is nobody who is back.
+    // The victim panics before its new boot is heard. Having heard its previous boot does not mean that it is back.
     [Fact]
     public void Report_OnABootThatNobodyHasHeard_StartsItsHandlersAtOnce()
     {
@@ -238,7 +239,7 @@ public class LateReportTests
         Raise(Node, 1);
         cluster.RunUntil(() => IncidentCount() == 1).ShouldBeTrue();
 
-        // It has not read the answer, and knows its own word from its disk only.
+        // The node has not read the answer, and knows its own report only from its disk.
         cluster.Stop(Node);
         var reportId = cluster.Disks[Node].State.Outbox.ShouldHaveSingleItem().Report.Id;
         for (var other = 2ul; other < 20; other++)
@@ -260,7 +261,7 @@ public class LateReportTests
         }
     }
 
-    // There is no master for a while, and of what a slow network brings the first copy is kept.
+    // There is no master for a while, and the pool keeps the first copy, which a slow network delayed.
     [Fact]
     public void Report_WhoseFirstCopyWasHeldOnItsWay_IsInTheLogAsOldAsItIs()
     {
@@ -278,7 +279,7 @@ public class LateReportTests
         ((double)opened.AgeMs).ShouldBe(ageMs, tolerance: 10);
     }
 
-    // Another master answered it long ago, and it is held here no more.
+    // Another master answered the report long ago, and this node has dropped it from its pool.
     [Fact]
     public void Report_ThatWasDroppedHere_IsNotAnsweredByWhoBecomesMasterLater()
     {

@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol.Tests;
 
-/// <summary>A claim is open under a tag alone, and a life with that tag says that it is there (F2, ADR 64).</summary>
+/// <summary>An open incident has only a boot counter, and a boot with that counter announces itself (F2).</summary>
 public class NewDiskTests
 {
     private const int Node = 2;

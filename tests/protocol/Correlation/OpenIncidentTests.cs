@@ -2,12 +2,12 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol.Tests;
 
-/// <summary>What an open claim counts for, and until when.</summary>
+/// <summary>What an open incident implies about its node, and for how long.</summary>
 public class OpenIncidentTests
 {
     private readonly MasterFixture fixture = new();
 
-    // Its time is over after 20 s. The machine was heard until just before that, and may be dead since.
+    // The deadline is at 20 s. The node was last heard just before that, and may have died since.
     [Fact]
     public void Incident_IsNotContradictedByWhatWasHeardBeforeItsTimeWasOver()
     {
@@ -18,7 +18,7 @@ public class OpenIncidentTests
         fixture.Incident.Closed.ShouldBeNull();
     }
 
-    // Its tag is that of a boot after the registered one, and the node itself says that it is in that life, or in yet another.
+    // The report is about the boot after the registered one. The node has announced either that boot or a later one.
     [Theory]
     [InlineData(2, true)]
     [InlineData(3, false)]

@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol.Tests;
 
-/// <summary>F6: a node's next boot has the end of an earlier one recorded.</summary>
+/// <summary>F6: a node asks for the end of its previous boot to be recorded.</summary>
 public class UncleanEndTests
 {
     private const int Victim = 2;

@@ -15,7 +15,7 @@ public class AnswerTests
             .ShouldBeTrue();
         if (guarded.Length > 0)
         {
-            // It is there, and never answers.
+            // The handler is connected, and never answers.
             var guard = new HandlerDeclaration("guard", [.. guarded], TimeSpan.FromSeconds(60), true, false, false);
             cluster.Give(3, new Input.HandlersPresent([guard.Name]));
             cluster.Give(3, new Input.Asked(1, new EntryPayload.HandlerDeclared(guard)));
@@ -88,7 +88,7 @@ public class AnswerTests
         cluster.Of<Effect.Delivered>(3).Single().Verdict.ShouldBe(Verdict.Recorded);
     }
 
-    // Words are held for a minute: this one is older than that when the log has it at last, and its witness still waits.
+    // The pool keeps reports for a minute. This one is older when it commits, and its witness still waits.
     [Fact]
     public void Report_ThatIsCommittedLongAfterItWasSaid_IsAnsweredAtOnce()
     {
@@ -137,7 +137,7 @@ public class AnswerTests
         cluster.Of<Effect.Release>(3).Single().Result.ShouldBe(1UL);
     }
 
-    // A copy whose clock went wrong on the way must not have its kernel wait in vain; one that knows of less time is believed.
+    // A copy with a wrong, longer window must not delay the ack past the real one. A shorter window is believed.
     [Theory]
     [InlineData(20_000, 3_500)]
     [InlineData(-2_000, 1_500)]
@@ -164,7 +164,7 @@ public class AnswerTests
         );
     }
 
-    // While it is master nobody else looks at claims.
+    // While the victim is master, no other node reviews incidents.
     [Fact]
     public void Incident_OnAMasterThatGoesOn_IsContradictedInItsTime()
     {
@@ -177,8 +177,7 @@ public class AnswerTests
         Incident(cluster).Closed.ShouldBe(CloseReason.Contradicted);
     }
 
-    // Its beats go on: 10 s after the window of a panic nobody believes the word any more, and two windows and a minute after a reboot
-    // or a power-off that was let go.
+    // Heartbeats continue. A panic is contradicted 10 s after its window, and a reboot or granted power-off after two windows and a minute.
     [Theory]
     [InlineData(EventKind.Panic, 15)]
     [InlineData(EventKind.KernelReboot, 70)]
@@ -196,7 +195,7 @@ public class AnswerTests
         (cluster.Now - reported).ShouldBeInRange(TimeSpan.FromSeconds(seconds), TimeSpan.FromSeconds(seconds + 1));
     }
 
-    // Of more than 64 words the log has the first only, and what it has not was held against its victim.
+    // The log stores only the first 64 reports. The rest once kept counting against their victim.
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -236,7 +235,7 @@ public class AnswerTests
         cluster.Master.ShouldBe(victim);
     }
 
-    // Who asks without a window is not told to go either, and may do so all the same.
+    // A request without a window gets no grant, but the node may power off anyway.
     [Theory]
     [InlineData(5_000L)]
     [InlineData(null)]

@@ -29,7 +29,7 @@ public class CallsHereTests
             }
         );
 
-    // Its master says the start again each half a second.
+    // The master resends the start every 500 ms.
     [Fact]
     public void Call_ThatStillRuns_IsNotBegunTwice_HoweverManyCameSince()
     {

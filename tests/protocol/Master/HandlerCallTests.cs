@@ -58,7 +58,7 @@ public class HandlerCallTests
     internal static Incident Incident(MiniCluster cluster) =>
         cluster.Status(cluster.Master).State.Incidents.Values.Single();
 
-    // A stock kernel is answered 1.5 s before its end; and where that is over, the work is wanted all the same.
+    // A stock kernel is answered 1.5 s before its window ends. If that time has passed, the handler still runs.
     [Theory]
     [InlineData(35_000, 20_000)]
     [InlineData(5_000, 3_500)]
@@ -108,7 +108,7 @@ public class HandlerCallTests
         cluster.Of<Effect.StartHandler>(master).ShouldHaveSingleItem();
     }
 
-    // It hears of others' handlers as soon as they know it for master, and of its own at its next beat.
+    // A new master learns of other nodes' handlers as soon as they recognize it, and of its own at its next beat.
     [Fact]
     public void Call_OfANewMaster_StaysWhereItHasTheHandlerItself()
     {
@@ -134,7 +134,7 @@ public class HandlerCallTests
             .ShouldAllBe(node => !cluster.Of<Effect.StartHandler>(node).Any());
     }
 
-    // A handler that is to survive the death of a node is connected to two; the dead one counts as there for six seconds.
+    // A handler that must survive a node's failure is connected to two nodes. The dead one's presence lasts six seconds.
     [Theory]
     [InlineData(true, 4)]
     [InlineData(false, 3)]
@@ -158,7 +158,7 @@ public class HandlerCallTests
         cluster.Of<Effect.StartHandler>(startsAt).ShouldHaveSingleItem();
     }
 
-    // Seed 85661 of 3: it was asked where the machine died, 25 ms before it was back at the master.
+    // Seed 85661, 3 nodes: the handler was called on the failing node, 25 ms before it reconnected at the master.
     [Fact]
     public void Call_WhileTheHandlerIsBetweenTwoConnections_WaitsForItWhereTheMachineBoots()
     {
@@ -176,7 +176,7 @@ public class HandlerCallTests
         cluster.Of<Effect.StartHandler>(4).ShouldHaveSingleItem();
     }
 
-    // The runner gave it back, since it was decided before the process was stopped for a while.
+    // The runner returned the call, because it was decided before a pause of the process.
     [Fact]
     public void Call_ThatIsGivenBackAsTooOld_IsMadeAgainAtOnce()
     {
@@ -192,7 +192,7 @@ public class HandlerCallTests
         cluster.Of<Effect.StartHandler>(master).Count().ShouldBe(2);
     }
 
-    // Its process stood still for so long that another master has begun the handler anew meanwhile.
+    // The process was paused for so long that another master has restarted the handler.
     [Fact]
     public void Call_OfAnEarlierMaster_ThatIsGivenBackAsTooOld_EndsNoLaterOne()
     {
@@ -210,7 +210,7 @@ public class HandlerCallTests
         results.ShouldHaveSingleItem().Outcome.ShouldBe(HandlerOutcome.Done);
     }
 
-    // Of the handler itself, or of its node at the deadline: its second run is at work yet, and has time left.
+    // The first run fails, or its node times it out. The second run is still working and has time left.
     [Theory]
     [InlineData(HandlerOutcome.TimedOut)]
     [InlineData(HandlerOutcome.Failed)]
@@ -314,7 +314,7 @@ public class HandlerCallTests
         cluster.Of<Effect.StartHandler>().ShouldHaveSingleItem();
     }
 
-    // All roads to the handler's node are cut while it is told to start, or while it answers.
+    // All routes to the handler's node are cut while the start or the answer is in transit.
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol.Tests;
 
-/// <summary>One incident's handlers at the master's own desk: who is started, until when, and what is said for whom (H1 to H5).</summary>
+/// <summary>One incident's handlers in the dispatcher: which start, their deadlines, and their results (H1 to H5).</summary>
 public class HandlerDispatcherTests : IHandlerContext
 {
     private static readonly NodeId Self = new(1);
@@ -133,7 +133,7 @@ public class HandlerDispatcherTests : IHandlerContext
         Calls().Length.ShouldBe(2, "the next term knows of nothing");
     }
 
-    // All roads are cut. What was never sent cannot have begun, so it may run anywhere, whatever it is.
+    // All routes are cut. A call that was never sent cannot have begun, so even a non-idempotent one may start elsewhere.
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -187,7 +187,7 @@ public class HandlerDispatcherTests : IHandlerContext
         Outcomes().ShouldBe([HandlerOutcome.TimedOut], "it comes too late");
     }
 
-    // Its witness is answered without it: a fence that is at work is not to be killed for its sake.
+    // The ack does not wait for this handler, so the ack's deadline must not kill a fence in progress.
     [Fact]
     public void Handler_ThatNobodyWaitsFor_HasItsOwnTime()
     {
@@ -196,7 +196,7 @@ public class HandlerDispatcherTests : IHandlerContext
         Calls().Select(call => call.Deadline.TotalSeconds).ShouldBe([2, 20]);
     }
 
-    // Its program had ended there, and the master did not know that yet.
+    // The handler's program had exited there, and the master did not know yet.
     [Fact]
     public void Handler_ThatHasLeftItsNode_IsStartedWhereItIsToo_OnceAtEach()
     {
@@ -214,7 +214,7 @@ public class HandlerDispatcherTests : IHandlerContext
         Outcomes().ShouldBe([HandlerOutcome.Absent]);
     }
 
-    // Its program was between two connections for just as long as the start waited, and is there again when that is told.
+    // The handler was reconnecting when the start arrived, and is back by the time the master learns that.
     [Fact]
     public void Handler_ThatHasLeftItsNodeAndIsBack_IsStartedAtTheNextAllTheSame()
     {
@@ -227,7 +227,7 @@ public class HandlerDispatcherTests : IHandlerContext
         effects.OfType<Effect.Send>().Select(send => send.Link.Peer.Value).ShouldBe([0, 2]);
     }
 
-    // Life 1036000000120069.
+    // Seed 1036000000120069.
     [Theory]
     [InlineData(2_000, true)]
     [InlineData(50, false)]
@@ -239,7 +239,7 @@ public class HandlerDispatcherTests : IHandlerContext
         places.ProcessWith(node, "away").ShouldBe(isStillThere ? 8ul : null);
     }
 
-    // The node is heard through peers alone, so no hello says which process is the later.
+    // The node is heard only through peers, so no hello shows which process is the later one.
     [Fact]
     public void Presence_OfAProcessThatWasReplaced_TakesNoHandlersAway()
     {
@@ -250,7 +250,7 @@ public class HandlerDispatcherTests : IHandlerContext
         places.ProcessWith(node, "away").ShouldBe(9ul);
     }
 
-    // Its node is heard only through peers, and the word of a process that this master never knew was held on its way.
+    // The node is heard only through peers, and a delayed message arrives from a process that this master never knew.
     [Fact]
     public void Presence_OfTheProcessThatRuns_CountsAgainWhenTheOneThatSeemedToFollowItSaysNoMore()
     {
@@ -307,7 +307,7 @@ public class HandlerDispatcherTests : IHandlerContext
         }
     }
 
-    // A word that was committed when its window was over, or nearly so: its witness is answered without the handler, whose work is wanted all the same.
+    // The report commits near or after the end of its window. The witness is answered without the handler, which must still run.
     [Theory]
     [InlineData(null)]
     [InlineData(90.0)]
@@ -348,7 +348,7 @@ public class HandlerDispatcherTests : IHandlerContext
         Outcomes().ShouldBe([HandlerOutcome.Done, HandlerOutcome.Failed]);
     }
 
-    // The required one answers in milliseconds, and that the victim is silent is known after a second.
+    // The required handler answers in milliseconds, and the victim's silence is detected only after a second.
     [Theory]
     [InlineData(null, 1)]
     [InlineData(CloseReason.Rebooted, 0)]
@@ -371,7 +371,7 @@ public class HandlerDispatcherTests : IHandlerContext
         completed.Count.ShouldBe(1, "there is one verdict");
     }
 
-    // Node 1 runs it in term 3. Another run of it, for an earlier master, may do the work, but not fail in its place.
+    // Node 1 runs the handler in term 3. An earlier master's run may complete the work, but its failure does not count.
     [Theory]
     [InlineData(1, 3, HandlerOutcome.Failed, true)]
     [InlineData(1, 2, HandlerOutcome.Failed, false)]
@@ -445,7 +445,7 @@ public class HandlerDispatcherTests : IHandlerContext
         Calls().Length.ShouldBe(2);
     }
 
-    // The master has stood still: whom it heard before, it has to hear again, or to miss.
+    // The master was paused, so it must listen again before it knows whether the victim is back.
     [Fact]
     public void Start_ThatWasLost_IsSaidAgain_OnceItIsKnownWhetherTheVictimIsBack()
     {
@@ -472,7 +472,7 @@ public class HandlerDispatcherTests : IHandlerContext
             ];
     }
 
-    // The word of it came late, and its victim is back and healthy: a fence would cut its power.
+    // The report came late, and its victim is back and healthy. A fence would cut its power.
     [Theory]
     [InlineData(CloseReason.Rebooted, 0)]
     [InlineData(CloseReason.Operator, 0)]

@@ -3,12 +3,12 @@ using static ClusterRas.Protocol.Tests.HandlerCallTests;
 
 namespace ClusterRas.Protocol.Tests;
 
-/// <summary>A handler whose node dies with the victim, or that is between two connections just then, is found where it is next (H1).</summary>
+/// <summary>A handler whose node dies with the victim, or that is reconnecting, starts where it is next available (H1).</summary>
 public class HandlerElsewhereTests
 {
     private static readonly HandlerDeclaration Fence = Drain with { Name = "fence", Idempotent = true };
 
-    // One power feed has two machines: the fence is connected twice, and was to run at one of them.
+    // Two machines share a power feed. The fence is connected to two nodes, and was to run on one of those machines.
     [Theory]
     [InlineData(0)]
     [InlineData(0.1)]
@@ -26,7 +26,7 @@ public class HandlerElsewhereTests
         cluster.Of<Effect.StartHandler>(3).ShouldHaveSingleItem();
     }
 
-    // An upgrade: its machine says at once that nobody listens there any more, and for six seconds the handler counts as connected.
+    // During an upgrade the node refuses connections at once, but the handler's presence lasts six seconds.
     [Theory]
     [InlineData(0.1)]
     [InlineData(3)]
@@ -43,7 +43,7 @@ public class HandlerElsewhereTests
         cluster.Of<Effect.StartHandler>(3).ShouldHaveSingleItem();
     }
 
-    // Half a rack has lost its power: nobody knows that yet, and what is sent there reaches nobody.
+    // Half a rack has lost power. That is not detected yet, and anything sent there is lost.
     [Fact]
     public void Handler_ToWhoseNodeNoLinkIsUp_IsCalledAtAnother()
     {
@@ -104,7 +104,7 @@ public class HandlerElsewhereTests
         cluster.Of<Effect.StartHandler>().ShouldHaveSingleItem();
     }
 
-    // The disks were full while it was cut off, and what had been said of it came to the log when it was back for long.
+    // The disks were full while the node was cut off, so its silence reaches the log long after it is back.
     [Fact]
     public void Handler_WhoseNodeIsBackBeforeItsSilenceIsWritten_IsStartedThereAtOnce()
     {
@@ -144,7 +144,7 @@ public class HandlerElsewhereTests
         cluster.Of<Effect.StartHandler>(4).ShouldHaveSingleItem();
     }
 
-    // Its agent is upgraded at the very instant at which the victim is known to be silent.
+    // The handler's rasd is upgraded just as the victim's silence is detected.
     [Fact]
     public void Handler_ThatWaitedForSilence_HasASecondToConnectFromThen()
     {
@@ -161,7 +161,7 @@ public class HandlerElsewhereTests
         cluster.Of<Effect.StartHandler>(3).ShouldHaveSingleItem();
     }
 
-    // The verdict was there in a tenth of a second, and the fence is at work when its master ends. A machine that has been dead for long is left alone.
+    // The verdict took 100 ms, and the fence is still running when its master fails. A machine that is long dead is not fenced again.
     [Theory]
     [InlineData(3, false, 2)]
     [InlineData(60, false, 1)]
@@ -195,7 +195,7 @@ public class HandlerElsewhereTests
         cluster.Of<Effect.StartHandler>().Count(start => start.Call.Handler == Fence.Name).ShouldBe(starts);
     }
 
-    // Two machines on one power feed: nobody knows yet that the first one is silent.
+    // Two machines share a power feed, and the first one's silence is not detected yet.
     [Fact]
     public void Handler_AtWorkOnAMasterThatDiesWithTheVictim_IsStartedAgain()
     {

@@ -3,7 +3,7 @@ using static ClusterRas.Protocol.Tests.HandlerCallTests;
 
 namespace ClusterRas.Protocol.Tests;
 
-/// <summary>A machine that hangs falls silent first, and is said to panic when its watchdog bites: its handlers are those of both (H2, H5).</summary>
+/// <summary>A node that hangs goes silent, and panics when its watchdog fires. The handlers of both kinds run (H2, H5).</summary>
 public class HandlerGrowthTests
 {
     private static readonly HandlerDeclaration Fence = Drain with { Name = "fence", Kinds = [EventKind.Silent] };
@@ -98,7 +98,7 @@ public class HandlerGrowthTests
         cluster.Disks[cluster.Master].Entries.Count(entry => entry.Payload is EntryPayload.Answered).ShouldBe(1);
     }
 
-    // The cut has ended, and its first frames bring the word: nobody has looked at the old silence since.
+    // The partition has ended, and the report is among the first frames, before the silent incident has been reviewed.
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

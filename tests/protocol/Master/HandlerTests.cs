@@ -72,7 +72,7 @@ public class HandlerTests
             .At.ShouldBe(committed.At);
     }
 
-    // Found by a check of 300 simulated lives: 24 had an incident that had "failed" though all who were required had done their part.
+    // Found in 300 simulation runs: 24 had an incident with the verdict "failed" although every required handler had succeeded.
     [Fact]
     public void Optional_ThatFailsFirst_SpoilsNothingForTheRequired()
     {
@@ -136,14 +136,14 @@ public class HandlerTests
             .OfType<DiagnosticEvent.WindowEnded>()
             .ShouldBeEmpty();
 
-        // A stock kernel looks once a second: 1,500 ms before the end, the handler having had all the time until then.
+        // A stock kernel polls once a second, so the ack leaves 1,500 ms before the window ends. The handler has until then.
         cluster
             .RunUntil(() => cluster.Status(witness).State.Incidents.Values.Single().Releases.Count == 1)
             .ShouldBeTrue();
         cluster.Status(witness).State.Incidents.Values.Single().Releases[0].LeftMs!.Value.ShouldBeInRange(1400, 1500);
     }
 
-    // Its node's timer ends with the window: "it has timed out" comes at the very instant at which the ack must leave.
+    // The handler's timeout arrives at the very instant at which the ack is due.
     [Fact]
     public void Required_TimedOutAtTheAnswersInstant_IsRecordedAsIfItHadNotBeenHeard()
     {
@@ -165,7 +165,7 @@ public class HandlerTests
         alone.Status(0).State.Incidents.Values.Single().Verdict.ShouldBe(Verdict.Failed);
     }
 
-    // Its successor learns that the incident is committed with its own first entry, or knew it before.
+    // The next master either knows already that the incident is committed, or learns it when its own first entry commits.
     [Theory]
     [InlineData(0)]
     [InlineData(0.5)]
@@ -228,7 +228,7 @@ public class HandlerTests
         cluster.Give(3, new Input.HandlerAnswered(incident, new HandlerResult("page", HandlerOutcome.Done, 3, "")));
         cluster.RunUntil(() => Known().IsAnswered).ShouldBeTrue();
 
-        // Whoever missed the first answer is given this one.
+        // A witness that missed the first answer gets this one.
         (Known().Verdict, Known().Result).ShouldBe((Verdict.Handled, 0UL));
 
         Incident Known() => cluster.Status(cluster.Master).State.Incidents[incident];
@@ -273,7 +273,7 @@ public class HandlerTests
             .ShouldBeTrue();
     }
 
-    // The master's own node has the handler: nothing travels, and it is preferred to all others that have it too.
+    // The master has the handler itself, which is preferred because the call needs no network.
     [Fact]
     public void Required_AtTheMastersOwnNode_IsStartedThere()
     {
@@ -316,7 +316,7 @@ public class HandlerTests
         cluster.Of<Effect.Release>(witness).Single().Verdict.ShouldBe(Verdict.Failed);
     }
 
-    // That the victim is silent is known after a second, and a quick fence has declared less.
+    // Detecting the silence takes a second, and this fence has declared a shorter deadline.
     [Fact]
     public void ThatNeedsSilence_WithLessTimeThanItTakesToKnowThat_IsStartedAllTheSame()
     {
@@ -342,7 +342,7 @@ public class HandlerTests
         cluster.Run(0.5);
         cluster.Status(4).State.Handlers["drain"].Handler.Deadline.ShouldBe(TimeSpan.FromSeconds(4));
 
-        // From a node that does not know it yet: the master alone can tell that it is nothing new.
+        // This node has not read the declaration yet, so only the master can tell that it is a duplicate.
         var last = cluster.Status(cluster.Master).LastIndex;
         var again = new EntryPayload.HandlerDeclared(Required(deadlineMs: 4000));
         cluster.Give(

@@ -3,7 +3,7 @@ using static ClusterRas.Protocol.Tests.GroupTests;
 
 namespace ClusterRas.Protocol.Tests;
 
-/// <summary>An operator, or a node that is stopped, has another node made master (protocol.md 5).</summary>
+/// <summary>An operator, or a master that is being stopped, moves leadership to another node (protocol.md 5).</summary>
 public class HandoverTests
 {
     private const ulong Nonce = 21;
@@ -77,7 +77,7 @@ public class HandoverTests
         (cluster.Master, cluster.Status(master).Term).ShouldBe((master, term));
     }
 
-    // A master that is stopped asks for itself, and may be deposed before the wish is read.
+    // A master that is being stopped requests its own handover, and may be deposed before the request is read.
     [Fact]
     public void Handover_MeantForAMasterThatIsFollowed_LeavesItsSuccessorAlone()
     {
@@ -112,7 +112,7 @@ public class HandoverTests
         }
     }
 
-    // Both before the first is committed: the second would have run after it, moved what had just been moved.
+    // Both requests arrive before the first commits. The second would otherwise move leadership again.
     [Fact]
     public void Handover_OfTwoAtOnce_IsOne()
     {
@@ -129,7 +129,7 @@ public class HandoverTests
         cluster.Status(cluster.Master).State.Audit.Entries.Count.ShouldBe(1);
     }
 
-    // A master appended it that had just lost its majority.
+    // A master that had just lost its majority appended the request.
     [Fact]
     public void Handover_ThatWasLostWithItsTerm_StandsInTheWayOfNoOther()
     {
@@ -200,7 +200,7 @@ public class HandoverTests
         cluster.Status(master).IsReady.ShouldBeTrue();
     }
 
-    // Found by a simulated life (5 nodes, seed 49000000002632): it had come back a moment ago, and the log had its new life not yet.
+    // Seed 49000000002632, 5 nodes: the voter had just come back, and the log did not have its new boot yet.
     [Fact]
     public void Handover_ToAVoterThatIsReportedFailingInABootThatIsNotInTheLogYet_IsRefused()
     {
@@ -216,7 +216,7 @@ public class HandoverTests
         cluster.RunUntil(() => cluster.Of<Effect.Release>(master).Any()).ShouldBeTrue();
         cluster.Status(master).State.NodeBoots[new NodeId(back)].Current.ShouldNotBe(cluster.BootOf(back));
 
-        // At once, and not after it was tried.
+        // It is refused at once, without an attempt.
         AnswerOf(cluster, master, To(back)).ShouldBe($"n{back:00} cannot take over: it is reported to be going down");
     }
 
@@ -244,7 +244,7 @@ public class HandoverTests
         cluster.RunUntil(() => cluster.Of<Effect.Release>(master).Any(), 2).ShouldBeTrue();
     }
 
-    // Life 857000000032363 of all shapes. An asker learns of a failure only by asking again, which may be after the next wish.
+    // Seed 857000000032363, all shapes. A caller learns of a failure only by asking again, perhaps after the next request.
     [Fact]
     public void Handover_ThatFailedBeforeAnother_IsStillRefused()
     {
@@ -272,8 +272,8 @@ public class HandoverTests
         Answer(cluster, 22).ShouldBe("");
     }
 
-    // Found by a simulated life (5 nodes, seed 43000000002194): on a slow road the wish left once more a second later, when the master had
-    // taken new entries that the chosen one lacked.
+    // Seed 43000000002194, 5 nodes: on a slow route the transfer was resent a second later, when the master had appended entries that the
+    // successor lacked.
     [Fact]
     public void Handover_ThatIsGivenUp_IsNotSentByAnotherRouteAnyMore()
     {
@@ -311,7 +311,7 @@ public class HandoverTests
         Answer(cluster, 22).ShouldBe("the master is handing over or waiting for its disk; try again");
     }
 
-    // No voter has all of the log when the first word is committed. Here none stands by itself either.
+    // No voter has the whole log when the first report commits, and in this test none campaigns by itself.
     [Fact]
     public void Master_ReportedFailingWithMoreEntriesOnTheirWay_HandsOverWhenAVoterHasThem()
     {
@@ -397,7 +397,7 @@ public class HandoverTests
         AnswerOf(cluster, master, To(leaves)).ShouldContain("it is being drained or removed");
     }
 
-    // While it hands over it takes no entries: a master that nobody relieves must not try for ever.
+    // A master appends nothing during a handover, so it must not keep trying if no voter takes over.
     [Fact]
     public void Master_ThatIsReportedFailing_HandsOverOnce()
     {
@@ -418,7 +418,7 @@ public class HandoverTests
             .ShouldHaveSingleItem();
     }
 
-    // It had all that was committed when it was asked for; what stands behind that never came to its disk.
+    // The successor had all committed entries at the time of the request, but later ones never reached its disk.
     [Fact]
     public void Handover_WhoseSuccessorFallsBehindMeanwhile_SaysWhatItLacks()
     {
@@ -429,7 +429,7 @@ public class HandoverTests
             .ShouldMatch($"^n{other:00} cannot take over: it is not caught up: .*; n{master:00} is still master$");
     }
 
-    // Found by a simulated life (seed 962000000000610): no voter ever had the whole log.
+    // Seed 962000000000610: no voter ever had the whole log.
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -467,7 +467,7 @@ public class HandoverTests
         cluster.Run(0.1);
         Kinds().ShouldBe([EventKind.Panic]);
 
-        // Nobody says it again.
+        // The witness stops, so it cannot resend.
         cluster.Stop(1, LinkLoss.Refused);
         cluster.Run((cluster.Options.ElectionTimeoutMin + cluster.Options.HeartbeatEvery).TotalSeconds);
         Kinds().ShouldBe([EventKind.Panic, kind]);

@@ -6,7 +6,7 @@ namespace ClusterRas.Protocol.Tests;
 /// <summary>What becomes of a handler's call that is late or lost, or whose process or victim has changed meanwhile (H1, H5).</summary>
 public class LateCallTests
 {
-    // An upgrade: the agent of the handler's node is away for a second.
+    // An upgrade stops rasd on the handler's node for a second.
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -25,7 +25,7 @@ public class LateCallTests
         About4(cluster).Results.ShouldHaveSingleItem().Outcome.ShouldBe(HandlerOutcome.Done);
     }
 
-    // It may have begun, and nobody can say what it has done.
+    // The call may have begun, and its result is unknown.
     [Theory]
     [InlineData(true, 2)]
     [InlineData(false, 1)]
@@ -46,7 +46,7 @@ public class LateCallTests
     private static Incident About4(MiniCluster cluster) =>
         cluster.Status(cluster.Master).State.Incidents.Values.Single(one => one.Victim == new NodeId(Victim));
 
-    // A copy of a start that was lost: its master has given the handler up meanwhile, and a program would be started only to be killed.
+    // The resend of a lost start arrives after the master has given up. The program would be started only to be killed.
     [Fact]
     public void Call_ThatComesWhenItsTimeIsOver_StartsNothing()
     {
@@ -64,7 +64,7 @@ public class LateCallTests
         cluster.Of<Effect.StartHandler>().ShouldBeEmpty();
     }
 
-    // The master before stood still when it wrote it, and by now the victim may be back.
+    // The previous master was paused while it sent the call, and the victim may be back by now.
     [Theory]
     [InlineData(1, false, 0)]
     [InlineData(0, false, 1)]
@@ -100,7 +100,7 @@ public class LateCallTests
         cluster.Of<Effect.StartHandler>(master).Count().ShouldBe(started);
     }
 
-    // It has rebooted and panics before its new life is heard: what was heard last is the one before.
+    // The victim has rebooted and panics before its new boot is heard, so the last boot heard is the previous one.
     [Fact]
     public void Call_ForTheEndOfABootThatNobodyHasHeardYet_WaitsForNothing()
     {
@@ -112,7 +112,7 @@ public class LateCallTests
         cluster.Of<Effect.StartHandler>().ShouldHaveSingleItem();
     }
 
-    // The first start is lost, and by the time that it is said again the victim is healthy: a fence would hit it.
+    // The first start is lost, and the victim is healthy by the time of the resend. It must not be fenced.
     [Theory]
     [InlineData(false, 1)]
     [InlineData(true, 0)]
@@ -130,7 +130,7 @@ public class LateCallTests
         cluster.Of<Effect.StartHandler>().Count().ShouldBe(starts);
     }
 
-    // The disks were full while it was cut off. It has been heard for long when the log says that it is silent, and a moment later that it is not.
+    // The disks were full while the node was cut off. It has long been back when the log records its silence, and then the end of it.
     [Theory]
     [InlineData(EventKind.Silent, false)]
     [InlineData(EventKind.Panic, true)]
@@ -163,7 +163,7 @@ public class LateCallTests
         cluster.Of<Effect.StartHandler>().ShouldBeEmpty();
     }
 
-    // It was refused, as its kernel waited no longer for the guard, and that is the end of it: no registration will close it. The guard is at work yet.
+    // The power-off was vetoed because the guard did not answer in time, so no registration will close the incident. The guard still runs.
     [Theory]
     [InlineData(false, 2)]
     [InlineData(true, 1)]
@@ -207,7 +207,7 @@ public class LateCallTests
         cluster.Of<Effect.StartHandler>().ShouldHaveSingleItem();
     }
 
-    // All its rails are out again, but for one to a peer whose own beats are lost: its words still come through that one.
+    // The victim's only working rail leads to a peer whose own heartbeats are lost, but which still relays the victim's messages.
     [Fact]
     public void Answer_ThatWasLost_IsAskedForAlsoWhenTheVictimIsHeardThroughAPeerAlone()
     {
@@ -249,7 +249,7 @@ public class LateCallTests
         return cluster;
     }
 
-    // Frozen between append and commit: the answers wait in its sockets, and by them it still leads when it goes on.
+    // The master is frozen between append and commit. When it resumes, the replies queued in its sockets suggest that it still leads.
     [Fact]
     public void Call_OfAMasterThatStoodStillWhileAnotherLed_IsNotMadeAgainstWhoIsBack()
     {
@@ -274,7 +274,7 @@ public class LateCallTests
         static bool IsDeath(Entry entry) => entry.Payload is EntryPayload.Opened;
     }
 
-    // The last one left, or the only one: nobody is there to say that it is heard.
+    // The victim is the only node, so no peer can report hearing it.
     [Fact]
     public void Call_AgainstTheOnlyNode_IsNotMadeOnceItIsBack()
     {
@@ -293,7 +293,7 @@ public class LateCallTests
         cluster.Of<Effect.StartHandler>().ShouldHaveSingleItem();
     }
 
-    // Heard by all, and not registered for a while.
+    // Every node hears the victim, but its boot is not registered for a while.
     private static void IsOver(MiniCluster cluster, bool isBack)
     {
         cluster.Stop(Victim);
@@ -314,7 +314,7 @@ public class LateCallTests
         cluster.Run(0.1);
     }
 
-    // Its node was stopped, or the network kept the frame: what the start says of its time was true when it left.
+    // The node was paused, or the network delayed the frame, so the start's deadline is out of date.
     [Theory]
     [InlineData(false, 4, 1)]
     [InlineData(false, 5, 0)]
@@ -355,7 +355,7 @@ public class LateCallTests
             );
     }
 
-    // Its rail is crowded, and its next process has told by the other: it would be taken for the newer one, and the handler for gone.
+    // A congested rail delays the old process's presence until after the new one's. If it counted, the handler would seem to be gone.
     [Theory]
     [InlineData(0, false)]
     [InlineData(2, false)]

@@ -3,7 +3,7 @@ using static ClusterRas.Protocol.Tests.GroupTests;
 
 namespace ClusterRas.Protocol.Tests;
 
-/// <summary>What a node said of its life comes when that life is over: one rail held it, and the next boot was let in over the other.</summary>
+/// <summary>A presence message arrives after its boot has ended: one rail delayed it, and the next boot registered over the other.</summary>
 public class LatePresenceTests
 {
     [Theory]
@@ -36,7 +36,7 @@ public class LatePresenceTests
         BootIdentity Current() => cluster.Status(master).State.NodeBoots[new NodeId(node)].Current;
     }
 
-    // Its log begins with a snapshot, it has never heard the node itself, and a peer passes on what it had held.
+    // The master's log begins with a snapshot, it has never heard the node itself, and a peer relays a delayed message.
     [Fact]
     public void Presence_OfABootThatIsOver_CountsNotForAMasterThatWasFilledSince()
     {
@@ -106,7 +106,7 @@ public class LatePresenceTests
         BootIdentity Current() => cluster.Status(master).State.NodeBoots[new NodeId(node)].Current;
     }
 
-    // There was no master while it booted, and its kernel was armed by somebody else, so that its words do not say which life ends.
+    // There was no master while the node booted. Another program armed its kernel, so its reports have no boot counter.
     [Fact]
     public void Death_InABootThatIsNotRegisteredYet_IsNoNewsOnThePreviousBoot()
     {
@@ -158,7 +158,7 @@ public class LatePresenceTests
         fixture.Incident.Boot.ShouldBe(MasterFixture.BootOf(node, ends));
     }
 
-    // It is heard through peers alone, so no hello replaces the one of its old disk.
+    // The node is heard only through peers, so no hello replaces the one from its old disk.
     [Fact]
     public void Presence_WithALowerBootCounterThanWasReportedLongAgo_Registers()
     {
@@ -187,7 +187,7 @@ public class LatePresenceTests
         fixture.Incident.Boot.ShouldBe(restarted);
     }
 
-    // Both are in the master's log and not committed yet, as the disks are slow.
+    // Both boots are appended but not committed, because the disks are slow.
     [Fact]
     public void Presence_OfABootThatIsOver_DoesNotBringItBack_WhileTheNextOneIsWritten()
     {
@@ -199,7 +199,7 @@ public class LatePresenceTests
         fixture.Appended.NodeBoots[new NodeId(node)].Current.ShouldBe(MasterFixture.BootOf(node, 2));
     }
 
-    // The master has no link to the node yet. A word of before is an old death if the new life went on after it, and else may be that one's.
+    // The master has no link to the node yet. An earlier report is about the previous boot only if the new boot ran on after it.
     [Theory]
     [InlineData(2_999, 1)]
     [InlineData(3_000, 2)]
@@ -216,7 +216,7 @@ public class LatePresenceTests
         fixture.Incident.Boot.ShouldBe(MasterFixture.BootOf(node, bootThatDied));
     }
 
-    // A peer has held it for some of the time and says so, and the last hop for the rest.
+    // A relaying peer adds its own delay to the message's age, and so does the last hop.
     [Theory]
     [InlineData(0, 0, true)]
     [InlineData(4_000, 0, false)]
@@ -255,7 +255,7 @@ public class LatePresenceTests
             );
     }
 
-    // Its data folder is another for a while, in which tags begin anew.
+    // The node uses another data directory for a while, in which the boot counter restarts.
     [Fact]
     public void Presence_WithTheBootCounterOfBefore_InTheSameBoot_CountsByItsTime()
     {
@@ -275,7 +275,7 @@ public class LatePresenceTests
         BootIdentity Current() => fixture.Appended.NodeBoots[new NodeId(node)].Current;
     }
 
-    // The next life is there and dies already, and would pass for one that was followed by another.
+    // The next boot is already failing, and would be mistaken for one that a later boot has followed.
     [Fact]
     public void Presence_OfAShortBoot_IsOver_WhenTheNodeHasToldTheNext()
     {
@@ -287,7 +287,7 @@ public class LatePresenceTests
         fixture.Appended.NodeBoots[new NodeId(node)].Current.ShouldBe(MasterFixture.BootOf(node, 1));
     }
 
-    // The master has heard that life last, over a link that is cut now, and another master has registered the next one.
+    // This master last heard the old boot, over a link that is now cut. Another master has registered the next one.
     [Fact]
     public void Presence_ThatTheNetworkHeld_DoesNotTakeThePlaceOfABootThatWasRegisteredMeanwhile()
     {

@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol.Tests;
 
-/// <summary>What a master makes of words, and when: held, folded, answered, reviewed (protocol.md 2, 3, 8).</summary>
+/// <summary>How a master pools, correlates, answers and reviews reports (protocol.md 2, 3, 8).</summary>
 public class MasterTests
 {
     private readonly MasterFixture fixture = new();
@@ -47,7 +47,7 @@ public class MasterTests
         held.AckBy.ShouldBe(fixture.Now + TimeSpan.FromMilliseconds(10_000 - beforeMs));
     }
 
-    // Seed 721000000007607: the leader of two gave up, since it took the word for one about the life before.
+    // Seed 721000000007607: the leader of two voters stepped down, because it blamed the report on the previous boot.
     [Fact]
     public void Report_RaisedWhileItsVictimsReturnWasBeingWritten_IsAboutTheBootThatReturned()
     {
@@ -62,7 +62,7 @@ public class MasterTests
         fixture.Master.ReportOn(new NodeId(2)).ShouldNotBeNull();
     }
 
-    // Its claim was closed, and of closed ones only so many are kept.
+    // The incident was closed, and only a limited number of closed ones are kept.
     [Fact]
     public void Report_WhoseIncidentIsForgotten_TellsOfNoDeathAnyMore()
     {
@@ -120,7 +120,7 @@ public class MasterTests
             );
     }
 
-    // A heartbeat that came at that very time was taken first, and the timer was forgotten: the answer left with the next beat.
+    // A heartbeat at that very instant was handled first and the timer was lost, so the answer left only with the next beat.
     [Fact]
     public void Answer_ThatIsDue_IsNotForgottenWhereSomethingElseIsTakenFirst()
     {
@@ -192,7 +192,7 @@ public class MasterTests
         fixture.Incident.Closed.ShouldBe(CloseReason.Contradicted);
     }
 
-    // Seed 734000000006753: a machine died of which that had been said falsely before, and its own words were taken for false too.
+    // Seed 734000000006753: a node died after an earlier false report, and the true reports were taken for false too.
     [Fact]
     public void Incident_ThatIsMadeAgain_IsContradictedOnlyByWhatIsHeardLongAfterwards()
     {
@@ -216,7 +216,7 @@ public class MasterTests
         }
     }
 
-    // It was heard after its time, but not lately: perhaps it is dead now.
+    // The node was heard after the deadline, but not recently, so it may be dead now.
     [Theory]
     [InlineData(1_050, true)]
     [InlineData(1_050.001, false)]
@@ -259,7 +259,7 @@ public class MasterTests
         fixture.State.OpenFatal(new NodeId(2)).ShouldNotBeNull().SurvivedIncidents.ShouldBe(1);
     }
 
-    // Its shutdown hangs, and somebody has it switched off.
+    // The node's shutdown hangs, and someone switches it off.
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -290,7 +290,7 @@ public class MasterTests
         fixture.State.Incidents[reboot].FellSilent.ShouldBe(needsSilence, "else people are told twice for nothing");
     }
 
-    // For nodes that never come back: else each time it is closed, people are told of it again.
+    // If a node never comes back, each closing would otherwise open a new incident and notify again.
     [Fact]
     public void Silence_ThatAnOperatorHasClosed_IsNoNewsBeforeTheNodeHasLivedAgain()
     {
@@ -325,7 +325,7 @@ public class MasterTests
         fixture.Incident.Reports.Count.ShouldBe(Incident.EvidenceMax);
     }
 
-    // Who reboots is spoken of by all, twice over, and then it panics: there are handlers that only that calls.
+    // Every node reports the reboot twice, and then the victim panics. Some handlers run only for a panic.
     [Fact]
     public void Report_ThatMakesAFullIncidentGraver_IsStored()
     {
@@ -341,7 +341,7 @@ public class MasterTests
         fixture.Incident.Reports.Count.ShouldBe(Incident.EvidenceMax + 1);
     }
 
-    // The others are appended, and may be lost with this master: then the next one stores it.
+    // The earlier reports are only appended. If they are lost with this master, the next master stores this one.
     [Fact]
     public void Report_BeyondThoseThatAreStored_IsAnsweredOnceTheyAreCommitted()
     {
@@ -379,7 +379,7 @@ public class MasterTests
         fixture.Master.IsAbout(report, new NodeId(2)).ShouldBe(isPresent);
         fixture.Master.IsAbout(report, new NodeId(3)).ShouldBeFalse();
 
-        // Another has told itself by now, and the log has it not yet.
+        // The node has announced another boot, which the log does not have yet.
         fixture.Reported = MasterFixture.BootOf(2, 3);
         fixture.Master.IsAbout(report, new NodeId(2)).ShouldBe(isPresent || boot == 3 || bootCounter == 3);
         fixture.Reported = MasterFixture.BootOf(2, 1);
@@ -411,7 +411,7 @@ public class MasterTests
         fixture.Master.IsAbout(fixture.Report(2), new NodeId(2)).ShouldBeTrue();
     }
 
-    // Whoever opened it has told people, or was to: a later master only answers.
+    // The alarm is the job of the master that opened the incident. A later master only answers.
     [Fact]
     public void Incident_OfAnEarlierTerm_AlarmsNobody()
     {
@@ -436,7 +436,7 @@ public class MasterTests
         fixture.Done<Effect.StartHandler>().ShouldHaveSingleItem();
     }
 
-    // What it was started for may not be in the log of the new term, and another master may have ended it.
+    // The new term's log may lack the incident for which the handler was started, or another master may have closed it.
     [Fact]
     public void Answer_OfAHandlerThatWasStartedInAnEarlierTerm_CountsNot()
     {

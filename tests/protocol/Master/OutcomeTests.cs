@@ -1,11 +1,11 @@
 namespace ClusterRas.Protocol.Tests;
 
-/// <summary>What a master writes down of how words ended (protocol.md 3).</summary>
+/// <summary>Which outcomes of reports a master records (protocol.md 3).</summary>
 public class OutcomeTests
 {
     private readonly MasterFixture fixture = new();
 
-    // The first one still waits for an entry to ride with (life 745000000004271).
+    // The first outcome is still waiting in the batch (seed 745000000004271).
     [Theory]
     [InlineData(ReleaseOutcome.Overtaken)]
     [InlineData(ReleaseOutcome.Late)]

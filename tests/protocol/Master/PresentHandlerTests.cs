@@ -2,8 +2,10 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol.Tests;
 
-/// <summary>H1: a handler that is connected is not called absent because its master has not heard of it for a while. It is at a node without
-/// a vote, which keeps its master through every outage.</summary>
+/// <summary>
+/// H1: a connected handler is not recorded as absent just because the master has not heard of it for a while. It is on a node that does not
+/// vote, and that has the same master before and after each outage.
+/// </summary>
 public class PresentHandlerTests
 {
     private const int Victim = 5;
@@ -18,7 +20,7 @@ public class PresentHandlerTests
         false
     );
 
-    // Presence is said each two seconds, so some of these would be lucky.
+    // Presence is sent every two seconds, so some of these durations would pass by luck.
     [Theory]
     [InlineData(10.0)]
     [InlineData(10.5)]
@@ -31,7 +33,7 @@ public class PresentHandlerTests
         int[] others = [.. Enumerable.Range(0, 5).Where(node => node != master)];
         Array.ForEach(others, node => cluster.Stop(node));
 
-        // Its log alone has this, so that neither of the two who come back can be elected.
+        // Only this node's log has the entry, so neither of the two that come back can be elected.
         cluster.Give(master, new Input.Asked(2, new EntryPayload.ChannelDeclared("people")));
         cluster.Run(outage);
         cluster.Give(master, new Input.Raised(cluster.Panic(Victim, master), new DeviceRef(0, 1)));
@@ -61,7 +63,7 @@ public class PresentHandlerTests
         cluster.RunUntil(() => cluster.Of<Effect.StartHandler>(Other).Any()).ShouldBeTrue();
     }
 
-    // It was held on a rail that was cut, or in the connection of a process that is gone, and says that its handlers have gone.
+    // The old hello was delayed on a cut rail, or in a dead process's connection, and suggests that the handlers are gone.
     [Fact]
     public void Hello_OfAnEarlierProcess_TakesNoHandlersAway()
     {

@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol.Tests;
 
-/// <summary>Which wishes a master appends, which are true already, and which it refuses.</summary>
+/// <summary>Which requests a master appends, which are already satisfied, and which it refuses.</summary>
 public class ProposalTests
 {
     private static readonly AuditDetails Anna = new("anna", "new memory", 7);
@@ -69,7 +69,7 @@ public class ProposalTests
     public void Unmute_OfWhatIsNoMuteYet_IsRefused() =>
         Asks(new EntryPayload.Unmuted(new LogIndex(9_999), Anna)).ShouldBe(("no mute 9999", 0));
 
-    // Its master takes it back, and the log says so; the node that was asked had read neither (life 745000000000825).
+    // The master removes the mute, and the node that was asked has read neither entry (seed 745000000000825).
     [Fact]
     public void Unmute_OfWhatTheAskedNodeHasNotRead_IsDoneWhenItReadsIt()
     {
@@ -84,7 +84,7 @@ public class ProposalTests
         fixture.Done<Effect.Granted>().ShouldBe([new Effect.Granted(7, "")]);
     }
 
-    // It may be that the asked node has not read yet what is to be taken back, and that the one message to the master is lost.
+    // The node that is asked may not have read the entry to undo, and a single message to the master may be lost.
     [Fact]
     public void TakingBack_OfWhatTheAskedNodeDoesNotKnow_IsDoneWhenItsMasterSaysSo()
     {
@@ -153,7 +153,7 @@ public class ProposalTests
         fixture.Cluster.Of<Effect.Granted>(fixture.Self).Any().ShouldBe(isDone);
     }
 
-    // The master may keep the incident yet, and then says no more than that it has the notice.
+    // The master may still have the incident, and would then only reply that it has the notification.
     [Fact]
     public void Notification_OfAnIncidentThatTheAskedNodeHasForgotten_IsRefusedByIt()
     {
@@ -189,7 +189,7 @@ public class ProposalTests
         State.Incidents[incident].ClosedBy.ShouldBe("anna");
     }
 
-    // This node has the incident, and that it wishes a record of it makes none.
+    // This node has the incident. Asking for a record of the notification does not create one.
     [Fact]
     public void Record_OfANotification_IsRefusedToWhomsoeverAsks()
     {
@@ -199,7 +199,7 @@ public class ProposalTests
         cluster.Of<Effect.Granted>(asker).Single().Refusal.ShouldContain("belongs to another node");
     }
 
-    // The drain that this node has read may have been taken back since, and the seat given back.
+    // The drain that this node has read may have been undone since, and the vote restored.
     [Fact]
     public void Drain_OfWhomAnOldStateCallsDrained_IsNotDoneByThatState()
     {
@@ -216,7 +216,7 @@ public class ProposalTests
         State.Audit.Entries.Count(entry => entry.Payload is EntryPayload.StopPlanned).ShouldBe(2);
     }
 
-    // It may be deposed by now, and the next one have given the seat back.
+    // The master may have been deposed, and its successor may have restored the vote.
     [Fact]
     public void Drain_OfWhomAMasterThatIsCutOffCallsDrained_IsNotDone()
     {
@@ -228,7 +228,7 @@ public class ProposalTests
         Granted(master, 2).ShouldBeEmpty();
     }
 
-    // The node was away when the handler was dropped, and at its start its book has the declaration yet.
+    // The node was down when the handler was dropped, so its state still has the declaration when it starts.
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -269,7 +269,7 @@ public class ProposalTests
         return (master, others[1], others[0]);
     }
 
-    // Its asker says it again until he sees it done, and another has been told meanwhile that it is taken back.
+    // The caller repeats the drain until it sees it done. Meanwhile another caller has undone it.
     [Fact]
     public void Drain_ThatWasTakenBack_StaysSo()
     {

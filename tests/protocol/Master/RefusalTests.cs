@@ -3,7 +3,7 @@ using static ClusterRas.Protocol.Tests.GroupTests;
 
 namespace ClusterRas.Protocol.Tests;
 
-/// <summary>A wish travels in copies. Once its operator is told that it is refused, none of them does it after all (S10).</summary>
+/// <summary>A request is sent several times. Once the operator has seen it refused, no copy may take effect (S10).</summary>
 public class RefusalTests : TopologyChangeFixture
 {
     private const int Asker = 4;

@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol.Tests;
 
-/// <summary>What a master keeps of its refusals has a limit (S12).</summary>
+/// <summary>A master remembers a limited number of refusals (S12).</summary>
 public class RefusedProposalsTests
 {
     private readonly RefusedProposals proposals = new();

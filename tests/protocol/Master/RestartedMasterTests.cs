@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol.Tests;
 
-/// <summary>What an old log means to a process that has read it just now: to its clock all of it is new.</summary>
+/// <summary>A process that has just replayed an old log dates every entry to its own start.</summary>
 public class RestartedMasterTests
 {
     private static readonly NodeId Node = new(2);
@@ -12,7 +12,7 @@ public class RestartedMasterTests
     private static EntryPayload.Opened Opens(EventKind kind, EventReport? report = null) =>
         new(Node, MasterFixture.BootOf(2), 0, kind, report, 0, null, []);
 
-    // The entries of a master's bed begin behind its founding.
+    // The fixture's entries follow those of the bootstrap.
     private static EntryPayload.Closed Closes(int opened, CloseReason reason) =>
         new(new IncidentId(new LogIndex(opened)), reason, "anna");
 
@@ -28,7 +28,7 @@ public class RestartedMasterTests
         fixture.State.Incidents.Count.ShouldBe(hasComeBack ? 2 : 1);
     }
 
-    // It was cut off, and an operator knew. Much later the power fails, and it alone does not come back.
+    // The node was cut off, and an operator closed that incident. Much later the power fails, and only this node stays down.
     [Fact]
     public void Silence_OfWhoHasLivedOnSinceAnOperatorClosedOne_IsReportedByAMasterThatHasJustStarted()
     {
@@ -68,7 +68,7 @@ public class RestartedMasterTests
             ];
     }
 
-    // To a process that has just started, a dismissal of long ago is one of now.
+    // A process that has just started dates an old closing to its own start.
     [Fact]
     public void Report_OfWhoHasLivedOnSinceAnOperatorClosedAnother_OpensAnIncidentAtOnce()
     {
@@ -98,7 +98,7 @@ public class RestartedMasterTests
         fixture.Done<Effect.Alarm>().ShouldHaveSingleItem();
     }
 
-    // Its second boot could not register; what it said then comes when the third has.
+    // The second boot could not register, and its report arrives after the third has.
     [Theory]
     [InlineData(3, 2, CloseReason.Rebooted)]
     [InlineData(3, 0, CloseReason.Rebooted)]

@@ -2,12 +2,12 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol.Tests;
 
-/// <summary>A word that a master has appended, and that is not on its disk yet.</summary>
+/// <summary>A report that the master has appended, but that is not on its disk yet.</summary>
 public class UncommittedReportTests
 {
     private readonly MasterFixture fixture = new();
 
-    // By what is committed it would be one more word of the full incident, which answers those that it does not store.
+    // By the committed state alone, the report would belong to the full incident, which answers reports without storing them.
     [Fact]
     public void Report_AfterAFullIncidentIsContradicted_IsAnsweredWhenItsOwnIsCommitted()
     {
