@@ -34,10 +34,7 @@ internal static class IncidentCorrelation
 
         // The counter is implausible, so ignore it (F2). It may still be real: a witness kept a report on boot 840, and the victim has since
         // booted twice from a new disk. If such an old report would only join an incident anyway, prefer the incident of boot 840.
-        var withoutCounter = report with
-        {
-            Event = report.Event with { BootCounter = 0 },
-        };
+        var withoutCounter = report with { Event = report.Event with { BootCounter = 0 } };
         var decision = FatalIncidentOf(withoutCounter, boot, victim, options);
         var isOldEvidence =
             decision is CorrelationDecision.Into

@@ -23,7 +23,9 @@ internal sealed class OutcomeBatch(StepContext step, IReplicatedLog raft, StateV
         if (
             raft.IsLeader
             && IsMissing(releasing)
-            && !outcomes.Exists(known => known.Report == releasing.Report && IsRedundant(known.Outcome, releasing.Outcome))
+            && !outcomes.Exists(known =>
+                known.Report == releasing.Report && IsRedundant(known.Outcome, releasing.Outcome)
+            )
         )
         {
             outcomes.Add(

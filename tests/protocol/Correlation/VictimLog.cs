@@ -36,7 +36,11 @@ internal sealed class VictimLog
     {
         var id = ReportId.ForDevice(new NodeId(1), new BootId(99), EventKind.Panic, ++msgid, 5);
         var boot = new BootId((uint)bootId);
-        return new(new EventReport(id, null, null, Victim, boot, counter, Waiter.StockRemote, 10_000, null), At(at), null);
+        return new(
+            new EventReport(id, null, null, Victim, boot, counter, Waiter.StockRemote, 10_000, null),
+            At(at),
+            null
+        );
     }
 
     private void Apply(EntryPayload payload, int at) =>
