@@ -104,10 +104,10 @@ internal sealed partial class MasterMachine
     private CorrelationDecision Correlate(ClusterState state, Report report) =>
         Correlation.Decide(
             state,
-            bootRegistry.WithAnnouncedBoot(report, state),
+            bootRegistrar.WithAnnouncedBoot(report, state),
             nodes,
             options,
-            bootRegistry.PresentAt
+            bootRegistrar.PresentAt
         );
 
     /// <summary>For a synchronous OOM, leaves out the handlers on the witness, which has already called them itself (protocol.md 9).</summary>

@@ -60,7 +60,7 @@ internal sealed partial class MasterMachine
         // If the counter is missing, or two boots share it after a disk was replaced, the time decides, as in BootCorrelation.
         return BootCorrelation.NamesBoot(report.Event, boots) && !boots.ShareBootCounter(report.Event.BootCounter)
             ? report.Event.BootCounter == boots.Current.Counter || report.Event.BootCounter == announced.Counter
-            : !BootCorrelation.IsAboutPreviousBoot(report, boots, bootRegistry.PresentAt(node, boots.Current));
+            : !BootCorrelation.IsAboutPreviousBoot(report, boots, bootRegistrar.PresentAt(node, boots.Current));
     }
 
     /// <summary>A power-off whose grant this leader has appended. The machine may be off before that entry commits.</summary>

@@ -22,7 +22,7 @@ internal sealed partial class MasterMachine : IHandlerContext
     private readonly IReplicatedLog raft;
     private readonly UnansweredReports unanswered = new();
     private readonly ReportPool pool;
-    private readonly BootRegistry bootRegistry;
+    private readonly BootRegistrar bootRegistrar;
     private readonly OutcomeBatch outcomes;
     private readonly NotificationRequests notifications;
     private readonly HandlerPlaces places;
@@ -56,7 +56,7 @@ internal sealed partial class MasterMachine : IHandlerContext
         (this.self, this.activeTopology, this.nodes, this.liveness) = (self, activeTopology, nodes, liveness);
         (this.options, this.step, this.raft, this.states, this.host) = (options, step, raft, states, host);
         pool = new ReportPool(activeTopology, nodes, step, raft, states, unanswered, FullIncident);
-        bootRegistry = new BootRegistry(nodes, liveness, options, step, raft, states, pool);
+        bootRegistrar = new BootRegistrar(nodes, liveness, options, step, raft, states, pool);
         outcomes = new OutcomeBatch(step, raft, states);
         notifications = new NotificationRequests(raft, states, host);
         places = new HandlerPlaces(options, step, self, nodes, liveness, states);
@@ -165,18 +165,18 @@ internal sealed partial class MasterMachine : IHandlerContext
     /// <param name="reportedAt">When the message left the node, as far as this process can tell.</param>
     public void OnPresence(NodeId node, Message.Presence presence, Instant reportedAt)
     {
-        if (!raft.IsLeader || bootRegistry.IsStale(node, presence.Boot, reportedAt))
+        if (!raft.IsLeader || bootRegistrar.IsStale(node, presence.Boot, reportedAt))
         {
             return;
         }
 
         places.Note(node, presence.Process, presence.Handlers, step.Now - reportedAt);
-        bootRegistry.OnPresence(node, presence, reportedAt);
+        bootRegistrar.OnPresence(node, presence, reportedAt);
         dispatcher.Wake(raft.Term);
     }
 
-    /// <inheritdoc cref="BootRegistry.OnCommitted"/>
-    public void NoteBoots(IEnumerable<Entry> committed) => bootRegistry.OnCommitted(committed);
+    /// <inheritdoc cref="BootRegistrar.OnCommitted"/>
+    public void NoteBoots(IEnumerable<Entry> committed) => bootRegistrar.OnCommitted(committed);
 
     /// <inheritdoc cref="OutcomeBatch.IsRecorded"/>
     public static bool IsRecorded(Incident incident, Message.Releasing releasing) =>
@@ -288,7 +288,7 @@ internal sealed partial class MasterMachine : IHandlerContext
     /// <summary>Takes committed entries. A ready master sends the answers and starts the handlers that waited for them.</summary>
     public void OnCommitted(EquatableArray<Entry> entries)
     {
-        bootRegistry.OnCommitted(entries);
+        bootRegistrar.OnCommitted(entries);
         pool.OnCommitted(entries);
         if (!raft.IsReady)
         {
@@ -448,7 +448,7 @@ internal sealed partial class MasterMachine : IHandlerContext
             return liveness.IsThere(incident.Victim);
         }
 
-        return bootRegistry.MayBeFollowed(incident) ? null : false;
+        return bootRegistrar.MayBeFollowed(incident) ? null : false;
     }
 
     // With slow disks or after a failover, the node may be heard again before the log says so.

@@ -3,7 +3,7 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>Registers each member's boot in the log when the member announces it, and ignores announcements that arrive too late.</summary>
-internal sealed class BootRegistry(
+internal sealed class BootRegistrar(
     INodeDirectory nodes,
     ILiveness liveness,
     ProtocolOptions options,
