@@ -54,8 +54,9 @@ public abstract class BackupFixtureTests : ReleaseFixtureTests
             );
         }
 
-        var restore = await Rasctl.RunAsync(First.TopologyPath, "ledger", "restore", Backup, "--timeout", "60s");
-        restore.Status.ShouldBe(0, restore.Out + restore.Error);
+        // It restarts every server, which can take over a minute while the other releases' tests run.
+        string[] restore = [Programs.Rasctl, "ledger", "restore", Backup, "--topology", First.TopologyPath];
+        (await Command.RunAsync([.. restore, "--timeout", "60s"], limit: TimeSpan.FromMinutes(5))).EnsureSuccess();
 
         await ShouldKeepAsync("incidents", "events list", "incidents", "id", "victim", "kind", "signature");
         await ShouldKeepAsync("audit", "audit", "acts", "log_index", "act", "by", "why");

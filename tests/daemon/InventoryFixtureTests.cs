@@ -36,7 +36,9 @@ public abstract class InventoryFixtureTests(string release, string network, Date
             "panics",
             "lost_jobs"
         );
-        var panic = JsonNode.Parse(File.ReadAllText(At("jobs.json")))!["incidents"]![0]!;
+        var panic = JsonNode.Parse(File.ReadAllText(At("jobs.json")))!["incidents"]!
+            .AsArray()
+            .Single(one => $"{one!["kind"]}" == "panic")!;
         var notes = panic["attachments"]!
             .AsArray()
             .Where(one => $"{one!["name"]}".StartsWith("note", StringComparison.Ordinal))
