@@ -130,6 +130,22 @@ public partial class ArchitectureTests
         wrong.ShouldBeEmpty();
     }
 
+    /// <summary>The compiler checks only switch expressions. An exhaustive switch statement without a default compiles to invalid code in SDK 11.0.100.</summary>
+    [Theory]
+    [InlineData(typeof(Input), "src/Protocol/NodeMachine.cs")]
+    [InlineData(typeof(Input), "src/Transport/Recording/StepWriter.cs")]
+    [InlineData(typeof(Effect), "src/Node/Core/EffectRunner.cs")]
+    [InlineData(typeof(Message), "src/Protocol/NodeMachine.Links.cs")]
+    [InlineData(typeof(Message), "src/Codec/MessageWriter.cs")]
+    [InlineData(typeof(DiagnosticEvent), "src/Node/Logging/DiagnosticLog.cs")]
+    public void Dispatcher_HasACaseForEveryKind(Type set, string file)
+    {
+        var source = Repository.Read(file);
+        set.GetNestedTypes()
+            .Where(kind => kind.BaseType == set && !Regex.IsMatch(source, $@"\b(case|or) {set.Name}\.{kind.Name}\b"))
+            .ShouldBeEmpty();
+    }
+
     [Theory]
     [InlineData(typeof(Input))]
     [InlineData(typeof(Effect))]
