@@ -124,7 +124,7 @@ public closed record DiagnosticEvent
     /// <summary>More handlers are connected than a presence message can name. The rest are not called.</summary>
     public sealed record HandlersUnannounced(int Announced, int Others) : DiagnosticEvent;
 
-    /// <summary>A decision came too late to be carried out.</summary>
+    /// <summary>An ack, alarm or handler start waited too long to be carried out, so the I/O layer handed it back to be decided again.</summary>
     public sealed record DecisionStale(string What) : DiagnosticEvent;
 
     /// <summary>A frame made no sense here and was dropped.</summary>

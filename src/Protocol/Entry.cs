@@ -5,7 +5,7 @@ namespace ClusterRas.Protocol;
 /// <summary>One entry of the replicated log. Every node stores the same bytes for it.</summary>
 public sealed record Entry(LogIndex Index, Term Term, EntryPayload Payload)
 {
-    /// <summary>The master's wall clock at the append, for display only; null in the logs of release 0.1.0, or without a clock.</summary>
+    /// <summary>The master's wall clock at the append; null in the logs of release 0.1.0, or without a clock.</summary>
     public long? UnixMs { get; init; }
 
     /// <summary>How many indexes the log leaves out before this entry. Only the first entry after <see cref="LostHistory"/> skips any.</summary>
@@ -74,7 +74,7 @@ public closed record EntryPayload
         /// <summary>The boot is over, so this entry also closes the incident (F6).</summary>
         public bool IsFoundAtBoot { get; init; }
 
-        /// <summary>Its automatic actions wait for a <see cref="HoldDecided"/>.</summary>
+        /// <summary>Its handlers and recovery wait until a <see cref="HoldDecided"/> or a report lets them start (H6).</summary>
         public bool AwaitsHoldDecision { get; init; }
 
         /// <summary>The condition that it sets, if its kind is <see cref="EventKind.Condition"/>.</summary>
@@ -87,7 +87,8 @@ public closed record EntryPayload
         public bool IsLegacyOrder { get; init; }
     }
 
-    /// <summary>The automatic actions of these incidents are held, or may start.</summary>
+    /// <summary>The handlers and recovery of these incidents are held, or may start (H6).</summary>
+    /// <remarks>They are held if too many nodes become unresponsive at once, because a failed switch makes live nodes look dead.</remarks>
     /// <param name="Audit">The operator who released them; null: the master decided.</param>
     public sealed record HoldDecided(EquatableArray<IncidentId> Incidents, bool IsHeld, AuditDetails? Audit)
         : EntryPayload
@@ -100,6 +101,8 @@ public closed record EntryPayload
     public sealed record Reported(IncidentId Incident, EventReport Report, long AgeMs, long? LeftMs) : EntryPayload;
 
     /// <summary>The handlers' verdict (H4).</summary>
+    /// <param name="Result">For an OOM, the pages that all handlers freed. For a power-off, any value but zero is a veto. Otherwise the
+    /// highest result of any handler.</param>
     public sealed record Answered(
         IncidentId Incident,
         Verdict Verdict,
@@ -193,7 +196,8 @@ public closed record EntryPayload
     }
 
     /// <summary>This cluster replaces one whose ledger was lost. The entry's index is above all of that ledger's. From feature level 10.</summary>
-    /// <param name="Audit">How the servers noticed the loss; null: an operator ordered the empty start, as <see cref="Bootstrapped"/> records.</param>
+    /// <param name="Audit">Set if a server noticed the loss because an agent of an earlier cluster asked to join; its reason names both.
+    /// Null: an operator ordered the empty start, as <see cref="Bootstrapped"/> records.</param>
     public sealed record LedgerLost(AuditDetails? Audit) : EntryPayload;
 
     /// <summary>An admin gives up the ledger whose loss the servers have noticed. From feature level 10.</summary>
@@ -339,7 +343,8 @@ public closed record EntryPayload
 
     /// <summary>Only a request. The master appends <see cref="AgentRegistered"/> and <see cref="Joined"/> as needed.</summary>
     /// <param name="Source">The IP address that the agent's call came from.</param>
-    /// <param name="After">The entry of the node's current boot when the call was accepted; zero: it had none.</param>
+    /// <param name="After">The entry of the node's current boot when the call was accepted; zero: it had none. The master checks it, so a
+    /// delayed request cannot end a boot that has joined since.</param>
     /// <param name="Holder">The node whose credential the caller holds; null: it has only a join token.</param>
     /// <param name="Token">The serial of that token.</param>
     public sealed record AgentJoinRequested(

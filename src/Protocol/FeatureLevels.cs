@@ -7,7 +7,8 @@ public static class FeatureLevels
     /// <summary>The level of a log in which none has been raised.</summary>
     public const int Initial = 1;
 
-    /// <summary>The archive, the ledger's journal and the larger limit on mutes. Only rules for stored data compare with it.</summary>
+    /// <summary>The archive, the ledger's journal and the larger limit on mutes.</summary>
+    /// <remarks>Every peer supports it, but a ledger on disk may predate it, so the rules for stored data still compare with it.</remarks>
     public const int Archive = 9;
 
     /// <summary>Every peer supports this level, so its formats need no gate, and the master raises older data to it at once.</summary>

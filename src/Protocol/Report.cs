@@ -70,7 +70,7 @@ public readonly record struct ReportId(
     public static ReportId ForNonce(NodeId witness, BootId boot, ReportOrigin origin, EventKind kind, UInt128 nonce) =>
         new(witness, boot, origin, kind, (ulong)(nonce >> 64), (ulong)nonce);
 
-    /// <summary>As in logs: <c>#3:2f0c1a9b:Panic:19</c>.</summary>
+    /// <summary>As in logs: <c>#3:2f0c1a9b:Panic:19.4e20</c>.</summary>
     public override string ToString() =>
         string.Create(CultureInfo.InvariantCulture, $"{Witness}:{Boot}:{Kind}:{High:x}.{Low:x}");
 }
@@ -133,8 +133,8 @@ public sealed record Report(EventReport Event, Instant RaisedAt, Instant? Window
 {
     public ReportId Id => Event.Id;
 
-    /// <summary>How much older the report may be than measured, if all frames on its last link were equally delayed. It is not
-    /// transmitted.</summary>
+    /// <summary>How much older the report may be than measured. Its delay on the last link is measured against that link's fastest frame,
+    /// which may itself have taken a whole round trip. It is not transmitted.</summary>
     public TimeSpan Doubt { get; init; }
 
     /// <summary>The first instant after the window, or <see cref="Instant.Never"/> if there is no window.</summary>

@@ -40,7 +40,8 @@ public sealed record AccessProof(AccessKind Kind, string Target, ProofState Stat
     /// <summary>Longest text, in characters.</summary>
     public const int TextLengthMax = 300;
 
-    /// <summary>The boot that wrote the test marker which was seen; zero if the proof does not rest on a marker.</summary>
+    /// <summary>The boot whose marker arrived; zero if the proof does not rest on a marker.</summary>
+    /// <remarks>A marker is a test line with the boot id. The node prints it on request, so a console that shows it is that node's.</remarks>
     public BootId Boot { get; init; }
 
     /// <summary>The SMBIOS UUID of the machine for which the proof holds across reboots; empty if unknown.</summary>
@@ -49,7 +50,7 @@ public sealed record AccessProof(AccessKind Kind, string Target, ProofState Stat
     /// <summary>What the BMC gave as its system GUID, so that another BMC at the same address is noticed.</summary>
     public string BmcGuid { get; init; } = "";
 
-    /// <summary>The console echoes typing.</summary>
+    /// <summary>The console echoed typing while the node was healthy. Only then does a missing echo later indicate a hang.</summary>
     public bool Echoes { get; init; }
 
     /// <summary>It is within the limits of the log.</summary>

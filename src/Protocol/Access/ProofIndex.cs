@@ -7,6 +7,7 @@ namespace ClusterRas.Protocol;
 /// <remarks>Servers may have different inventories, so a proof holds only for the target that it names.</remarks>
 public sealed class ProofIndex
 {
+    /// <summary>The most proofs kept for one node. A further target displaces the proof that was recorded first.</summary>
     private const int PerNodeMax = 8;
 
     private readonly ImmutableDictionary<NodeId, ImmutableList<ProofRecord>> records;
@@ -22,7 +23,8 @@ public sealed class ProofIndex
     public ProofRecord? Find(NodeId node, AccessKind kind, string target) =>
         records.GetValueOrDefault(node)?.Find(record => record.Proof.Kind == kind && record.Proof.Target == target);
 
-    /// <summary>The node's consoles have been tested, and its marker arrived on none.</summary>
+    /// <summary>The node has console proofs, and all are unverified, for example because its test line never arrived.</summary>
+    /// <remarks>Console output that is attached to its incidents is then marked as unverified.</remarks>
     public bool HasOnlyMuteConsoles(NodeId node) =>
         records.GetValueOrDefault(node)?.FindAll(static record => record.Proof.Kind == AccessKind.Console)
             is [_, ..] consoles
@@ -35,6 +37,7 @@ public sealed class ProofIndex
         Func<EntryPayload, bool> propose
     )
     {
+        // RetainedBy keeps proofs only for nodes that have a registered boot.
         if (!appended.NodeBoots.ContainsKey(request.Node))
         {
             return "the node has never joined";

@@ -32,8 +32,9 @@ internal static class IncidentCorrelation
             return FatalIncidentOf(report, boot, victim, options);
         }
 
-        // The counter is implausible, so ignore it (F2). It may still be real: a witness kept a report on boot 840, and the victim has since
-        // booted twice from a new disk. If such an old report would only join an incident anyway, prefer the incident of boot 840.
+        // The counter is near that of no known boot, and too high for a new disk, so ignore it (F2).
+        // It may still be real: a witness kept a report on boot 840, and the victim has since booted twice from a new disk.
+        // If such an old report would only join an incident anyway, prefer the incident of boot 840.
         var withoutCounter = report with { Event = report.Event with { BootCounter = 0 } };
         var decision = FatalIncidentOf(withoutCounter, boot, victim, options);
         var isOldEvidence =
@@ -49,7 +50,8 @@ internal static class IncidentCorrelation
     }
 
     /// <summary>Whether the incident's boot is known to have kept running after it.</summary>
-    /// <remarks>An operator may close a real failure or a false one. It counts as survived only if the boot is heard afterwards.</remarks>
+    /// <remarks>An operator may close a real failure or a false one. It counts as survived only if the boot is heard afterwards: either the
+    /// log says so (<c>IsOutlived</c>), or this node heard it more than the slack after the close (<c>DismissedAt</c>).</remarks>
     public static bool IsSurvived(Incident incident, Instant? livedAt) =>
         incident.Closed is CloseReason.Cancelled or CloseReason.Contradicted or CloseReason.HeardAgain
         || incident.IsOutlived

@@ -69,7 +69,8 @@ internal sealed class HandlerDispatcher(
             var run = new HandlerRun(declaration);
             if ((incident.IsAnswered || !declaration.Idempotent) && MayHaveBegun(incident, declaration, firstOfTerm))
             {
-                // An earlier master may have started it. Do not repeat a non-idempotent handler, or any handler after the verdict (H3).
+                // An earlier master may have started it. Do not repeat a non-idempotent handler (H3). After the verdict, repeat an
+                // idempotent one only if that master's failure may have interrupted it.
                 run.Result = new HandlerResult(
                     declaration.Name,
                     HandlerOutcome.Unknown,
@@ -84,6 +85,9 @@ internal sealed class HandlerDispatcher(
         Advance(incident, term);
     }
 
+    /// <summary>An earlier master may have started the handler, and there is no reason to start it again.</summary>
+    /// <remarks>"Cut short" is such a reason: the handler is idempotent, has no result, and may still have been running when that master
+    /// failed.</remarks>
     private bool MayHaveBegun(Incident incident, HandlerDeclaration handler, LogIndex firstOfTerm) =>
         incident.CalledAt(handler) is { } calledAt
         && calledAt.CompareTo(firstOfTerm) < 0
@@ -146,10 +150,11 @@ internal sealed class HandlerDispatcher(
     /// </remarks>
     private static bool Counts(HandlerRun run, NodeId from, Message.HandlerAnswer answer, Term term) =>
         answer.Result.Outcome == HandlerOutcome.Done
-        || answer.Term == default // An xalarm client may answer on any node, which has no call.
+        || answer.Term == default // A sysSentry (xalarm) subscriber may ack on any node, without a call from the master.
         || (answer.Term == term && from == run.StartedAt);
 
-    /// <summary>A start was not carried out because the decision had become too old. Schedules it again.</summary>
+    /// <summary>The I/O layer handed back a start that had waited too long, for example while this process was paused. Schedules it
+    /// again.</summary>
     public void OnReturned(HandlerCall call, Term term)
     {
         if (call.Term == term && runs.TryGetValue(call.Incident, out var work))
@@ -200,7 +205,8 @@ internal sealed class HandlerDispatcher(
         StartQueued(term);
     }
 
-    /// <summary>Optional handlers keep running after the verdict, while the incident is open. One that is over only needs its verdict.</summary>
+    /// <summary>Optional handlers keep running after the verdict, until the incident is over: closed for any reason but "noted". From then
+    /// on, only a missing verdict needs work.</summary>
     private bool IsWorkedOn(Incident incident) =>
         incident.IsOver
             ? !incident.IsAnswered && incident.Called.Any()

@@ -19,7 +19,8 @@ internal sealed class HandlerRun(HandlerDeclaration declaration)
     /// <summary>The queue in which it waits for a slot; null: none. Its deadline has not begun.</summary>
     public HandlerQueue? Queue { get; set; }
 
-    /// <summary>It has waited for a slot, so it keeps its whole deadline when the ack is due.</summary>
+    /// <summary>It was queued because too many calls of this handler were running. Its deadline is then not shortened to the time at which
+    /// the ack is due (H5).</summary>
     public bool WasQueued { get; set; }
 
     /// <summary>Where it was started; null: not yet.</summary>

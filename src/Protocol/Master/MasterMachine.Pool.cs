@@ -5,10 +5,12 @@ namespace ClusterRas.Protocol;
 internal sealed partial class MasterMachine
 {
     /// <summary>A report that the node's current boot is failing, from the pool or from an open incident; null if there is none.</summary>
+    /// <remarks>The pool has the reports that this node has received recently, as master or follower, even if they are not in the log.</remarks>
     public Report? ReportOn(NodeId node)
     {
         foreach (var held in pool.FailureReportsOn(node))
         {
+            // A report is forgotten if, for example, its incident was closed and has been dropped.
             if (!held.IsForgotten && IsAbout(held.Report, node))
             {
                 return held.Report;

@@ -15,6 +15,7 @@ internal static class TriageRules
         order = order with { NoteCount = count, Owner = owner };
         if (order.Kind != OrderKind.Note && owner == wantedOwner)
         {
+            // The owner is already as requested. An accepted order without an incident changes nothing and is not audited.
             return new(order with { Incident = null }, OrderRefusal.None);
         }
 
@@ -23,6 +24,7 @@ internal static class TriageRules
             return new(order, OrderRefusal.Taken);
         }
 
+        // A change of owner counts as a note, but an owner can give up the incident even at the limit.
         var isFull = count >= IncidentNote.CountMax && order.Kind != OrderKind.Untake;
         return new(order, isFull ? OrderRefusal.TooManyNotes : OrderRefusal.None);
     }
@@ -31,11 +33,13 @@ internal static class TriageRules
     public static EntryPayload.Ordered Decide(KnownIssues issues, Order order, IssueDetails request)
     {
         var current = issues.BySignature.GetValueOrDefault(request.Signature);
+        // Only is the version that the caller read, if it gave one. Do not overwrite a change that was made since.
         if (order.Only != default && order.Only != (current?.Index ?? KnownIssue.Absent))
         {
             return new(order, OrderRefusal.Replaced);
         }
 
+        // Only MarkKnown creates an issue, and a new issue needs a note.
         if (current is null && (order.Kind != OrderKind.MarkKnown || request.Note.Length == 0))
         {
             return new(order, OrderRefusal.NoSuchIssue);
@@ -46,6 +50,7 @@ internal static class TriageRules
             return new(order, OrderRefusal.TooManyIssues);
         }
 
+        // Fields that the request leaves out keep their values. A new issue starts with normal paging.
         var next = (current?.Details ?? request with { Paging = IssuePaging.Normal }).With(request);
         var isSame = order.Kind == OrderKind.MarkKnown && current is { IsFixed: false } && current.Details == next;
         return new(order with { Issue = isSame ? null : next }, OrderRefusal.None);
