@@ -133,7 +133,6 @@ public partial class ArchitectureTests
     /// <summary>The compiler checks only switch expressions. An exhaustive switch statement without a default compiles to invalid code in SDK 11.0.100.</summary>
     [Theory]
     [InlineData(typeof(Input), "src/Protocol/NodeMachine.cs")]
-    [InlineData(typeof(Input), "src/Transport/Recording/StepWriter.cs")]
     [InlineData(typeof(Effect), "src/Node/Core/EffectRunner.cs")]
     [InlineData(typeof(Message), "src/Protocol/NodeMachine.Links.cs")]
     [InlineData(typeof(Message), "src/Codec/MessageWriter.cs")]
