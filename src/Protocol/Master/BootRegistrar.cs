@@ -100,7 +100,10 @@ internal sealed class BootRegistrar(
             ? BootCorrelation.WithAnnouncedBoot(report, boots, announced, liveness.LivedAt(victim, announced))
             : report;
 
-    /// <summary>An earlier master opened the incident, and its victim was just heard in another boot that has not registered.</summary>
+    /// <summary>
+    /// Whether the victim may have rebooted since: an earlier master opened the incident, and the victim was just heard in another boot
+    /// that has not registered.
+    /// </summary>
     /// <remarks>
     /// It is not yet known which boot came first: counters restart with a new disk, and this process dates the incident by when it read it.
     /// That resolves itself. A later boot is still heard after <see cref="Correlation.Slack"/>, and an earlier one is not.

@@ -16,6 +16,8 @@ internal sealed class HandlerPlaces(
 
     private readonly SortedDictionary<NodeId, (ulong Process, EquatableArray<string> Names, Instant At)> present = [];
     private readonly Dictionary<NodeId, Instant> reportedAt = [];
+
+    // The rasd processes that a later one has replaced, to recognize their delayed messages.
     private readonly Seen<ulong> replaced = new(256);
 
     /// <summary>The node has an open fatal incident, is not heard, or has left the topology.</summary>

@@ -16,6 +16,7 @@ internal readonly record struct HandlerQueue(string Handler, CallUrgency Urgency
         };
 }
 
+/// <summary>Least urgent first. Noted events are those that the node survives, such as memory errors.</summary>
 internal enum CallUrgency
 {
     Noted,

@@ -6,10 +6,12 @@ namespace ClusterRas.Protocol;
 /// <param name="isAckingStorm">Optional handlers then run one call at a time, which leaves the processors to the acks.</param>
 internal sealed class HandlerSlots(Func<int> callsMax, Func<bool> isAckingStorm)
 {
-    /// <summary>A call nearer to the front is never given up, because a short queue gives no reliable estimate of its speed.</summary>
+    /// <summary>
+    /// The ack for a call up to this position is never sent early, because a short queue gives no reliable estimate of its speed.
+    /// </summary>
     private const int EstimateFromPlace = 100;
 
-    /// <summary>A handler may become this much faster than it has been.</summary>
+    /// <summary>A safety factor: the estimate assumes that the queue may move this much faster than it has so far.</summary>
     private const int SpeedUpMax = 2;
 
     private readonly Dictionary<string, List<(HandlerRun Run, CallUrgency Urgency)>> taken = [];
@@ -23,6 +25,7 @@ internal sealed class HandlerSlots(Func<int> callsMax, Func<bool> isAckingStorm)
                 .Select(static counts => (counts.Key, counts.Sum())),
         ];
 
+    /// <summary>Whether a call of this queue may start now. A slot is the right to run one call.</summary>
     public bool IsFree(HandlerQueue queue)
     {
         if (!taken.TryGetValue(queue.Handler, out var running))

@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Moves leadership at an operator's request: it commits the request first, and then transfers (protocol.md 5).</summary>
+/// <summary>Moves leadership at an operator's request: it commits the request first, and then transfers (protocol.md 14).</summary>
 /// <remarks>One handover runs at a time. The request stays in the log even if it fails; the next term's leader shows the result.</remarks>
 internal sealed class HandoverCoordinator(
     NodeId self,
@@ -15,10 +15,13 @@ internal sealed class HandoverCoordinator(
 {
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(20);
 
+    // The request is in "appended" until it commits, and then in "running".
     private EntryPayload.HandoverAsked? appended;
     private EntryPayload.HandoverAsked? running;
     private Instant giveUpAt;
     private Instant nextLook;
+
+    // The transfer has begun, and it remains for the successor to win its election.
     private bool hasLeft;
     private (EntryPayload.HandoverAsked Proposal, string Reason)? failed;
 
@@ -96,6 +99,7 @@ internal sealed class HandoverCoordinator(
     /// <summary>Call when leadership changes, which ends any handover.</summary>
     public void Clear() => (appended, running, failed) = (null, null, null);
 
+    /// <summary>Why that voter cannot take over, or why none can if no voter is named; null if the handover is possible.</summary>
     private string? WhyNot(NodeId? to, bool isBegun)
     {
         if (to == self)

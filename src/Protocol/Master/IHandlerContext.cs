@@ -3,11 +3,11 @@ namespace ClusterRas.Protocol;
 /// <summary>What <see cref="HandlerDispatcher"/> needs to know about incidents.</summary>
 internal interface IHandlerContext
 {
-    /// <summary>The committed incident; null: not retained.</summary>
+    /// <summary>The committed incident; null if the state has dropped it.</summary>
     Incident? FindCommitted(IncidentId id);
 
-    /// <summary>The victim is heard in a later boot, or its unreported silence has ended, so the incident is about to close.</summary>
-    /// <remarks>Null: it was heard, and whether it still is cannot be known yet, as after a pause of this process.</remarks>
+    /// <summary>The victim is heard in a later boot, or its unreported silence has ended, so no handler may act on it (H3).</summary>
+    /// <remarks>Null if that cannot be known yet, as after a pause of this process. The caller must wait and ask again.</remarks>
     bool? IsBack(Incident incident);
 
     /// <summary>The log says that the victim went silent, and it has not been heard since in that boot.</summary>

@@ -10,7 +10,7 @@ internal sealed class IncidentRuns(IncidentId id, List<HandlerRun> all)
     /// <summary>The verdict is appended. The runs are kept until it is committed, or they would start again.</summary>
     public bool HasVerdict { get; set; }
 
-    /// <summary>It is no longer worked on.</summary>
+    /// <summary>The dispatcher has dropped these runs, so their deadlines must not wake it.</summary>
     public bool IsRemoved { get; set; }
 
     /// <summary>The earliest time at which a run needs attention.</summary>

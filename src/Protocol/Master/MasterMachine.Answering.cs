@@ -16,6 +16,7 @@ internal sealed partial class MasterMachine
     /// <summary>A successor or the voters must catch up with the log, so it should not grow by reports that can wait.</summary>
     private bool IsDeferring => raft.AwaitsSuccessor || raft.UncommittedCount >= UncommittedMax;
 
+    /// <summary>Appends the pooled reports that the log lacks, oldest first, until the log refuses one.</summary>
     private void CorrelateHeld()
     {
         (isCorrelationRefused, isCorrelationDeferred) = (false, false);
@@ -142,7 +143,8 @@ internal sealed partial class MasterMachine
             : new([.. handlers.OrderByDescending(handler => handler.Required).Take(HandlerDeclaration.CountMax)]);
     }
 
-    // A new master does not know yet which nodes offer a handler.
+    // Leaves out the xalarm handlers that no other healthy node offers, since the ack would wait for them. A new master keeps them,
+    // because it does not know yet which nodes offer a handler.
     private EquatableArray<HandlerDeclaration> Offered(NodeId victim, IEnumerable<HandlerDeclaration> handlers) =>
         XalarmHandlers.Resolve(handlers, name =>
             step.Now < leadsSince + options.HandlerPresentWithin

@@ -81,7 +81,8 @@ internal sealed partial class MasterMachine
             raft.Propose(decision);
         }
 
-        // After a pause of this process, it must listen again before it can miss anyone.
+        // Whether every node that went silent with this one has been noticed by now, so that their count is final (H6). After a pause of
+        // this process, it must listen again before it can miss anyone.
         bool IsSettled(Incident silence) =>
             step.Now >= Instant.Max(silence.OccurredAt, leadsSince) + (liveness.LongestSilence(silence.Victim) * 2)
             && (
@@ -91,11 +92,14 @@ internal sealed partial class MasterMachine
             );
     }
 
-    /// <summary>A quick test, since a whole site can be down for hours.</summary>
+    /// <summary>
+    /// Skips the agents that are not silent or whose silence is fully recorded, since a whole site can be down for hours.
+    /// </summary>
     private bool MayHaveFallenSilent(NodeId agent) =>
         liveness.MayBeSilent(agent)
         && !(Appended.OpenFatal(agent) is { FellSilent: true, Silence: not null } && Appended.Open[agent].Count == 1);
 
+    /// <summary>If the node is silent, records that in its open incident, or opens one.</summary>
     private void ReviewNode(NodeId node, NodeBoots boots)
     {
         // Observations of an agent are about its committed boot, and a later one may be appended.
@@ -109,7 +113,7 @@ internal sealed partial class MasterMachine
 
         var incident = Appended.OpenFatal(node);
 
-        // A removal that is appended is not in force yet, and ends the wait for a return.
+        // Count a removal that is only appended too, although the node is still in the topology until it commits.
         var isOut =
             nodes.FindNode(node) is null
             || Appended.Agents.Former.ContainsKey(node)
@@ -226,6 +230,7 @@ internal sealed partial class MasterMachine
         && step.Now - lived
             <= liveness.LongestSilence(incident.Victim) + handler.Deadline + (options.ElectionTimeoutMax * 2);
 
+    /// <summary>Closes the incident if its victim is heard now, and that shows that it has rebooted or did not fail.</summary>
     private void ReviewFatalIncident(Incident incident)
     {
         if (
@@ -273,6 +278,7 @@ internal sealed partial class MasterMachine
         }
     }
 
+    /// <summary>How many fatal incidents this boot has had. That number and the boot identify its next incident.</summary>
     private int IncidentsSurvived(NodeId node, BootIdentity boot)
     {
         // Use the highest number and not a count, because earlier incidents may have been dropped from the state.

@@ -7,6 +7,8 @@ internal sealed class OutcomeBatch(StepContext step, IReplicatedLog raft, StateV
     private static readonly TimeSpan WaitMax = TimeSpan.FromMilliseconds(50);
 
     private readonly List<EntryPayload.Released> outcomes = [];
+
+    // The end of the log after the previous step, which shows whether this step has appended anything.
     private LogIndex lastSeen;
 
     public Instant NextWake { get; private set; } = Instant.Never;

@@ -10,7 +10,9 @@ internal sealed class PooledReport(Report report, Instant receivedAt)
 
     public Instant ReceivedAt { get; } = receivedAt;
 
-    /// <summary>When the witness first sent it since its last answer.</summary>
+    /// <summary>
+    /// When it first arrived since its last answer. To answer "unknown victim", the master must have been confirmed since then (F5).
+    /// </summary>
     public Instant AskedAt { get; set; } = receivedAt;
 
     /// <summary>It must not open an incident unless its witness resends it.</summary>

@@ -222,6 +222,9 @@ internal sealed class ReportPool(
         }
     }
 
+    /// <summary>
+    /// How much a report is needed. An awaited note is an event that the node survives, and whose sender waits for the ack.
+    /// </summary>
     private enum Need
     {
         None,

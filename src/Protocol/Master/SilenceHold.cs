@@ -2,16 +2,21 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Decides whether automatic actions may follow silences. Many at once point to a switch, with live nodes behind it.</summary>
+/// <summary>
+/// Holds back handlers and other automatic actions when many nodes become unresponsive at once (H6). The likely cause is then a failed
+/// switch, with live nodes behind it.
+/// </summary>
 /// <remarks>It keeps no state: the log has the decisions, so they survive a failover.</remarks>
 internal static class SilenceHold
 {
-    /// <summary>Silences this close count as one outage.</summary>
+    /// <summary>A silence whose actions were allowed still counts towards the limit for this long, as part of the same outage.</summary>
     private static readonly TimeSpan Together = TimeSpan.FromMinutes(1);
 
     private const int DefaultLimitMax = 10;
 
-    /// <summary>More silent nodes than this are held: as configured, or a tenth of the nodes, from 1 to 10.</summary>
+    /// <summary>
+    /// With more silent nodes than this, their actions wait for an operator. The default is a tenth of the nodes, from 1 to 10.
+    /// </summary>
     public static int LimitOf(Topology topology, ClusterState state) =>
         topology.Tuning[ClusterOption.SilentNodesMax] is > 0 and var configured
             ? configured
@@ -52,7 +57,8 @@ internal static class SilenceHold
     private static int NodeCount(Topology topology, ClusterState state) =>
         topology.Nodes.Length + state.Agents.Active.Count;
 
-    // A failure that was reported, or that an operator has judged, says nothing about the network.
+    // A failure that was reported, or whose hold an operator has lifted, says nothing about the network. Only an operator's decision is in
+    // the audit log.
     private static bool Counts(Incident incident, ClusterState state, Instant now) =>
         incident.Hold.State != HoldState.None
         || (

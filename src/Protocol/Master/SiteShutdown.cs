@@ -14,7 +14,8 @@ internal sealed class SiteShutdown(NodeIdentity self, LogIndex stoppedAt, ILiven
 
     public void OnMasterKnown() => clusterUpAt ??= step.Now;
 
-    /// <summary>The entry that ends the current boot of an agent that is gone; null: the shutdown does not explain it.</summary>
+    /// <summary>The entry that records a missing agent as shut down; null if the servers' shutdown does not explain its absence.</summary>
+    /// <remarks>Its boot must have registered before the shutdown, not have been heard since, and have no incident for its end.</remarks>
     public EntryPayload.Opened? EndOf(ClusterState state, NodeId node)
     {
         if (

@@ -13,18 +13,20 @@ internal sealed class UnansweredReports
     /// <summary>For each report of the backlog, the time that is left after the last answer: for a slow server, and for repeats.</summary>
     private static readonly TimeSpan ReservePerReport = TimeSpan.FromMilliseconds(1);
 
+    // The reports that are not parked, normally because they wait for their commit.
     private readonly HashSet<PooledReport> undecided = [];
     private readonly Dictionary<PooledReport, IncidentId> parked = [];
     private readonly SortedList<IncidentId, List<PooledReport>> byIncident = [];
     private readonly IncidentTurns turns = new();
     private readonly DeadlineHeap<PooledReport> failures;
 
-    // An early answer would veto a power-off.
+    // The parked reports that are not failures. These are never answered early, because that would veto a power-off.
     private readonly DeadlineHeap<PooledReport> others;
     private int parkedFailures;
     private int answeredEarly;
 
-    // The size of the storm, including the failures that were answered early. It also holds for those that are committed late.
+    // The most failures that were parked at once, plus those answered early. It is kept until their AckBy, so that a failure which commits
+    // late in the storm is also answered early enough.
     private (int Count, Instant Until) peak;
 
     public UnansweredReports() => (failures, others) = (new(DeadlineOf), new(DeadlineOf));
@@ -90,7 +92,7 @@ internal sealed class UnansweredReports
         parkedFailures -= IsFailure(held) ? 1 : 0;
     }
 
-    /// <summary>Only a ready master parks reports.</summary>
+    /// <summary>Call when leadership changes, because only a ready master parks reports.</summary>
     public void UnparkAll()
     {
         undecided.UnionWith(parked.Keys);
@@ -106,7 +108,7 @@ internal sealed class UnansweredReports
 
     public PooledReport[] ParkedFor(IncidentId incident) => [.. byIncident.GetValueOrDefault(incident) ?? []];
 
-    /// <summary>Some parked reports, and others with each call.</summary>
+    /// <summary>The parked reports of the next few incidents, in rotation, so that polling them never makes a step long.</summary>
     public PooledReport[] NextTurn() => [.. turns.Next(byIncident).SelectMany(static reports => reports)];
 
     /// <summary>A parked report that can wait no longer; null: none. The caller answers it before it takes the next.</summary>

@@ -19,6 +19,7 @@ public static class AlertIdentity
     private const string Marker = "; alert ";
     private const string Prefix = "label_";
 
+    // A node's label with one of these names gets the prefix, so that it cannot replace a label of the alert.
     private static readonly FrozenSet<string> Reserved = (
         "alertname alertstate channel cluster cluster_name code condition drill incident instance job kind le node "
         + "notification problem quantile severity state storm"

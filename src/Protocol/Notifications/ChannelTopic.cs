@@ -7,6 +7,9 @@ public readonly record struct ChannelTopic(string Name, LogIndex Since)
 {
     public const string BookmarkPrefix = "bookmark-";
 
-    /// <summary>It selects no messages, and only remembers a position. A removed channel can still have these.</summary>
+    /// <summary>
+    /// It selects no messages, and only remembers a position, such as where a channel stopped sending the audit log. A removed channel can
+    /// still have these.
+    /// </summary>
     public bool IsBookmark => Name.StartsWith(BookmarkPrefix, StringComparison.Ordinal);
 }

@@ -6,7 +6,8 @@ namespace ClusterRas.Protocol;
 /// <summary>Mutes by their end and by node, so that a lookup costs the same however many have expired or cover other nodes. Immutable.</summary>
 internal sealed record MuteIndex
 {
-    // A mute with more nodes goes into Wide, which every lookup searches. Indexing each of its nodes would stall the core.
+    // A mute with more nodes, or for the whole cluster, goes into Wide, which every lookup searches. Indexing each of its nodes would
+    // stall the core.
     private const int IndexedNodesMax = 256;
 
     public static readonly MuteIndex Empty = new();

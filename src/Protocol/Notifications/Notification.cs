@@ -5,13 +5,13 @@ namespace ClusterRas.Protocol;
 /// <summary>The point in an incident's course that a notification reports.</summary>
 public enum NotificationMoment
 {
-    /// <summary>It is committed.</summary>
+    /// <summary>The incident is committed.</summary>
     Opened = 1,
 
-    /// <summary>It is over.</summary>
+    /// <summary>The incident has ended.</summary>
     Closed = 2,
 
-    /// <summary>It became a panic after it was notified.</summary>
+    /// <summary>The incident became a panic after it was notified.</summary>
     Escalated = 3,
 
     /// <summary>The node has not returned from its reboot.</summary>
@@ -20,7 +20,7 @@ public enum NotificationMoment
     /// <summary>Its cause or dump became known after it was notified.</summary>
     Diagnosed = 5,
 
-    /// <summary>It has new <see cref="Incident.Notes"/>. Only this one can repeat.</summary>
+    /// <summary>The incident has new <see cref="Incident.Notes"/>. Only this moment can repeat.</summary>
     Annotated = 19,
 }
 

@@ -16,7 +16,9 @@ public sealed record NotificationRules
     /// size.</summary>
     public const int MutedNodesMax = 400_000;
 
-    /// <summary>The limit in logs up to release 0.4.0, which are replayed with it.</summary>
+    /// <summary>
+    /// The most mutes in logs up to release 0.4.0. Such a log is replayed with this limit, so that the same mutes are evicted.
+    /// </summary>
     public const int EarlyMutesMax = 64;
 
     public static readonly NotificationRules Empty = new();

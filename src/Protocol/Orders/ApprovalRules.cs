@@ -52,6 +52,7 @@ internal static class ApprovalRules
             .RefusedJoins.Of(join.Name)
             .FirstOrDefault(known => known.Request.Source == join.Source && known.Request.Boot == join.Boot);
 
+    /// <summary>The join is approved or has succeeded already, so approving it again is no error and changes nothing.</summary>
     private static bool IsAdmitted(ClusterState state, WaitingJoin join) =>
         Find(state, join) is { } known
             ? known.Request.IsApproved || AgentRules.Holds(state, known.Request)

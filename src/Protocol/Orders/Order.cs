@@ -22,7 +22,11 @@ public enum OrderKind
 
     /// <summary>For this kind and the next two, the note's text is <see cref="AuditDetails.Why"/>.</summary>
     Note = 20,
+
+    /// <summary>Become the owner of an incident.</summary>
     Take = 21,
+
+    /// <summary>Leave an incident without an owner.</summary>
     Untake = 22,
     MarkKnown = 23,
     MarkFixed = 24,
@@ -88,8 +92,10 @@ public sealed record Order(ulong Id, OrderKind Kind, EquatableArray<NodeId> Node
     /// master empties it if that is already revoked.</summary>
     public string Subject { get; init; } = "";
 
-    /// <summary>If set, the order applies only to what the order or incident at this index created. A caller can thus release its own
-    /// quarantine without releasing one that someone else has set since.</summary>
+    /// <summary>
+    /// If set, the order applies only to what the order or incident at this index created. A caller can thus release its own quarantine
+    /// without releasing one that someone else has set since. For a known issue, it is the version that the caller read.
+    /// </summary>
     public LogIndex Only { get; init; }
 
     public EquatableArray<NodeLabel> SetLabels { get; init; }
@@ -102,6 +108,7 @@ public sealed record Order(ulong Id, OrderKind Kind, EquatableArray<NodeId> Node
     /// <summary>The machines to approve. The master fills in <see cref="Nodes"/> with those whose name or address they take.</summary>
     public EquatableArray<WaitingJoin> Joins { get; init; }
 
+    /// <summary>It is a revocation that changes something. The master empties the subject of one that does not.</summary>
     public bool Revokes => Kind is OrderKind.RevokeHolder or OrderKind.RevokeSerial && Subject.Length > 0;
 
     /// <summary>The incident of a note, or the one to take or give up.</summary>

@@ -13,7 +13,10 @@ public sealed record OrderRecord
     /// <summary>The entry of the order that is being carried out; null: none. No other is decided meanwhile.</summary>
     public Entry? Unfinished { get; private init; }
 
-    /// <summary>Without the latest <see cref="EntryPayload.OrderDone"/>, a replay would carry out an old order again.</summary>
+    /// <summary>
+    /// The entries that a snapshot must keep. Without the latest <see cref="EntryPayload.OrderDone"/>, a replay would carry out an old
+    /// order again.
+    /// </summary>
     internal IEnumerable<LogIndex> Retained =>
         Recent.Select(static entry => entry.Index).Concat(DoneAt == default ? [] : [DoneAt]);
 

@@ -33,6 +33,7 @@ internal static class OrderRules
             order.Kind == OrderKind.Label && order.Relabel(state.Agents.LabelsOf(node)).Count > NodeLabel.CountMax;
     }
 
+    /// <summary>The node is a member or a listed agent, so it has not been removed.</summary>
     public static bool IsListed(ClusterState state, Topology members, NodeId node) =>
         state.Agents.Listed(node) is not null || members.FindNode(node) is not null;
 

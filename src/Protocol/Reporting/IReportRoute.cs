@@ -8,7 +8,7 @@ internal interface IReportRoute
     /// <summary>The known master, which may be this node; null: none.</summary>
     NodeId? Master { get; }
 
-    /// <summary>How many agents may report through this node. Each adds a place to the outbox.</summary>
+    /// <summary>How many agents may report through this node. Each raises the outbox's limit by one.</summary>
     int AgentCount { get; }
 
     /// <summary>The known master first, then the nodes that may succeed it.</summary>

@@ -9,6 +9,8 @@ namespace ClusterRas.Protocol;
 internal sealed class LastRead
 {
     private readonly Dictionary<(int Source, ulong Msgid), ReportId> reports = [];
+
+    // How many known reports have each msgid; see Forget.
     private readonly Dictionary<(int Source, ulong Msgid), int> cases = [];
 
     public void Note(DeviceRef device, ReportId reportId) => reports[(device.Source, reportId.High)] = reportId;

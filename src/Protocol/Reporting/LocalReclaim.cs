@@ -18,6 +18,7 @@ internal sealed class LocalReclaim(StepContext step, Instant startedAt, ulong pr
     // recognize a repeated call by its number, so each process starts from a different one.
     private long calls = -(long)(process >> 2);
 
+    /// <summary>One out-of-memory event, from the start of its handlers until after its ack.</summary>
     private sealed class Reclaim(long call, Report report, DeviceRef? device, HashSet<string> waiting, Instant answerBy)
     {
         public long Call => call;
@@ -46,6 +47,7 @@ internal sealed class LocalReclaim(StepContext step, Instant startedAt, ulong pr
 
         public Instant? ReleasingSince { get; set; }
 
+        /// <summary>The handlers that have not answered yet.</summary>
         public HashSet<string> Waiting => waiting;
 
         public Instant AnswerBy => answerBy;
@@ -74,6 +76,7 @@ internal sealed class LocalReclaim(StepContext step, Instant startedAt, ulong pr
         }
     }
 
+    /// <param name="present">The handlers that are connected to this node.</param>
     /// <returns>False if the report is not a synchronous out-of-memory event with a waiter. The cluster answers those.</returns>
     public bool TryTake(Input.Raised raised, EquatableArray<string> present)
     {

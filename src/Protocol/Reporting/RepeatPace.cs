@@ -101,6 +101,7 @@ internal sealed class RepeatPace(TimeSpan resendEvery)
         /// <summary>The resends in this turn, minus the answers received in it.</summary>
         public int Sent { get; set; }
 
+        /// <summary>The lane has used up its allowance, and resends nothing before this time.</summary>
         public Instant HeldUntil { get; set; }
     }
 }

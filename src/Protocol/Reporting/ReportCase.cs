@@ -20,17 +20,21 @@ internal sealed class ReportCase(long order, Report report, DeviceRef? device)
     /// <summary>The master's answer; null: none yet.</summary>
     public Message.Answering? Answer { get; set; }
 
-    /// <summary>What became of the release; null: not released yet.</summary>
+    /// <summary>The result of the release, which is the attempt to ack the waiting kernel or caller; null until there is one.</summary>
     public ReleaseOutcome? Outcome { get; set; }
 
     /// <summary>What was left of the window at the release.</summary>
     public long? LeftAtReleaseMs { get; set; }
 
+    /// <summary>
+    /// When the time for ignoring identical records began (D3): at the last ack, or later after a pause or a reopened device.
+    /// </summary>
     public Instant? AckedAt { get; set; }
 
     /// <summary>When a release was handed to the I/O layer; null if none is in progress.</summary>
     public Instant? ReleasingSince { get; set; }
 
+    /// <summary>The window ended without an answer, and the source has been told. The report is then resent less often.</summary>
     public bool WindowIsOver { get; set; }
 
     /// <summary>

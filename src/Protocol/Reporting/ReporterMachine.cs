@@ -25,7 +25,11 @@ internal sealed partial class ReporterMachine
     private readonly NodeId self;
     private readonly ProtocolOptions options;
     private readonly StepContext step;
+
+    // The outbox, in order of arrival.
     private readonly SortedList<long, ReportCase> open = [];
+
+    // The reports of the outbox, and the recently finished ones in "done".
     private readonly Dictionary<ReportId, ReportCase> cases = [];
     private readonly Queue<ReportCase> done = new();
     private readonly LastRead lastRead = new();
@@ -317,6 +321,9 @@ internal sealed partial class ReporterMachine
         }
     }
 
+    /// <summary>
+    /// The source has repeated a known report. If that is answered already, the source may still wait, so answer it again.
+    /// </summary>
     private void OnCopy(ReportCase known, DeviceRef? device)
     {
         if (device is not null)
@@ -354,6 +361,7 @@ internal sealed partial class ReporterMachine
         Release(known);
     }
 
+    /// <summary>Acks the waiting kernel or caller, unless the window is over or the ack could release another event (D1, D2).</summary>
     private void Release(ReportCase known)
     {
         var answer = known.Answer!;
@@ -382,6 +390,7 @@ internal sealed partial class ReporterMachine
         }
     }
 
+    /// <summary>Passes on the answer to a report that gets no ack, because nobody waits or the window is over.</summary>
     private void Deliver(ReportCase known, bool isLate)
     {
         if (known.Answer is { } answer && !IsAnsweredHere(known.Report.Event))
@@ -408,6 +417,7 @@ internal sealed partial class ReporterMachine
             ? new Message.Releasing(incident, known.Report.Id, answer.Verdict, outcome, known.LeftAtReleaseMs)
             : null;
 
+    /// <summary>Notes the outcome of a report. If the log must record it, the report stays in the outbox until then (L5).</summary>
     private void Finish(ReportCase known, ReleaseOutcome outcome)
     {
         if (known.Outcome == ReleaseOutcome.Acked && outcome != ReleaseOutcome.Acked)

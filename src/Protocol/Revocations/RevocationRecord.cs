@@ -30,6 +30,7 @@ public sealed record RevocationRecord(ImmutableHashSet<string> Serials, Immutabl
     /// <summary>Grows with everything that is revoked, so two servers can tell which of them is behind.</summary>
     public int Generation => Count + Sessions.Total;
 
+    /// <summary>The number of revocations by name. A name that is revoked again counts again, so that the generation grows.</summary>
     private int HolderOrders { get; init; }
 
     /// <summary>Whether the log can hold this serial number: 1 to 64 lower-case hex digits.</summary>

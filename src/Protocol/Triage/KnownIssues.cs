@@ -17,8 +17,11 @@ public sealed record KnownIssues
     /// <summary>Some issue is marked as fixed, so a new crash may be a regression.</summary>
     public bool HasFixed { get; private init; }
 
-    /// <summary>The entries that forget an issue are not listed. If a snapshot keeps an old mark as an audit entry, it also keeps all later
-    /// audit entries, including the one that forgets the issue.</summary>
+    /// <summary>The entries that a snapshot must keep.</summary>
+    /// <remarks>
+    /// Those that forget an issue are not needed. If a snapshot keeps an old mark as an audit entry, it also keeps all later audit entries,
+    /// including the one that forgets the issue.
+    /// </remarks>
     internal IEnumerable<LogIndex> Retained => BySignature.Values.Select(static issue => issue.Index);
 
     /// <summary>The incident's known issue; null if it has no signature, or that signature is not marked.</summary>
