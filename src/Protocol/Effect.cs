@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>When and in which term the core decided on an externally visible action. The runner returns a stale one by
+/// <summary>When and in which term the core decided on an externally visible action. The I/O layer returns a stale one by
 /// <see cref="Input.Returned"/>.</summary>
 public readonly record struct Decision(Term Term, Instant At);
 

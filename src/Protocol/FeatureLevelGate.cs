@@ -48,6 +48,7 @@ internal sealed class FeatureLevelGate(
             return;
         }
 
+        // Peers below LastRelease are refused, so that level is safe whoever is connected.
         var common = Math.Max(CommonLevel(appended), Math.Min(FeatureLevels.LastRelease, self.SupportedFeatureLevel));
         if (common > appended.FeatureLevel)
         {
@@ -77,7 +78,7 @@ internal sealed class FeatureLevelGate(
             return Status().Nodes.Min(node => node.Level ?? peers.LevelOf(node.Node) ?? self.SupportedFeatureLevel);
         }
 
-        // An uncommitted topology change may add a node.
+        // Go no higher while a topology change is uncommitted, because it may add a node whose level is unknown.
         return backend.Log.IsReady && appended.TopologyRecord.Version == activeTopology.Version
             ? Status().Nodes.Min(static node => node.Level ?? FeatureLevels.LastRelease)
             : FeatureLevels.LastRelease;

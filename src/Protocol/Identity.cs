@@ -100,6 +100,7 @@ public readonly record struct BootIdentity(BootId Id, int Counter)
 
     private int BootsTo(int bootCounter) => (bootCounter - Counter + CounterMax) % CounterMax;
 
+    /// <summary>The counter is within a few boots of ours, in either direction, so both can come from the same disk.</summary>
     private bool IsOfOneCount(int bootCounter) =>
         BootsTo(bootCounter) is <= BootsUnseenMax or >= CounterMax - BootsUnseenMax;
 

@@ -98,7 +98,7 @@ public closed record Input
     /// <summary>The fence agent asks for a proof of death; answered by <see cref="Effect.Granted"/>, unless a message is lost.</summary>
     public sealed record DeathAsked(Message.DeathQuery Query) : Input;
 
-    /// <summary>Which agents this server misses now.</summary>
+    /// <summary>The agents whose heartbeats this server is missing now.</summary>
     /// <param name="At">When that was true.</param>
     public sealed record AgentsObserved(AgentObservation Seen, Instant At) : Input;
 

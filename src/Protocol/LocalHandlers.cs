@@ -17,6 +17,8 @@ internal sealed class LocalHandlers(
     private readonly ProtocolOptions options = context.Options;
     private readonly StepContext step = context.Step;
     private readonly CallsHere calls = new();
+
+    // The last term in which this node was master. Calls from before it are ignored: see IsOverruled.
     private Term lastLedTerm;
 
     public EquatableArray<string> Names { get; private set; }
@@ -73,6 +75,7 @@ internal sealed class LocalHandlers(
     /// process of this node is ignored.</summary>
     /// <remarks>It is safe to ignore a doubtful call, because a master that still waits for the answer repeats it.</remarks>
     /// <param name="doubt">How much longer the message may have been in transit than was measured.</param>
+    /// <param name="isCatchingUp">This process is still reading what was queued during a pause, so the call's age is unknown.</param>
     public void OnStart(NodeId from, Message.HandlerStart start, TimeSpan doubt, bool isCatchingUp)
     {
         var call = start.Call;
@@ -130,7 +133,7 @@ internal sealed class LocalHandlers(
         }
     }
 
-    /// <summary>The effect runner did not start the handler, because this process was paused after the decision.</summary>
+    /// <summary>The I/O layer did not start the handler, because this process was paused after the decision.</summary>
     public void OnStartReturned(Effect.StartHandler start)
     {
         if (step.Now < start.Decision.At + start.Call.Deadline)

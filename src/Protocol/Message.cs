@@ -65,7 +65,7 @@ public closed record Message
         /// sent.</summary>
         public long WallUnixMs { get; init; }
 
-        /// <summary>The sender's state, for display; set outside the core.</summary>
+        /// <summary>Whether the sender's kernel would report a panic, for display; set outside the core.</summary>
         public PanicReportingState PanicReporting { get; init; }
 
         /// <summary>The 32-bit ids of up to two cluster keys that the sender accepts; set outside the core. 0: none.</summary>
@@ -77,7 +77,7 @@ public closed record Message
         /// <summary><see cref="PanicReporting"/> is about sysSentry's drivers; set outside the core.</summary>
         public bool UsesSentryDrivers { get; init; }
 
-        /// <summary>What the sender has besides the module; set outside the core.</summary>
+        /// <summary>The sender's ways to report a panic besides the kernel module; set outside the core.</summary>
         public CapturePaths CapturePaths { get; init; }
 
         /// <summary>One bit for each member whose netconsole test line the sender has received; set outside the core.</summary>
@@ -90,7 +90,8 @@ public closed record Message
         public uint ConfigurationRevision { get; init; }
     }
 
-    /// <summary>Asks a suspect whether it is alive. It is sent on every rail and through peers.</summary>
+    /// <summary>Asks a suspect, a node whose heartbeats the master has missed, whether it is alive. It is sent on every rail and through
+    /// peers.</summary>
     /// <param name="Number">Identifies this suspicion. The reply echoes it, so that an old reply cannot clear a new suspicion.</param>
     public sealed record LivenessProbe(ulong Number) : Message;
 
@@ -104,7 +105,8 @@ public closed record Message
     /// <summary>Answers <see cref="DeathQuery"/>; no objection means yes.</summary>
     public sealed record DeathReply(ulong Nonce, string Objection) : Message;
 
-    /// <summary>The master asks what the receiver has seen of an incident's node.</summary>
+    /// <summary>Before it grants a proof of death, the master asks what signs of life the receiver has seen of an incident's
+    /// node.</summary>
     public sealed record SignsQuery(ulong Number, IncidentId Incident, NodeId Node) : Message
     {
         /// <summary>The entry of an agent's current boot, which the receiver needs to answer. Default: it needs none.</summary>
@@ -123,7 +125,7 @@ public closed record Message
     public sealed record Relayed(NodeId Origin, NodeId Destination, ulong Sequence, int HopsLeft, Message Inner)
         : Message
     {
-        /// <summary>The origin's lineage.</summary>
+        /// <summary>The recoveries that the origin knows of. The frame's own lineage is that of the relay.</summary>
         public Lineage Lineage { get; init; }
     }
 
@@ -185,7 +187,8 @@ public closed record Message
         /// <summary>The term of the master that is asked. The message is ignored in any other term.</summary>
         public Term Term { get; init; }
 
-        /// <summary>How many revocations the sender had committed when it admitted the request.</summary>
+        /// <summary>How many revocations the sender had committed when it authorized the caller. A master that knows more refuses an
+        /// operator's request, because the caller's credential may be among them.</summary>
         public int Revocations { get; init; }
     }
 
@@ -216,7 +219,6 @@ public closed record Message
     /// null.</param>
     public sealed record PreVote(Term Term, DiskId Disk, LogIndex LastIndex, Term LastTerm, Report? Because) : Message;
 
-    /// <summary>Answer to <see cref="PreVote"/>.</summary>
     public sealed record PreVoteReply(Term Term, DiskId Disk, bool Granted) : Message;
 
     /// <summary>Raft's RequestVote.</summary>

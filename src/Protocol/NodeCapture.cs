@@ -16,7 +16,7 @@ public enum CaptureMethod
     Module = 4,
 }
 
-/// <summary>What a node has besides the kernel module. An agent's heartbeat has four bits for it.</summary>
+/// <summary>A node's ways to report a panic besides the kernel module. An agent's heartbeat has four bits for them.</summary>
 [Flags]
 public enum CapturePaths
 {
@@ -51,7 +51,7 @@ public readonly record struct NodeCapture(PanicReportingState Module, CapturePat
             _ => CaptureMethod.None,
         };
 
-    /// <summary>The node is covered, but not by the module.</summary>
+    /// <summary>The node's panic would be captured, but not by the kernel module.</summary>
     public bool IsOnFallback => Method is CaptureMethod.Notifier or CaptureMethod.Netconsole;
 
     /// <summary>Someone should look at it. Doing without the module is a site's choice; a loaded module that fails is not.</summary>

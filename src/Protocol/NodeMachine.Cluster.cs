@@ -17,7 +17,8 @@ public sealed partial class NodeMachine
         SkipAheadAfterEmptyStart();
     }
 
-    /// <summary>Comes before the first incident of a cluster that an operator has started empty, so that no id is used again (S21).</summary>
+    /// <summary>After an operator has started the cluster empty, appends the entry that skips past the lost ledger's indexes. It must
+    /// precede the first incident, so that no incident id is used again (S21).</summary>
     private void SkipAheadAfterEmptyStart()
     {
         if (
@@ -92,6 +93,7 @@ public sealed partial class NodeMachine
         var lineage = backend.Lineage;
         replayer.Admit(install.Term == raft.Term ? install.Snapshot : null, () =>
         {
+            // We may have learned of a recovery while the snapshot was replayed, which ends its sender's authority (R4).
             if (lineage != backend.Lineage)
             {
                 return;
@@ -107,7 +109,8 @@ public sealed partial class NodeMachine
 
     private void OnStoreEvent(StoreEvent news)
     {
-        // The end of a read waits behind its result, so that no other read starts meanwhile.
+        // A large snapshot is delivered only after a job has replayed it. The end of its read must wait too, or another read could start
+        // meanwhile.
         if (news is StoreEvent.Loaded or StoreEvent.Finished { Operation: StoreOperation.Read })
         {
             replayer.Admit((news as StoreEvent.Loaded)?.Snapshot, () => backend.OnStoreEvent(news));

@@ -4,6 +4,7 @@ namespace ClusterRas.Protocol;
 
 public sealed partial class NodeMachine
 {
+    // Before this, a suspect link that recovers does not make us resend to the master.
     private Instant repeatsFrom;
 
     private void OnLinkOpened(LinkId id)
@@ -108,6 +109,7 @@ public sealed partial class NodeMachine
     private void OnFrame(Link link, Input.Arrived arrived)
     {
         handshake.OnOrdinaryFrame(link);
+        // The frame's delay in transit, measured against the fastest frame on this link.
         var held = arrived.Frame.SentAt is { } sentAt ? link.Transit.Note(step.Now, sentAt) : TimeSpan.Zero;
         var wasSuspect = link.State == LinkState.Suspect;
         links.NoteFrame(step.Now, link, arrived.Frame, step);

@@ -45,7 +45,7 @@ public sealed partial class NodeMachine
         ReviewSuspects();
     }
 
-    /// <summary>Call this when evidence may have arrived that was missing to declare a suspect unresponsive, such as a peer's heartbeat.
+    /// <summary>Call this when evidence may have arrived that was missing to declare a probed node unresponsive, such as a heartbeat.
     /// The incident then opens at once, and not at the next periodic review.</summary>
     private void ReviewSuspects()
     {

@@ -9,8 +9,11 @@ public sealed partial class NodeMachine
     /// send us a newer topology that includes it.</summary>
     private static readonly TimeSpan LeaveWithin = TimeSpan.FromSeconds(2);
 
+    // The peers outside the topology whose links we still keep, each with the earliest time at which it may be disconnected.
     private readonly SortedDictionary<NodeId, Instant> leaving = [];
     private readonly Dictionary<NodeId, long> peerTopologyVersions = [];
+
+    // Set while this node is outside the topology but still keeps its links to the members: the earliest time to close them.
     private Instant? selfLeavesAt;
 
     /// <summary>How the topology file that this process started with relates to the topologies in the ledger.</summary>
@@ -184,5 +187,6 @@ public sealed partial class NodeMachine
         peerTopologyVersions[peer] = version;
     }
 
+    /// <summary>The node is a voter, or its removal from the voters is not committed yet. Always false with etcd.</summary>
     private bool IsRequired(NodeId node) => backend.RequiredNodes.Contains(node);
 }

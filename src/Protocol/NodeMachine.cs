@@ -29,7 +29,10 @@ public sealed record NodeIdentity(NodeId Node, BootIdentity Boot, ulong Seed)
 /// <see cref="MasterMachine"/>, the <see cref="Backend"/> and <see cref="LinkTable"/>.</remarks>
 public sealed partial class NodeMachine : IBackendHost, IMasterHost
 {
+    // A pause of this process that lasts this long is not counted as silence of its peers. A shorter one is ignored.
     private static readonly TimeSpan PauseNoticed = TimeSpan.FromMilliseconds(50);
+
+    // A pause this long is also logged.
     private static readonly TimeSpan ReportedPauseMin = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan WakeWhileCopiesCome = TimeSpan.FromMilliseconds(100);
 
@@ -38,6 +41,8 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
     private readonly ActiveTopology activeTopology;
     private readonly ProtocolOptions options;
     private readonly DiskId disk;
+
+    // Identifies this process to its peers. It is never 0, which in a hello means unknown.
     private readonly ulong nonce;
     private readonly LinkTable links;
     private readonly SelfLink echo;
@@ -70,6 +75,8 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
     private Instant presenceDue;
     private (NodeId Master, Term Term)? followed;
     private Instant steppedAt;
+
+    // When the last pause of at least ReportedPauseMin ended.
     private Instant pausedUntil;
 
     // Until then a kernel may still repeat a record that it has already delivered (D3).
@@ -152,7 +159,8 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
 
         master.NoteBoots(raft.EntriesUpTo(raft.CommitIndex));
 
-        // A restore also stops rasd in order, but its log is a backup, which has a new disk id.
+        // This machine is back from an orderly shutdown, so agents that went down meanwhile are presumed shut down (F7). The disk must be
+        // the same: a restore also stops rasd in order, but its log is a backup, which has a new disk id.
         if (
             self.WasStoppedInOrder
             && State.NodeBoots.GetValueOrDefault(self.Node) is { } own

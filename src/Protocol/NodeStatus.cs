@@ -104,7 +104,7 @@ public sealed record NodeStatus(
     /// <summary>Peer messages dropped because the core's queue was full; filled in by the daemon.</summary>
     public long InputsShed { get; init; }
 
-    /// <summary>The handlers that have calls waiting for a slot, and how many. Only the master knows.</summary>
+    /// <summary>The handlers that have calls queued by the limit on concurrent calls, and how many. Only the master knows.</summary>
     public EquatableArray<(string Handler, int Calls)> QueuedCalls { get; init; } = [];
 
     /// <summary>The required handlers that no node offers. Only the master knows.</summary>

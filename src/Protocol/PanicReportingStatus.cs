@@ -69,7 +69,7 @@ public sealed record PanicReportingStatus(
     /// <summary>The members whose state is that of sysSentry's drivers, not of the kernel module.</summary>
     public ImmutableHashSet<NodeId> OnSentryDrivers { get; init; } = [];
 
-    /// <summary>What each member has besides the module; absent: nothing.</summary>
+    /// <summary>Each member's ways to report a panic besides the kernel module. A member that has none is absent.</summary>
     public ImmutableDictionary<NodeId, CapturePaths> Paths { get; init; } = [];
 
     /// <summary>The same for agents.</summary>

@@ -32,6 +32,8 @@ internal sealed class PendingProposals(BackendContext context, ulong nonce, Back
 
     private ClusterState State => states.Committed;
 
+    /// <summary>This node's uncommitted declarations of notification channels. A master appends them before it opens an incident, because a
+    /// channel is notified only of incidents that come after its declaration.</summary>
     public IEnumerable<EntryPayload.ChannelDeclared> PendingChannels() =>
         proposals
             .Values.Where(pending => pending.OnlyIn == default || pending.OnlyIn == raft.Term)

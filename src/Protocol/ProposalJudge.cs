@@ -73,6 +73,7 @@ internal sealed class ProposalJudge(
     public bool IsSatisfied(EntryPayload proposal) =>
         proposal switch
         {
+            // A read barrier. Only a master that cannot have been replaced is sure to have every committed entry.
             EntryPayload.NoOp => raft.IsReady && !raft.MayBeReplaced,
             EntryPayload.Closed closed => State.Incidents.TryGetValue(closed.Incident, out var incident)
                 && !incident.IsOpen,
@@ -116,7 +117,8 @@ internal sealed class ProposalJudge(
             _ => false,
         };
 
-    /// <summary>A node that is behind cannot tell that such a request changes nothing, so the master answers it.</summary>
+    /// <summary>Such a request can succeed without a new entry, as when it drops a handler that is not declared. The proposing node cannot
+    /// tell that from its own state, which may be behind, so the master answers it.</summary>
     private static bool MayNeedNoEntry(EntryPayload proposal) =>
         proposal
             is EntryPayload.StopPlanned { IsOff: true }

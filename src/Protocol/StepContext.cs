@@ -29,6 +29,8 @@ internal sealed class StepContext(LinkTable links)
     private readonly List<Entry> appended = [];
     private readonly List<StoredReport> outboxPut = [];
     private readonly List<ReportId> outboxDrop = [];
+
+    // The reports whose unwritten drop was cancelled by adding them again. The disk may still have them: see DropFromOutbox.
     private readonly HashSet<ReportId> putAgain = [];
     private readonly List<Effect> behindWrite = [];
     private List<Effect> effects = [];

@@ -11,10 +11,12 @@ public static class XalarmHandlers
 
     public const string Reboot = "xalarm-reboot";
 
+    /// <summary>The handler was declared for clients that sent no registration, so they may not be subscribers at all.</summary>
     internal static bool IsTentative(HandlerDeclaration? handler) =>
         handler is { Name: Panic or Reboot, Required: false };
 
-    /// <summary>The handlers as a new incident records them.</summary>
+    /// <summary>The handlers that a new incident records. A tentative one becomes required if a node may offer it, and is otherwise left
+    /// out.</summary>
     internal static EquatableArray<HandlerDeclaration> Resolve(
         IEnumerable<HandlerDeclaration> handlers,
         Func<string, bool> mayBeOffered
@@ -25,7 +27,7 @@ public static class XalarmHandlers
                 .Select(static handler => IsTentative(handler) ? handler with { Required = true } : handler),
         ];
 
-    /// <summary>The clients have left since the incident opened, which is no failure.</summary>
+    /// <summary>A tentative handler's clients have left since the incident opened. That does not make the verdict a failure.</summary>
     internal static bool IsExcused(HandlerResult result, ClusterState state) =>
         result.Outcome == HandlerOutcome.Absent
         && IsTentative(state.Handlers.GetValueOrDefault(result.Handler).Handler);

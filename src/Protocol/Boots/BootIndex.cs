@@ -35,6 +35,7 @@ public sealed class BootIndex
         return appended.Boots.Holds(request) || propose(request) ? "" : MasterReply.Outdated;
     }
 
+    /// <summary>The log has this description already, so the request needs no entry.</summary>
     internal bool Holds(EntryPayload.BootDescribed request) =>
         Of(request.Node, request.Boot)?.Details == request.Details;
 

@@ -108,6 +108,7 @@ internal static class IncidentChanges
         return next with
         {
             Kind = kind,
+            // The hold guards against live nodes that only look dead, as behind a failed switch. A report lifts it (H6).
             Hold = incident.Hold.Lifted(index),
             KindReportedAt = kindReportedAt,
             WindowEnds = windowEnds,

@@ -4,6 +4,9 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>The retained incidents with secondary indexes, so that frequent queries need not scan them all.</summary>
+/// <param name="Ids">The keys of All, as a set that can be read by position, for paging.</param>
+/// <param name="Dismissed">The incidents that an operator closed and whose boot has not been heard since.</param>
+/// <param name="Outages">By victim, the panic, reboot, silent and power-off incidents, open or closed.</param>
 internal sealed record IncidentIndex(
     ImmutableSortedDictionary<IncidentId, Incident> All,
     ImmutableSortedSet<IncidentId> Ids,

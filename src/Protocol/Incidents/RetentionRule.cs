@@ -4,7 +4,8 @@ namespace ClusterRas.Protocol;
 /// <remarks>Nodes compact at different times but must keep the same incidents, so the rule may change only with the feature level.</remarks>
 public static class RetentionRule
 {
-    // The log of an older release is replayed with its own rule, up to the entry that raises the level to this one.
+    // From this feature level the limit is shared between nodes, so that one node's flood cannot evict the others' incidents. Before the
+    // entry that raises the level, a log is replayed with the old rule, which keeps the newest.
     private const int FairFromLevel = 8;
 
     // One more closed incident is retained for each agent, as far as a snapshot has room.
@@ -14,7 +15,8 @@ public static class RetentionRule
     // incidents.
     private const int RecentDivisor = 20;
 
-    /// <summary>The outage from which on the retained outages are known to be complete; null if none can have been dropped.</summary>
+    /// <summary>The oldest outage after which none can have been dropped; null if all are retained. A new archive is complete from then
+    /// on.</summary>
     /// <param name="closedMax">The cluster's <see cref="ProtocolOptions.ClosedIncidentsMax"/>.</param>
     public static Incident? OldestCertain(ClusterState state, int closedMax)
     {
