@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>The master's part in identity: it applies <see cref="IdentityRules"/> to what all servers observe, and keeps
+/// <summary>Decides on the master which machines may join: applies <see cref="IdentityRules"/> to what all servers observe, and keeps
 /// <see cref="RefusedJoins"/> current.</summary>
 /// <remarks>Repeated attempts are noted only in memory, so a machine that stays refused costs one entry.</remarks>
 internal sealed class AgentAdmission(
@@ -24,10 +24,17 @@ internal sealed class AgentAdmission(
 
     private static readonly TimeSpan SweepEvery = TimeSpan.FromSeconds(10);
 
+    // When each recorded refusal was last repeated. Review ends the records that are missing here.
     private readonly Dictionary<(string Name, string Source), Instant> attempts = [];
+
+    // By IP address: the name that last asked to join from there. See NoteCaller.
     private readonly Dictionary<string, (string Name, Instant At)> callers = [];
+
+    // Since when this node has been master in this term.
     private (Term Term, Instant At) leading;
     private Instant sweepAt;
+
+    // How many more entries may be appended before the next review.
     private int budget = EntriesPerReview;
 
     private bool HasRoom => budget > 0 && log.UncommittedCount < UncommittedMax;

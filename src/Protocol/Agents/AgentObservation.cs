@@ -45,7 +45,7 @@ public enum AgentState
 public readonly record struct AgentContact(NodeId Node, AgentState State, long? HeardAgoMs);
 
 /// <summary>One server's view of all agents. It lists only the exceptions, so it is empty on a healthy site.</summary>
-/// <param name="Covers">It says nothing about boots that joined after this entry.</param>
+/// <param name="Covers">The newest join that the server has applied. The observation says nothing about boots that joined later.</param>
 /// <param name="Contacts">By ascending node. Every other agent was heard within <see cref="AgentTiming.LateAfter"/>.</param>
 public sealed record AgentObservation(LogIndex Covers, EquatableArray<AgentContact> Contacts)
 {

@@ -19,7 +19,7 @@ public sealed record AgentRecord(
     /// <summary>The entry that removed it; null: it is monitored.</summary>
     public LogIndex? RemovedAt { get; init; }
 
-    /// <summary>The entry that declared it before it joined; null: none did, or no snapshot has needed it.</summary>
+    /// <summary>The entry that declared it before it joined; null if none did, or if a snapshot has dropped that entry.</summary>
     public LogIndex? DeclaredAt { get; init; }
 
     /// <summary>The later declarations, which corrected its addresses.</summary>

@@ -21,6 +21,7 @@ public sealed record AgentRegistry
 
     public int Count => Active.Count + Expected.Count;
 
+    /// <summary>The removed agents. See <c>FormerMax</c>.</summary>
     public ImmutableSortedDictionary<NodeId, AgentRecord> Former { get; private init; } =
         ImmutableSortedDictionary<NodeId, AgentRecord>.Empty;
 

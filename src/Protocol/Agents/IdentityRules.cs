@@ -21,7 +21,8 @@ internal enum AgentPresence
 /// <summary>Decides whether a joining machine may have the name and addresses that it asks for (docs/guides/agents.md).</summary>
 /// <remarks>
 /// Two running machines must never share a name, or the heartbeats of one would hide the failure of the other. A request with a
-/// <c>Holder</c> was authenticated by that node's own credential, and any other by a join token.
+/// <c>Holder</c> was authenticated by that node's own credential, and any other by a join token. A "duplicate" is a machine that was
+/// found running at the same time as the one that has its name.
 /// </remarks>
 internal static class IdentityRules
 {

@@ -38,6 +38,7 @@ public static class InventoryRules
         bool IsSource(HostPort one) => one.Host == request.Source;
     }
 
+    /// <summary>Whether the state already has what the request asks for, so that it needs no entry.</summary>
     internal static bool Holds(ClusterState state, Topology members, EntryPayload.NodesDeclared request) =>
         IsCorrection(request)
             ? AreExpected(state, request)

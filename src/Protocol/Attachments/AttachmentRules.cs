@@ -29,6 +29,7 @@ public static class AttachmentRules
             && (current.State.Length == 0 || current.Size >= next.Size)
         );
 
+    /// <summary>Whether the state already has this attachment or audit record, so that the request needs no entry.</summary>
     internal static bool Holds(ClusterState state, EntryPayload request) =>
         request is EntryPayload.Attached attached
             ? state.Incidents.TryGetValue(attached.Incident, out var incident)

@@ -21,6 +21,7 @@ public sealed record Diagnosis(
     /// </summary>
     public const string BmcPanic = "Kernel panic";
 
+    // The rank of the panic report's own message. Evidence with a higher number is less reliable.
     private const int ReportRank = 3;
 
     /// <summary>Takes each value from the most reliable evidence that has it.</summary>
@@ -74,6 +75,7 @@ public sealed record Diagnosis(
             AttachmentSources.Kdump => 0,
             AttachmentSources.Pstore => 1,
             AttachmentSources.Operator => 2,
+            // The module's log has a state only if pieces of it were lost.
             AttachmentSources.KernelModule => attachment.State.Length == 0 ? ReportRank : ReportRank + 2,
             _ => attachment.Type switch
             {

@@ -119,6 +119,7 @@ public sealed class RepeatSuspects(ClusterState state)
         return null;
     }
 
+    // The job that was on the crashing CPU, if Slurm's list of lost jobs has its SubmitTime.
     private static Workload? ListedJob(Incident incident) =>
         RunningTask.Of(incident)?.WorkloadIn(Casualties.Of(incident)) is { SubmittedUnixMs: > 0 } job ? job : null;
 

@@ -15,10 +15,13 @@ internal sealed class ConditionController(
     // Conditions must leave room in the log for panics.
     private const int UncommittedMax = 128;
 
+    // Nodes that may be due for quarantine, or that may have been removed with conditions still active.
     private readonly SortedSet<NodeId> toReview = [];
 
     // Nodes that are due for quarantine but exceed QuarantineCap. They are reviewed again when there is room.
     private readonly SortedSet<NodeId> spared = [];
+
+    // Caches the number of automatic quarantines for one version of the conditions.
     private (ConditionIndex? Of, int Count) quarantined;
     private long lastUnixMs;
 
@@ -148,6 +151,7 @@ internal sealed class ConditionController(
         return HasRoom() ? Set(node, Condition.OfQuarantine(reason)) : spared.Add(node);
     }
 
+    /// <summary>Whether <c>QuarantineCap</c> allows another automatic quarantine.</summary>
     private bool HasRoom()
     {
         if (quarantined.Of != Conditions)

@@ -12,7 +12,7 @@ public static class QuarantineCap
         return Math.Max(1, count * topology.Tuning[ClusterOption.QuarantineMaxPercent] / 100);
     }
 
-    /// <summary>The nodes that have failed often enough, but stay out of quarantine because of the cap.</summary>
+    /// <summary>The nodes that are due for quarantine, but stay out of quarantine because of the cap.</summary>
     public static IReadOnlyList<NodeId> Spared(ClusterState state, Topology topology, long nowUnixMs) =>
         !QuarantineRule.IsEnabled(topology.Tuning) || Used(state.Conditions) < Of(state, topology)
             ? []

@@ -37,6 +37,7 @@ internal static class DeathRule
     public static bool HasSignedPanic(Incident incident) =>
         incident.Reports.Exists(static report => IsSignedPanic(report.Report));
 
+    /// <summary>The incident's <c>Answered</c> or <c>Withdrawn</c> attachment, or null if it has none of that name.</summary>
     public static Attachment? Mark(Incident incident, string name) =>
         incident
             .Attachments.FirstOrDefault(record =>
@@ -166,7 +167,7 @@ internal static class DeathRule
 
     private static bool IsSet(string? text) => text is not null;
 
-    // Evidence can be spoofed, so it only ever counts against the proof.
+    // Why this evidence suggests that the node reboots or has rebooted. It can be spoofed, so it only ever counts against the proof.
     private static string? EndOf(Attachment evidence) =>
         evidence switch
         {

@@ -25,7 +25,8 @@ internal sealed class DeathVerifier(
     private readonly LifeSignWatch watch = new(liveness, step);
     private readonly List<Question> questions = [];
 
-    // Failed agents are published in turns. That is safe, because the watch keeps each sign, and a question reads the watch directly.
+    // Publish handles only some of the failed agents each time. That is safe, because the watch keeps each sign, and a question reads
+    // the watch directly.
     private readonly AgentTurns publishTurns = new();
     private ulong number = process;
     private bool hasNewObservation;
@@ -311,6 +312,7 @@ internal sealed class DeathVerifier(
         }
     }
 
+    /// <summary>A request for a proof, while the master waits for the signs of life from its peers.</summary>
     private sealed record Question(
         ulong Number,
         NodeId Asker,

@@ -13,9 +13,16 @@ internal sealed class LifeSignWatch(ILiveness liveness, StepContext step)
     // heartbeat.
     private static readonly TimeSpan StoreDelay = TimeSpan.FromSeconds(2);
 
+    // Since when each address has refused connections, which means that a kernel runs there without rasd.
     private readonly Dictionary<LinkId, Instant> refusedSince = [];
+
+    // When each node last showed that it may have rebooted. See LifeSigns.HasMovedOn.
     private readonly Dictionary<NodeId, Instant> movedOnAt = [];
+
+    // The last request to join with each node's name.
     private readonly Dictionary<NodeId, (BootId Boot, Instant At)> claims = [];
+
+    // When each node's kernel module, and its crash kernel, first reported the panic of that boot.
     private readonly Dictionary<(NodeId Node, ReportOrigin Origin), (BootId Boot, Instant At)> panics = [];
 
     /// <summary>The agents whose kernel has refused the last probe that was noted.</summary>
@@ -122,6 +129,7 @@ internal sealed class LifeSignWatch(ILiveness liveness, StepContext step)
         );
     }
 
+    // An agent has no link, so its probes are stored under a made-up link id.
     private static LinkId ProbeOf(NodeId agent) => new(agent, default, TransportKind.Grpc);
 
     private static Instant? Earlier(Instant? one, Instant? other) => one is null || other < one ? other : one;

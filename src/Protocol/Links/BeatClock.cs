@@ -7,9 +7,14 @@ namespace ClusterRas.Protocol;
 /// it.</param>
 internal sealed class BeatClock(TimeSpan every, TimeSpan gather, Instant first)
 {
+    // Our heartbeat counts as in step if it is this close to the master's.
     private readonly TimeSpan near = every / 6;
+
+    // The most by which a heartbeat is postponed to get in step.
     private readonly TimeSpan patience = every / 30;
     private Instant beatAt = first - every;
+
+    // The master's heartbeat has triggered the one that is due, so the next is scheduled from the master's.
     private bool isLed;
 
     public Instant Next { get; private set; } = first;

@@ -29,6 +29,7 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
 
     private const int BeatsPerProbe = 50;
 
+    // Sent frames that await an acknowledgement, oldest first.
     private readonly List<Pending> pending = [];
     private int beats;
     private Instant refusalExpires = Instant.Never;
@@ -88,11 +89,11 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
         SpokeAt = Instant.Max(SpokeAt ?? default, now - Transit.LastHeld - Transit.Doubt);
     }
 
-    /// <summary>The last attempt to connect was refused by a live host.</summary>
+    /// <summary>The host has refused a connection, or a handshake was rejected. Either shows that the machine runs.</summary>
     public bool IsRefused { get; set; }
 
-    /// <summary>A refusal outlasts the first other failure by <paramref name="grace"/>: an agent that is starting may answer too slowly.</summary>
-    /// <remarks>Further failures do not extend it, because the machine may have died while its agent was down.</remarks>
+    /// <summary>A refusal outlasts the first other failure by <paramref name="grace"/>: a starting rasd may answer too slowly.</summary>
+    /// <remarks>Further failures do not extend it, because the machine may have died while its rasd was down.</remarks>
     public void NoteLoss(Instant now, LinkLoss loss, TimeSpan grace)
     {
         var hasAnswered = loss is LinkLoss.Refused or LinkLoss.Rejected;
@@ -289,6 +290,7 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
     }
 
     /// <summary>When the next pending frame becomes overdue, or <c>Never</c> if none is waiting.</summary>
+    /// <param name="least">The shortest timeout. It grows to three round trips on a slow link.</param>
     public Instant AckDeadline(TimeSpan least) =>
         waitsSince == Instant.Never ? Instant.Never : waitsSince + AckTimeout(least);
 

@@ -6,6 +6,8 @@ namespace ClusterRas.Protocol;
 internal sealed partial class LinkTable
 {
     private readonly BeatClock clock;
+
+    // Added to the heartbeat number to pick the rail, so that we use the same rail as the master.
     private long firstTurn;
 
     public long BeatNumber => clock.Number;

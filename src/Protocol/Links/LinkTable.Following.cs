@@ -53,6 +53,7 @@ internal sealed partial class LinkTable
         return links[id];
     }
 
+    /// <summary>Rebuilds the cached lists after links were added or dropped.</summary>
     private void Renew()
     {
         all = [.. links.Values];

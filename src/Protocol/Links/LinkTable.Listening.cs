@@ -4,13 +4,20 @@ namespace ClusterRas.Protocol;
 
 /// <summary>Tracks how long each node has been listening for each other node.</summary>
 /// <remarks>Not having heard a node is evidence only after listening for a whole silence timeout. Removing a dead voter depends on this
-/// (G3).</remarks>
+/// (G3). Here a "witness" is a peer whose vector is used as evidence; no failure report is involved.</remarks>
 internal sealed partial class LinkTable
 {
+    // When a relayed message that originated at each node last arrived here.
     private readonly Dictionary<NodeId, Instant> relayedAt = [];
+
+    // Since when each peer has sent its vectors without a gap, and so is known to have been listening.
     private readonly Dictionary<NodeId, Instant> listeningAt = [];
     private readonly Dictionary<NodeId, Instant> addedAt = [];
+
+    // The peers whose timing is slower than ours, which happens only during a timing change.
     private readonly Dictionary<NodeId, HeartbeatTiming> slower = [];
+
+    // When this node began to listen, moved forward by its pauses.
     private Instant listeningFrom;
 
     /// <summary>The timing by which a node is judged: the slower of its own and ours, since it cannot be heard more often than it sends

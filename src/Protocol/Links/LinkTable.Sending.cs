@@ -5,7 +5,10 @@ namespace ClusterRas.Protocol;
 /// <summary>Chooses the route for a message, and another route if it is not acknowledged (protocol.md 4).</summary>
 internal sealed partial class LinkTable
 {
+    // A snapshot with more entries than this many full AppendEntries requests is "large". See Link.IsLarge.
     private const int SmallSnapshotBatchesMax = 4;
+
+    // How many peers relay a message when no direct link is up.
     private const int RelaysWanted = 2;
 
     /// <summary>Sends on the best link, or on all links, as <c>spread</c> asks. If no link is up, it also sends through peers.</summary>
@@ -20,6 +23,7 @@ internal sealed partial class LinkTable
     public void TakeElsewhere(Instant now, Link link, StepContext step) =>
         SendElsewhere(now, link, link.TakeOverdue(Instant.Never, TimeSpan.Zero), step);
 
+    /// <param name="except">When rerouting, the link that failed to deliver the message. Otherwise null.</param>
     private bool Send(Instant now, NodeId to, Message message, Spread spread, StepContext step, Link? except)
     {
         if (

@@ -12,9 +12,13 @@ internal sealed partial class LinkTable
     private readonly HeartbeatTiming timing;
     private readonly SortedDictionary<LinkId, Link> links = [];
     private Link[] all = [];
+
+    // Links on which we may owe an acknowledgement. Flush sends it if no other frame has carried it.
     private readonly List<Link> owing = [];
     private readonly Dictionary<NodeId, List<Link>> byPeer = [];
     private readonly Dictionary<NodeId, (EquatableArray<Heard> Vector, Instant At)> vectors = [];
+
+    // The link on which each peer's last AppendEntries arrived, so that the reply can take it too.
     private readonly Dictionary<NodeId, LinkId> askedOn = [];
     private readonly Relay relay;
 

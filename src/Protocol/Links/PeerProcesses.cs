@@ -61,5 +61,6 @@ internal sealed class PeerProcesses
                 : replacedAt.TryGetValue(hello.Nonce, out var at) && now - at <= HeldAtMost
         );
 
+    /// <param name="LetInAt">When we accepted this process, by our clock.</param>
     private sealed record Latest(ulong Nonce, BootId Boot, Instant? SentAt, Instant LetInAt);
 }

@@ -7,6 +7,7 @@ namespace ClusterRas.Protocol;
 /// never does, and would block every verdict. It is therefore not waited for, and its listening times are added up.</remarks>
 internal sealed class PeerRestarts
 {
+    /// <summary>The most processes remembered for one peer. That many count as a loop, however little time they took.</summary>
     private const int ProcessesMax = 64;
 
     /// <summary>A loop has at least this many processes, and has lasted this many silence timeouts.</summary>
@@ -81,6 +82,7 @@ internal sealed class PeerRestarts
         return count == ProcessesMax || (count >= LoopMin && now - runs[^count].StartedAt > patience) ? listened : null;
     }
 
+    /// <summary>One process of a peer, and its last vector, which arrived at <c>ReportedAt</c>.</summary>
     private readonly record struct Run(
         ulong Process,
         Instant StartedAt,

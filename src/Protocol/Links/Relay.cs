@@ -3,6 +3,7 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>Numbers and deduplicates relayed messages, and remembers the detours that elections have found.</summary>
+/// <remarks>A "detour" to a node is the peer that has just relayed a pre-vote or its reply from that node.</remarks>
 /// <param name="firstSequence">Random, so that peers do not drop a restarted process's messages as duplicates.</param>
 internal sealed class Relay(NodeId self, ulong firstSequence)
 {

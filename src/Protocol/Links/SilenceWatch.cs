@@ -3,8 +3,9 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>Detects missing heartbeats, and probes a node before it can be declared unresponsive (protocol.md 10).</summary>
-/// <remarks>The master probes a suspect on every rail and through peers. Any other node sends the master its vector as soon as it misses a
-/// peer, so that the verdict need not wait for its next heartbeat.</remarks>
+/// <remarks>A "suspect" is a peer that the master has not heard for <c>SuspectAfter</c>. The master probes it on every rail and through
+/// peers. Any other node sends the master its vector (see <c>LinkTable</c>) as soon as it misses a peer, so that the verdict need not wait
+/// for its next heartbeat.</remarks>
 /// <param name="process">A number unique to this process. Probe numbers start there, so a late reply to the previous process matches
 /// none.</param>
 internal sealed class SilenceWatch(
@@ -18,6 +19,8 @@ internal sealed class SilenceWatch(
     private readonly Instant startedAt = step.Now;
     private readonly SortedList<NodeId, Suspicion> suspicions = [];
     private readonly Dictionary<NodeId, Answer> answers = [];
+
+    // The silent peers that we have already reported to the current master.
     private readonly HashSet<NodeId> missed = [];
     private ulong number = process;
     private bool wasMaster;
@@ -34,6 +37,7 @@ internal sealed class SilenceWatch(
     /// <summary>Sends the master our vector at once.</summary>
     public required Action SendVector { get; init; }
 
+    /// <summary>Sends a heartbeat through our own receive queue. See <c>SelfLink</c>.</summary>
     public required Action BeatToSelf { get; init; }
 
     public Instant NextWake { get; private set; } = step.Now;

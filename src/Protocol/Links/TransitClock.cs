@@ -9,6 +9,7 @@ internal sealed class TransitClock
 {
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(5);
 
+    // The smallest difference between arrival and send time, in this period and in the one before.
     private TimeSpan? least;
     private TimeSpan? leastBefore;
     private Instant periodEnds;

@@ -141,6 +141,7 @@ internal sealed class AgentLiveness(
     private NodeBoots? BootsOf(NodeId node) =>
         states.Committed.Agents.Active.ContainsKey(node) ? states.Committed.NodeBoots.GetValueOrDefault(node) : null;
 
+    /// <summary>The server's last observation, or null if it has none or that is too old for a verdict.</summary>
     private AgentObservation? Current(NodeId server) =>
         observations.TryGetValue(server, out var known) && step.Now - known.At <= ObservationLasts ? known.Seen : null;
 

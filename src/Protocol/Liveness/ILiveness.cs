@@ -5,7 +5,7 @@ namespace ClusterRas.Protocol;
 /// <summary>What the master knows about whether a monitored node is alive. None of it is in the log.</summary>
 internal interface ILiveness
 {
-    /// <summary>The nodes that may be silent. Every other node is known to be alive.</summary>
+    /// <summary>The nodes worth checking for silence: all members, and the agents that this server has not heard lately.</summary>
     IEnumerable<NodeId> Suspects();
 
     /// <summary>The node was heard within its silence timeout. Pauses of this process do not count.</summary>
@@ -17,10 +17,10 @@ internal interface ILiveness
     /// <summary>The machine answers, but its rasd does not run.</summary>
     bool IsAgentDown(NodeId node);
 
-    /// <summary>A link to the node is up, or it is this node.</summary>
+    /// <summary>A link to the node is up, or it is this node. Agents have no links.</summary>
     bool IsLinked(NodeId node);
 
-    /// <summary>Whether the master's side of the cluster has lost the node.</summary>
+    /// <summary>Whether the master and the nodes that it can reach have all stopped hearing the node.</summary>
     SilenceVerdict Silence(NodeId node);
 
     /// <summary>A cheap precheck. If it is false, <c>Silence</c> would not return <c>Silent</c>.</summary>
@@ -41,7 +41,7 @@ internal interface ILiveness
     /// <summary>The disk that it announced with that boot.</summary>
     DiskId AnnouncedDisk(NodeId node);
 
-    /// <summary>The node's current process; null: the node is not heard.</summary>
+    /// <summary>The nonce of the member's running rasd; null if the member is not heard, and for every agent.</summary>
     ulong? ProcessOf(NodeId node);
 
     /// <summary>The latest instant at which this boot is known to have been alive, or null.</summary>

@@ -1,6 +1,6 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>What the master's side of the cluster hears of one node.</summary>
+/// <summary>What the master, and the nodes that it can reach, hear of one node.</summary>
 internal enum SilenceVerdict
 {
     /// <summary>Somebody hears it, or it is too early to say.</summary>
@@ -9,6 +9,6 @@ internal enum SilenceVerdict
     /// <summary>Nobody hears its rasd, but the machine answers. Only rasd is down.</summary>
     AgentDown,
 
-    /// <summary>Neither a majority of voters nor any node that we hear has heard it on any rail for the silence timeout.</summary>
+    /// <summary>No node that we can reach has heard it for the silence timeout, and a majority, or etcd, confirms that.</summary>
     Silent,
 }

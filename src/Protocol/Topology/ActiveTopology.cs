@@ -5,8 +5,13 @@ namespace ClusterRas.Protocol;
 /// <summary>The topology that this process runs with: the one in its file, until the log has committed one (protocol.md 15).</summary>
 internal sealed class ActiveTopology(NodeId self, Topology file)
 {
+    // The last topology entry that Take has seen, so that an unparsable one is reported only once.
     private LogIndex read;
+
+    // Digests from the topology changes that were in the log at startup, but not known to be committed.
     private EquatableArray<string> proposed;
+
+    // The topology before the last change, for reports about a node that the change removed.
     private Topology? before;
 
     public Topology Topology { get; private set; } = file;
@@ -105,6 +110,7 @@ internal sealed class ActiveTopology(NodeId self, Topology file)
             return TopologyFileStatus.Leaving;
         }
 
+        // Run with the file, but keep the ledger's digest, so that peers which still run with that topology are not foreign.
         Ancestors = new([.. Ancestors, Digest]);
         Topology = kept;
         IsTakenOut = true;
