@@ -13,7 +13,7 @@ internal abstract class Backend
     /// <summary>The recoveries that this node's hello announces.</summary>
     public virtual EquatableArray<RecoveryMark> Recoveries => [];
 
-    /// <summary>The recovery that excluded this node; 0: none did.</summary>
+    /// <summary>The recovery that excluded this disk, or HardState.Diverged; 0: the disk is not retired.</summary>
     public virtual long RetiredBy => 0;
 
     /// <summary>Nodes that the log depends on, even if they have left the topology.</summary>
@@ -69,16 +69,16 @@ internal abstract class Backend
     /// <summary>Called as each entry is applied.</summary>
     public virtual void OnApplied(Entry entry) { }
 
-    /// <summary>Answers the orders that the committed log has fulfilled.</summary>
+    /// <summary>Answers an operator's bootstrap or recovery once it is committed.</summary>
     public virtual void AnswerOrders() { }
 
-    /// <summary>First in a timer step, before anything reads the committed state.</summary>
+    /// <summary>Commits what the stored log proves to be committed. Called first in a timer step, before the state is read.</summary>
     public virtual void CatchUp() { }
 
-    /// <summary>In a timer step, after the master has reviewed the incidents.</summary>
+    /// <summary>Decides on voter changes. Called in a timer step, after the master has reviewed the incidents.</summary>
     public virtual void ReviewMembers() { }
 
-    /// <summary>Last in a timer step.</summary>
+    /// <summary>Runs the timers of bootstrap, election and beats. Called last in a timer step.</summary>
     public virtual void Wake(bool isHeartbeat) => Log.Wake(isHeartbeat);
 
     /// <summary>Why a peer of this cluster is not let in; null: it is.</summary>

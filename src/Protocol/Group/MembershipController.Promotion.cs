@@ -7,8 +7,11 @@ internal sealed partial class MembershipController
     /// <summary>Five voters tolerate two failures. More would make every commit more expensive.</summary>
     private const int VotersMax = 5;
 
+    /// <summary>The smallest group that tolerates a failure. It keeps a dead voter until a replacement is added (G3 d).</summary>
     private const int VotersMin = 3;
 
+    /// <summary>Recent samples of the commit index, oldest first. A follower that has fsynced the oldest counts as caught up
+    /// (G4).</summary>
     private readonly Queue<(Instant At, LogIndex Index)> marks = new();
 
     /// <summary>The target size of the group: five, else the largest odd number of live nodes, or two if two are left (G6). Nodes that are
@@ -140,6 +143,7 @@ internal sealed partial class MembershipController
             ? raft.IsLive(voter)
             : PromotableVoter(node) is not null && peers.IsHeard(node) && states.Appended.OpenFatal(node) is null;
 
+    /// <summary>A live follower could replace this voter if it were drained.</summary>
     private bool HasSuccessor(NodeId node)
     {
         var without = NonVotersWithout(node);
@@ -152,7 +156,8 @@ internal sealed partial class MembershipController
         );
     }
 
-    /// <summary>G9. A follower counts only once it is caught up, so that no vote is given up for a node with a full disk.</summary>
+    /// <summary>Which vote preferences would keep a node out of the group if the given node were drained (G9).</summary>
+    /// <remarks>A follower counts only once it is caught up, so that no vote is given up for a node with a full disk.</remarks>
     private NonVoters NonVotersWithout(NodeId? drained) =>
         NonVoters.Among(
             activeTopology

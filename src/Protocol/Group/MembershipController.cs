@@ -22,11 +22,17 @@ internal sealed partial class MembershipController(
     private TimeSpan HandOverEvery =>
         TimeSpan.FromSeconds(Math.Max(5, options.ElectionTimeoutMin.TotalSeconds * 5 / 3));
 
+    /// <summary>The disk that each node last announced, and when. Another disk than the one it votes under means that the old one is lost
+    /// (B4).</summary>
     private readonly Dictionary<NodeId, (DiskId Disk, Instant At)> present = [];
+
+    /// <summary>Why each voter's removal is waiting. It is used only for logging.</summary>
     private readonly Dictionary<NodeId, (string Reason, Instant Since, bool IsReported)> waits = [];
     private Instant? readySince;
     private Instant nextReview;
     private Instant nextHandOver;
+
+    /// <summary>The earliest time to prepare another handover, which keeps entries that can wait out of the log.</summary>
     private Instant nextAwait;
     private NonVoters nonVoters;
 
@@ -221,6 +227,7 @@ internal sealed partial class MembershipController(
         || states.Appended.Group.IsStopping(node)
         || states.Appended.TopologyRecord.IsFormer(node);
 
+    /// <summary>Removes a voter that is to leave although it may still run, once the group can spare it (G5).</summary>
     private bool TryStop(Voter voter)
     {
         if (!raft.IsLive(voter) && WhyNotSilent(voter.Node) is { } reason)
@@ -327,7 +334,7 @@ internal sealed partial class MembershipController(
                 continue;
             }
 
-            // A voter has no disk id if it was missing at bootstrap.
+            // A voter that was missing at bootstrap has no disk id, so it can never vote. Declare that lost too, to have it removed.
             if (voter.Disk.IsNone || raft.HasGoneBack(voter.Node))
             {
                 raft.Propose(new EntryPayload.DiskLost(voter.Node, voter.Disk, voter.Disk));

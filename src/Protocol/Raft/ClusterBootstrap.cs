@@ -10,6 +10,8 @@ internal sealed class ClusterBootstrap(BackendContext context, RaftMachine raft,
     private readonly PeerView peers = context.Peers;
     private readonly StepContext step = context.Step;
     private readonly BootstrapGuard guard = new(context);
+
+    /// <summary>The nonce of the operator's order, which is answered once the first entry is committed.</summary>
     private ulong? bootstrapOrdered;
 
     /// <summary>Why there is no cluster yet; null: there is one, or a peer knows it.</summary>
@@ -31,7 +33,7 @@ internal sealed class ClusterBootstrap(BackendContext context, RaftMachine raft,
             && step.Now - link.BootstrapAnnouncedAt >= context.Options.HeartbeatEvery
         )
         {
-            // A paused peer answers many hellos at once. If this is lost, it asks again.
+            // Limit the rate, because a peer that was paused answers many hellos at once. If this message is lost, it asks again.
             link.BootstrapAnnouncedAt = step.Now;
             raft.AnnounceBootstrap(hello.Node);
         }

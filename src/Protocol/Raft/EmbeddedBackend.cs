@@ -10,6 +10,8 @@ internal sealed class EmbeddedBackend : Backend, IRaftHost
     private readonly MembershipController membership;
     private readonly ClusterBootstrap bootstrap;
     private readonly QuorumRecovery recovery;
+
+    /// <summary>The newest topology change that the stored log proves to be committed. The stored commit index may be behind it.</summary>
     private readonly LogIndex impliedTopology;
 
     public EmbeddedBackend(BackendContext context, StoredState stored, Prng logPrng, Prng bootstrapPrng)
@@ -83,7 +85,7 @@ internal sealed class EmbeddedBackend : Backend, IRaftHost
         return targets;
     }
 
-    // The master counts itself.
+    // A majority of the voters must have missed the node. The 1 is this master.
     public override bool ConfirmsSilence(NodeId node, Instant lastSign, List<NodeId> observers, bool isRefused) =>
         1 + observers.Count(observer => raft.Voters.Any(voter => voter.Node == observer)) > raft.Voters.Count / 2;
 

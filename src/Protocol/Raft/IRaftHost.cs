@@ -17,7 +17,7 @@ internal interface IRaftHost
     /// <summary>Whether the report says that the node's current boot is ending.</summary>
     bool IsAbout(Report report, NodeId node);
 
-    /// <summary>Heard within the silence timeout.</summary>
+    /// <summary>A frame has come from the node within the silence timeout.</summary>
     bool IsHeard(NodeId node);
 
     /// <summary>Heard within the silence timeout, by a frame that was delayed for less than an election timeout.</summary>

@@ -10,6 +10,8 @@ internal sealed class Progress
     private static readonly TimeSpan SnapshotWithin = TimeSpan.FromSeconds(1);
 
     private readonly List<SentProbe> probes = [];
+
+    // How often the timeout for the next snapshot is doubled, because earlier ones were not fsynced.
     private int snapshotsSent;
 
     // The last entry that had been sent when a rejection moved Next back.

@@ -4,6 +4,7 @@ namespace ClusterRas.Protocol;
 
 internal sealed partial class RaftMachine
 {
+    /// <summary>The election timeout doubles with each failed candidacy, at most this many times.</summary>
     private const int DoublingsMax = 3;
 
     /// <summary>After this many doublings, a fast failover attempt is longer than any allowed election timeout, so that timeout
@@ -12,14 +13,22 @@ internal sealed partial class RaftMachine
 
     private readonly HashSet<Voter> granted = [];
     private Instant electionDeadline;
+
+    /// <summary>When the next fast failover attempt is due; never: no failure report calls for one.</summary>
     private Instant failureReportsDeadline = Instant.Never;
     private Instant leaderHeardAt;
 
     /// <summary>Like <see cref="leaderHeardAt"/>, but moved forward by the time that this process was paused.</summary>
     private Instant lastLeaderBeat;
     private int failedCandidacies;
+
+    /// <summary>The fast failover attempts since a leader was last known. An early retry does not count.</summary>
     private int triesByReport;
+
+    /// <summary>The failure report that justifies the fast failover in progress. Vote requests carry it.</summary>
     private Report? because;
+
+    /// <summary>The last pre-vote request received. A lost disk may vote only for its sender (B5).</summary>
     private (NodeId From, Term Term) lastPreVote;
 
     /// <summary>This node has granted a pre-vote, and does not campaign until then; null: it is not yielding.</summary>
@@ -27,6 +36,8 @@ internal sealed partial class RaftMachine
 
     /// <summary>When to repeat the first fast failover attempt, which a voter has refused.</summary>
     private Instant asksAgainAt = Instant.Never;
+
+    /// <summary>The current fast failover attempt is already the early retry.</summary>
     private bool hasAskedAgain;
 
     /// <summary>The vote request of a fast failover, and when to resend it; null: this is an ordinary election.</summary>
@@ -78,6 +89,7 @@ internal sealed partial class RaftMachine
         }
     }
 
+    /// <summary>Drops the back-off from failed candidacies. The election deadline can only move earlier.</summary>
     private void CampaignSoon()
     {
         failedCandidacies = 0;
@@ -89,6 +101,8 @@ internal sealed partial class RaftMachine
     private void ResetElectionDeadline(Instant now)
     {
         var voters = Math.Max(1, Voters.Count);
+
+        // Each voter draws its timeout from its own part of the range, which makes split votes unlikely.
         var span = (options.ElectionTimeoutMax - options.ElectionTimeoutMin) / voters;
         var timeout = options.ElectionTimeoutMin + (span * VoterPosition) + prng.Below(span);
         electionDeadline = now + host.MasterGrace + (timeout * (1 << Math.Min(failedCandidacies, DoublingsMax)));
@@ -107,6 +121,7 @@ internal sealed partial class RaftMachine
     // How long to let another candidate go first. It depends on the rank, or all waiting voters would start at once.
     private TimeSpan YieldTimeout => options.BeatEvery + (options.SeatDelay * RankAmongLive());
 
+    /// <summary>When to start a fast failover attempt, or to retry a refused one.</summary>
     private Instant DueByReport =>
         Role == RaftRole.Follower ? failureReportsDeadline : Instant.Min(failureReportsDeadline, asksAgainAt);
 
@@ -250,6 +265,8 @@ internal sealed partial class RaftMachine
 
         var campaignTerm = term;
         AskForVotes(new Message.RequestVote(term, disk, log.LastIndex, log.LastTerm, because, transfer));
+
+        // The own vote counts only after its fsync. Otherwise this node could lead, crash, and vote again in the same term.
         step.AfterWrites(termTicket, () =>
         {
             if (Role == RaftRole.Candidate && term == campaignTerm)

@@ -6,6 +6,7 @@ namespace ClusterRas.Protocol;
 /// make.</summary>
 internal sealed partial class RaftMachine
 {
+    /// <summary>When the uncommitted voter change was fsynced here, and so could first be sent; null: not yet.</summary>
     private Instant? changeLeftAt;
 
     /// <summary>The group as far as it is committed.</summary>
@@ -250,6 +251,8 @@ internal sealed partial class RaftMachine
         }
     }
 
+    /// <summary>The index of the first later change that makes a removed node a voter again; null: there is none that may be
+    /// sent.</summary>
     private LogIndex? PromotedAgainAt(NodeId node, int after, LogIndex last)
     {
         for (var at = after + 1; at < log.Groups.Count && log.Groups[at].From.CompareTo(last) <= 0; at++)

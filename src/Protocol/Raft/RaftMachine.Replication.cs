@@ -4,6 +4,7 @@ namespace ClusterRas.Protocol;
 
 internal sealed partial class RaftMachine
 {
+    // A peer that has not replied for this many beat intervals gets only empty beats.
     private const int AnsweringBeats = 10;
 
     // Every peer gets a beat this often. That leaves two intervals for the round trip before it counts as not answering.
@@ -13,13 +14,27 @@ internal sealed partial class RaftMachine
     private static readonly TimeSpan AnnounceFailureAfter = TimeSpan.FromMilliseconds(5);
 
     private readonly SortedList<NodeId, Progress> progress = [];
+
+    /// <summary>The index of this leader's no-op.</summary>
     private LogIndex firstOfTerm;
+
+    /// <summary>On a follower: the log is known to match this term's leader up to here. Nothing later may be acknowledged or
+    /// committed.</summary>
     private LogIndex verifiedIndex;
+
+    /// <summary>The number of the last AppendEntries or InstallSnapshot sent. A reply cites it to say which request it answers.</summary>
     private ulong probe;
+
+    /// <summary>On a follower: the number of the last accepted request, which the reply after the fsync cites.</summary>
     private ulong lastProbeSeen;
     private Instant nextBeat = Instant.Never;
+
+    /// <summary>When to send the commit index ahead of the next beat, because a failure was committed.</summary>
     private Instant announceAt = Instant.Never;
     private Instant quorumDeadline = Instant.Never;
+
+    /// <summary>The end of the last pause of this process that was long enough for an election; null: none, or a majority has since
+    /// confirmed this leader.</summary>
     private Instant? pausedUntil;
     private Instant lastBeatToAllAt;
 
@@ -425,6 +440,7 @@ internal sealed partial class RaftMachine
         return count >= Majority;
     }
 
+    /// <summary>Accepts the sender as leader. Returns whether its entries may be stored.</summary>
     private bool FollowLeader(NodeId from, Term leaderTerm, bool isLate = false)
     {
         if (IsLeader && leaderTerm == term)

@@ -100,6 +100,7 @@ internal sealed partial class RaftMachine
         lastProbeSeen = install.Probe;
         if (snapshot.LastIndex.CompareTo(CommitIndex) > 0)
         {
+            // The snapshot replaces a log that is shorter or conflicts with it, so nothing counts as durable until it is written.
             if (log.TermAt(snapshot.LastIndex) != snapshot.LastTerm)
             {
                 step.WriteTruncate(snapshot.LastIndex.Next);

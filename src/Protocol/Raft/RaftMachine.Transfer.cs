@@ -4,7 +4,10 @@ namespace ClusterRas.Protocol;
 
 internal sealed partial class RaftMachine
 {
+    /// <summary>When a handover times out and this leader accepts entries again.</summary>
     private Instant? transferUntil;
+
+    /// <summary>The term in which a handover is being prepared, and how long the voters have to catch up.</summary>
     private (Term In, Instant Until) awaited;
 
     /// <summary>Hands leadership to a caught-up voter that is not reported to be going down.</summary>

@@ -16,6 +16,8 @@ internal sealed partial class RaftMachine : ILogReplica
     private readonly IRaftHost host;
     private readonly ILogListener listener;
     private readonly RaftLog log;
+
+    /// <summary>The log writes that are not fsynced yet, each with the index that it makes durable.</summary>
     private readonly Queue<(Ticket Ticket, LogIndex UpTo)> appendsInFlight = new();
 
     private readonly Dictionary<
@@ -25,8 +27,14 @@ internal sealed partial class RaftMachine : ILogReplica
     private ClusterId cluster;
     private Term term;
     private Voter? vote;
+
+    /// <summary>The latest write of the term and vote. Messages wait for it.</summary>
     private Ticket termTicket;
+
+    /// <summary>The log is fsynced here up to this index.</summary>
     private LogIndex durableIndex;
+
+    /// <summary>Since when entries have waited for the disk without any being fsynced; null: none is waiting.</summary>
     private Instant? stuckSince;
 
     public RaftMachine(
@@ -93,9 +101,11 @@ internal sealed partial class RaftMachine : ILogReplica
     /// <summary>The control group as of the newest entry.</summary>
     public EquatableArray<Voter> Voters => log.Voters;
 
+    /// <summary>This node may campaign: its disk is in the group and neither lost nor retired, and its log has every known
+    /// recovery.</summary>
     public bool IsVoter => VoterOf(new Voter(self, disk)) >= 0 && !IsOut && log.Epoch >= Epoch;
 
-    /// <summary>Entries from the start to <paramref name="last"/>, as far as they are still held.</summary>
+    /// <summary>The entries that the snapshot has kept, and those after it up to <paramref name="last"/>.</summary>
     public IEnumerable<Entry> EntriesUpTo(LogIndex last) => log.UpTo(last);
 
     /// <summary>Entries appended and not committed.</summary>

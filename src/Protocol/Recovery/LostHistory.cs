@@ -44,10 +44,14 @@ public sealed record LostHistory
     /// <summary>An admin has ordered an empty start, and the log has not skipped ahead yet.</summary>
     internal bool MustSkipAhead => ReplacesLedger && Entries.IsEmpty;
 
+    /// <summary>The entries that a snapshot must keep.</summary>
     internal IEnumerable<LogIndex> Retained => Entries.Select(static entry => entry.Index).Concat(Confirmations);
 
+    /// <summary>The first entry after each loss, oldest first.</summary>
     private ImmutableList<Entry> Entries { get; init; } = [];
 
+    /// <summary>The entries with which an admin accepted a loss. Without them, a replayed snapshot would show it as unconfirmed
+    /// again.</summary>
     private ImmutableList<LogIndex> Confirmations { get; init; } = [];
 
     /// <summary>The first entry after a loss. Its index is above every one that the lost entries can have had.</summary>

@@ -3,6 +3,7 @@ namespace ClusterRas.Protocol;
 /// <summary>Carries out an operator's recovery of an embedded Raft cluster that has lost its majority (protocol.md 14).</summary>
 internal sealed class QuorumRecovery(BackendContext context, RaftMachine raft)
 {
+    /// <summary>The recovery that is appended here, and the nonce of the order that waits for its commit.</summary>
     private (ulong Nonce, EntryPayload.Recovered Entry)? recovering;
 
     public void OnOrdered(Input.RecoveryOrdered ordered, SurvivorState here)

@@ -20,7 +20,7 @@ public sealed record RestoreGuard(ClusterId Cluster, (Term Term, LogIndex Index)
     private const string UseNewerBackup =
         "the backup is newer, so if no other server has the ledger, stop this one, move its data directory away and start it again";
 
-    /// <summary>Judges a server's ledger.</summary>
+    /// <summary>Judges the ledger of a server that uses the embedded Raft.</summary>
     public RestoreFinding OfServer(ClusterId cluster, LogIndex last, ClusterState state) =>
         Of(cluster, last, state, last.Value < Last.Index.Value ? UseNewerBackup : UseOwnLedger);
 
@@ -99,6 +99,7 @@ public sealed record RestoreGuard(ClusterId Cluster, (Term Term, LogIndex Index)
             );
     }
 
+    /// <summary>The entry is a recovery that directly follows this backup's last entry.</summary>
     private bool IsRestore(Entry entry) =>
         entry.Previous == Last.Index
         && entry.Payload is EntryPayload.Recovered { BaseTerm: var term }

@@ -22,6 +22,8 @@ internal sealed class LogCompactor(
 
     private readonly Queue<IncidentId[]> drops = new();
     private Job<(Snapshot Snapshot, IncidentId[] Dropped)>? building;
+
+    /// <summary>Another node's snapshot arrived during the job, so its result is discarded.</summary>
     private bool isSuperseded;
     private Instant builtAt;
     private Instant checkPeersAt = Instant.Never;

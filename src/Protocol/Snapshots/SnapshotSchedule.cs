@@ -9,6 +9,8 @@ internal sealed class SnapshotSchedule(NodeId self, ActiveTopology activeTopolog
     private const int EntriesPerAgent = 4;
 
     private static readonly TimeSpan StormEndsAfter = TimeSpan.FromSeconds(5);
+
+    // After an incident, the members return to the lower limit this far apart, so that they do not all write a snapshot at once.
     private static readonly TimeSpan TurnAfterStorm = TimeSpan.FromSeconds(3);
 
     private Instant? incidentOpenedAt;

@@ -7,10 +7,15 @@ namespace ClusterRas.Protocol;
 /// watch or a pause of this process therefore cannot make another node look absent.</remarks>
 internal sealed class RollCall(NodeId self, ProtocolOptions options, StepContext step, StoreSession session)
 {
+    /// <summary>The nodes to ask in the next round.</summary>
     private readonly SortedSet<NodeId> wanted = [];
     private readonly Dictionary<NodeId, Instant> signalledAt = [];
+
+    /// <summary>When each node was last asked a question that it did not answer.</summary>
     private readonly Dictionary<NodeId, Instant> askedInVainAt = [];
     private Round? round;
+
+    /// <summary>Another node has asked for a signal from this one.</summary>
     private bool owesAnswer;
 
     /// <summary>A read that is sent at or after this instant ends the current round.</summary>
@@ -111,6 +116,8 @@ internal sealed class RollCall(NodeId self, ProtocolOptions options, StepContext
         }
     }
 
+    /// <summary>One question to several nodes. Once it is committed, it has a revision and an end, and signals of a later revision answer
+    /// it.</summary>
     private sealed record Round(
         EquatableArray<NodeId> Asks,
         Instant AskedAt,

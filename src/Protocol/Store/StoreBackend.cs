@@ -18,7 +18,7 @@ internal sealed class StoreBackend : Backend
 
     public override ILogReplica Log => log;
 
-    /// <summary>No embedded cluster has this value, so the two back ends ignore each other's masters.</summary>
+    /// <summary>An embedded cluster's lineage is zero or odd, so the two back ends ignore each other's masters.</summary>
     public override Lineage Lineage => new(2);
 
     // The master and its standbys. This node is included too, because it may be the only survivor.
@@ -28,6 +28,7 @@ internal sealed class StoreBackend : Backend
             .. candidates.StandbysOf(log.Leader).Union([context.Self]).Where(node => node != log.Leader),
         ];
 
+    // There are no voters to ask. Unless its machine refuses connections, the node must also fail to answer through the store.
     public override bool ConfirmsSilence(NodeId node, Instant lastSign, List<NodeId> observers, bool isRefused) =>
         isRefused || log.IsAbsent(node, lastSign);
 

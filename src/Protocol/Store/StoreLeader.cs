@@ -13,10 +13,15 @@ internal sealed class StoreLeader(
 )
 {
     private readonly List<Entry> uncommitted = [];
+
+    /// <summary>When the store last committed entries, or when the oldest waiting entry was appended if that is later.</summary>
     private Instant progressAt;
     private (NodeId Node, Instant Until)? transfer;
+
+    /// <summary>The first and latest of a run of signals from nodes that reach more of the cluster than this master does.</summary>
     private (Instant Since, Instant Last)? outreached;
 
+    /// <summary>The index of this term's no-op. The master is ready once it is committed.</summary>
     public LogIndex FirstIndex => firstIndex;
 
     public IReadOnlyList<Entry> Uncommitted => uncommitted;
@@ -28,6 +33,7 @@ internal sealed class StoreLeader(
     /// it.</summary>
     public bool HasSentUpload { get; private set; }
 
+    /// <summary>The node that is being asked to take over; null: no handover is running.</summary>
     public NodeId? Successor => transfer is var (node, until) && step.Now < until ? node : null;
 
     /// <summary>How long the store has been failing, or has committed none of the waiting entries.</summary>

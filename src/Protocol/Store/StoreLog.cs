@@ -4,7 +4,8 @@ namespace ClusterRas.Protocol;
 
 /// <summary>Election and log on an external store with compare-and-swap (docs/guides/etcd.md).</summary>
 /// <remarks>Commits and elections follow only from heads that the store has shown, never from a request's failure or a timer.
-/// Timers and the master's heartbeats decide only when a node tries to take over.</remarks>
+/// Timers and the master's beats decide only when a node tries to take over.
+/// The head is the one value that every change must swap.</remarks>
 internal sealed class StoreLog : ILogReplica
 {
     private static readonly TimeSpan ReadEvery = TimeSpan.FromSeconds(2);
@@ -17,7 +18,11 @@ internal sealed class StoreLog : ILogReplica
     private readonly StepContext step;
     private readonly ILogListener listener;
     private readonly StoreCandidates candidates;
+
+    /// <summary>A random id, by which this process recognizes a head that its own campaign wrote. It is never 0.</summary>
     private readonly ulong process;
+
+    /// <summary>The id that the cluster gets if this node bootstraps it.</summary>
     private readonly ClusterId newCluster;
     private readonly StoreSession session;
     private readonly StoreCopy copy;
@@ -25,6 +30,8 @@ internal sealed class StoreLog : ILogReplica
     private EquatableArray<NodeId> peers;
     private (Topology? Of, string Text) digest = (null, "");
     private StoreLeader? leader;
+
+    /// <summary>The last term in which this process became master.</summary>
     private Term ledIn;
 
     // Null until a read has matched this node's copy.
@@ -34,8 +41,15 @@ internal sealed class StoreLog : ILogReplica
     private (StoreHead Head, EquatableArray<Entry> Entries)? backlog;
     private (StoreRequest.Read Request, Instant At)? read;
     private Instant readDue;
+
+    /// <summary>When the last read that matched this node's copy was sent. The store had no later term then.</summary>
     private Instant? confirmedAt;
+
+    /// <summary>When this node found that it may have missed a change. It swaps nothing until a read sent since then has
+    /// returned.</summary>
     private Instant? missedAt;
+
+    /// <summary>The end of this process's last pause of a beat or more, in which another master may have been elected.</summary>
     private Instant? pausedAt;
     private Instant heardAt;
 
@@ -421,6 +435,7 @@ internal sealed class StoreLog : ILogReplica
 
     private bool IsFresh(Entry entry) => entry.Index.Value > CommitIndex.Value;
 
+    /// <summary>Commits the entries of a newer head, and becomes master if that head names this process.</summary>
     private void Advance(StoreHead next, EquatableArray<Entry> entries)
     {
         EnterTerm(next.Term);
@@ -435,6 +450,7 @@ internal sealed class StoreLog : ILogReplica
             return;
         }
 
+        // Without an earlier head this node is only catching up, so the entries do not show that their master is still alive.
         var isRecent = head is not null;
         Adopt(head = next);
         if (fresh.Count > 0)

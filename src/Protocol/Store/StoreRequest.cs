@@ -22,6 +22,7 @@ public closed record StoreRequest(StoreOperation Operation)
     /// <summary>A linearizable read; results in <see cref="StoreEvent.Loaded"/>.</summary>
     /// <param name="Known">If the head equals this, the log is not read.</param>
     /// <param name="From">The last entry that this node has. It is read again, for comparison.</param>
+    /// <param name="WithSignals">Also reads the nodes' signals, to end a roll call.</param>
     public sealed record Read(StoreHead? Known, LogIndex From, bool WithSignals) : StoreRequest(StoreOperation.Read);
 
     /// <summary>Atomically replaces the head and appends entries; results in <see cref="StoreEvent.Changed"/> or <see cref="StoreEvent.Missed"/>.</summary>

@@ -7,6 +7,7 @@ internal sealed class StoreSession(ProtocolOptions options, StepContext step)
 
     private static readonly TimeSpan LogEvery = TimeSpan.FromSeconds(10);
 
+    /// <summary>The state of each kind of request, indexed by StoreOperation.</summary>
     private readonly (bool IsBusy, Instant RetryAt, string? Problem)[] slots = new (bool, Instant, string?)[
         (int)StoreOperation.Upload + 1
     ];
