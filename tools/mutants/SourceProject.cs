@@ -8,7 +8,7 @@ namespace ClusterRas.Mutants;
 /// <summary>The sources of one room, compiled in memory as the build compiles them.</summary>
 internal sealed class SourceProject
 {
-    private static readonly CSharpParseOptions Language = new(LanguageVersion.CSharp14);
+    private static readonly CSharpParseOptions Language = new(LanguageVersion.CSharp15);
 
     private readonly CSharpCompilation sound;
     private readonly Dictionary<string, SyntaxTree> trees = [];
