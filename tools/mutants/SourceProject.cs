@@ -29,9 +29,13 @@ internal sealed class SourceProject
             trees.Add(Path.GetRelativePath(folder, path), Parse(path));
         }
 
-        // What the build itself wrote: the usings, and who may see internals.
+        // What the build itself wrote: the usings, who may see internals, and the generated regular expressions.
         var written = Directory
-            .EnumerateFiles(Path.Combine(root, "artifacts/obj", $"ClusterRas.{name}", "release"), "*.cs")
+            .EnumerateFiles(
+                Path.Combine(root, "artifacts/obj", $"ClusterRas.{name}", "release"),
+                "*.cs",
+                SearchOption.AllDirectories
+            )
             .Select(path => Parse(path));
         var compilation = CSharpCompilation.Create(
             $"ClusterRas.{name}",
