@@ -10,6 +10,9 @@ public static class AuditText
         entry.Kind switch
         {
             ActKind.Init => $"bootstrapped the cluster{Without(entry)}{After(", ", entry.Detail)}",
+            // A restore gives up every old disk, also that of the server which gets the backup.
+            ActKind.Recover when entry.LostNodeNames.Contains(entry.NodeName) =>
+                $"recovered the cluster on {entry.NodeName}{After(", ", entry.Detail)}",
             ActKind.Recover =>
                 $"recovered the cluster from {entry.NodeName}{Without(entry)}{After(", ", entry.Detail)}",
             ActKind.Transfer => $"requested a master transfer{After(" to ", entry.NodeName)}",

@@ -56,7 +56,10 @@ internal sealed class BootstrapGuard(BackendContext context)
         var self = context.ActiveTopology.Name(context.Self);
         if (!cluster.IsNone)
         {
-            return $"{self} already belongs to cluster {cluster}";
+            var advice = order.StartsEmpty
+                ? "; no lost ledger waits to be given up, so see rasctl audit and rasctl health"
+                : "";
+            return $"{self} already belongs to cluster {cluster}{advice}";
         }
 
         if (peers.KnowsCluster)
