@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # kube-apiserver with RBAC. Its nodes are API objects without a kubelet. Sourced by suite.sh.
 incident= # set by panic, in suite.sh
+history= # set in failures.sh
 export KUBECONFIG=$PWD/clusterras.kubeconfig
 api_address=${api_address:-127.0.0.1}
 

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # slurmctld, and a slurmd for n3. Sourced by suite.sh.
 incident= # set by panic, in suite.sh
+history= # set in failures.sh
 export SLURM_CONF=$PWD/slurm.conf
 
 set_up() {
