@@ -11,6 +11,7 @@ internal sealed class Receiver : IDisposable
     private readonly HttpListener listener = new();
     private readonly ConcurrentDictionary<long, long> arrivals = new();
     private readonly Task serving;
+    private volatile bool isClosed;
 
     /// <param name="address">Ends with a slash.</param>
     public Receiver(string address)
@@ -28,14 +29,16 @@ internal sealed class Receiver : IDisposable
 
     public void Dispose()
     {
-        listener.Stop();
-        serving.Wait();
+        isClosed = true;
+
+        // No Stop first: on Linux, Close after Stop binds the port again and can fail.
         listener.Close();
+        serving.Wait();
     }
 
     private async Task ServeAsync()
     {
-        while (true)
+        while (!isClosed)
         {
             HttpListenerContext context;
             try

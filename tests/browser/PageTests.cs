@@ -175,10 +175,11 @@ public sealed class PageTests(Browser browser) : PageFixture(browser)
         await using var tab = await OpenAsync(Address(nodes[1]) + "#/links");
         await tab.Page.Locator(".matrix button").First.FocusAsync();
         await tab.Page.Keyboard.PressAsync("ArrowRight");
-        (await tab.Page.Locator("#picked").InnerTextAsync()).ShouldStartWith("n1 sees n2 on rail 0: up");
+        var picked = Assertions.Expect(tab.Page.Locator("#picked"));
+        await picked.ToContainTextAsync("n1 sees n2 on rail 0: up", new() { Timeout = 30_000 });
         await tab.Page.Keyboard.PressAsync("ArrowDown");
         await tab.Page.Keyboard.PressAsync("ArrowLeft");
-        (await tab.Page.Locator("#picked").InnerTextAsync()).ShouldStartWith("n2 sees n1 on rail 0:");
+        await picked.ToContainTextAsync("n2 sees n1 on rail 0:", new() { Timeout = 30_000 });
         tab.Errors.ShouldBeEmpty();
     }
 

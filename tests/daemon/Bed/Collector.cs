@@ -18,6 +18,7 @@ internal sealed class Collector : IDisposable
     private readonly ConcurrentQueue<CollectedSpan> spans = new();
     private readonly ConcurrentDictionary<string, byte> metrics = new();
     private readonly Task serving;
+    private volatile bool isClosed;
 
     public Collector()
     {
@@ -41,14 +42,16 @@ internal sealed class Collector : IDisposable
             return;
         }
 
-        listener.Stop();
-        serving.Wait();
+        isClosed = true;
+
+        // No Stop first: on Linux, Close after Stop binds the port again and can fail.
         listener.Close();
+        serving.Wait();
     }
 
     private async Task ServeAsync()
     {
-        while (true)
+        while (!isClosed)
         {
             HttpListenerContext context;
             try
@@ -64,7 +67,7 @@ internal sealed class Collector : IDisposable
             {
                 await TakeAsync(context);
             }
-            catch (Exception error) when (error is HttpListenerException or IOException)
+            catch (Exception error) when (error is HttpListenerException or IOException or ObjectDisposedException)
             {
                 // Who exported is gone.
             }

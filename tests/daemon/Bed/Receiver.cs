@@ -17,6 +17,7 @@ internal sealed class Receiver : IDisposable
     private readonly HttpListener listener = new();
     private readonly ConcurrentQueue<Received> all = new();
     private readonly Task serving;
+    private volatile bool isClosed;
 
     public Receiver()
     {
@@ -38,14 +39,16 @@ internal sealed class Receiver : IDisposable
 
     public void Dispose()
     {
-        listener.Stop();
-        serving.Wait();
+        isClosed = true;
+
+        // No Stop first: on Linux, Close after Stop binds the port again and can fail.
         listener.Close();
+        serving.Wait();
     }
 
     private async Task ServeAsync()
     {
-        while (true)
+        while (!isClosed)
         {
             HttpListenerContext context;
             try
@@ -61,7 +64,7 @@ internal sealed class Receiver : IDisposable
             {
                 await TakeAsync(context);
             }
-            catch (Exception error) when (error is HttpListenerException or IOException)
+            catch (Exception error) when (error is HttpListenerException or IOException or ObjectDisposedException)
             {
                 // Who asked is gone.
             }
