@@ -52,6 +52,11 @@ internal sealed class FeatureLevelGate(
         var common = Math.Max(CommonLevel(appended), Math.Min(FeatureLevels.LastRelease, self.SupportedFeatureLevel));
         if (common > appended.FeatureLevel)
         {
+            foreach (var payload in HandlerRegistry.Migration(appended))
+            {
+                backend.Log.Propose(payload);
+            }
+
             backend.Log.Propose(new EntryPayload.FeatureLevelRaised(common));
         }
     }

@@ -7,9 +7,20 @@ internal readonly record struct HandlerRegistry(
     ImmutableSortedDictionary<string, (HandlerDeclaration Handler, LogIndex Index)> ByName
 )
 {
+    private const int ControllerOnlyFromLevel = 9;
+
     public static readonly HandlerRegistry Empty = new(
         ImmutableSortedDictionary.Create<string, (HandlerDeclaration, LogIndex)>(StringComparer.Ordinal)
     );
+
+    /// <summary>The entries that migrate data from before release 0.5.0, which replaced its two scheduler handlers by the controller.</summary>
+    /// <remarks>Every ack would wait for them in vain. A site's own handler of the same name is declared again when it connects.</remarks>
+    public static IEnumerable<EntryPayload> Migration(ClusterState state) =>
+        state
+            .Handlers.Keys.Where(name =>
+                state.FeatureLevel < ControllerOnlyFromLevel && name is ("slurm" or "kubernetes")
+            )
+            .Select(static name => new EntryPayload.HandlerDropped(name));
 
     public IEnumerable<LogIndex> Retained => ByName.Values.Select(static handler => handler.Index);
 

@@ -116,7 +116,7 @@ public sealed class BackupLog
         // That entry is a format of this level. Raising it keeps out servers that cannot read it.
         List<EntryPayload> payloads =
             State.FeatureLevel < FeatureLevels.HistoryLoss
-                ? [new EntryPayload.FeatureLevelRaised(FeatureLevels.HistoryLoss)]
+                ? [.. HandlerRegistry.Migration(State), new EntryPayload.FeatureLevelRaised(FeatureLevels.HistoryLoss)]
                 : [];
         if (State.TopologyRecord.Change is { } change && Topology is { } old && old.Digest != next.Digest)
         {

@@ -51,6 +51,35 @@ public sealed class FeatureLevelTests : TopologyChangeFixture
         ShouldBeAt(cluster, Current);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void OlderData_LosesTheRemovedSchedulerHandlers_AndKeepsOthers(bool isRestored)
+    {
+        var cluster = WithHandlers("fence", "kubernetes", "slurm");
+        Lose(cluster, [0, 1, 2]);
+        cluster.Disks.ForEach(disk => disk.DropLevels());
+        if (isRestored)
+        {
+            cluster.Restore(cluster.Disks[0].State, Anna);
+        }
+
+        Install(cluster, Current, 0, 1, 2);
+
+        cluster.Status(2).State.Handlers.Keys.ShouldBe(["fence"]);
+    }
+
+    [Fact]
+    public void HandlerNamedSlurm_InNewerData_StaysDeclared()
+    {
+        var cluster = WithHandlers("slurm");
+
+        Install(cluster, Next, 0, 1, 2);
+
+        ShouldBeAt(cluster, Next);
+        cluster.Status(2).State.Handlers.Keys.ShouldBe(["slurm"]);
+    }
+
     [Fact]
     public void PeerBeforeTheLastRelease_IsRefused_EvenByANodeWithoutData()
     {
@@ -173,6 +202,20 @@ public sealed class FeatureLevelTests : TopologyChangeFixture
         cluster.Run(3);
 
         ShouldBeAt(cluster, Next);
+    }
+
+    private MiniCluster WithHandlers(params string[] names)
+    {
+        var cluster = Joined(3, 3);
+        foreach (var name in names)
+        {
+            var handler = new HandlerDeclaration(name, [EventKind.Panic], TimeSpan.FromSeconds(30), true, true, false);
+            Ask(cluster, 0, new EntryPayload.HandlerDeclared(handler));
+            cluster.Run(1);
+        }
+
+        cluster.Status(0).State.Handlers.Keys.ShouldBe(names);
+        return cluster;
     }
 
     private static void Install(MiniCluster cluster, int level, params int[] nodes)
