@@ -5,7 +5,8 @@ namespace ClusterRas.Protocol;
 /// <summary>One entry of the replicated log. Every node stores the same bytes for it.</summary>
 public sealed record Entry(LogIndex Index, Term Term, EntryPayload Payload)
 {
-    /// <summary>The master's wall clock at the append; null in the logs of release 0.1.0, or without a clock.</summary>
+    /// <summary>The master's wall clock at the append; null without a clock, in the logs of release 0.1.0, and in a first entry
+    /// from before release 0.6.0.</summary>
     public long? UnixMs { get; init; }
 
     /// <summary>How many indexes the log leaves out before this entry. Only the first entry after <see cref="LostHistory"/> skips any.</summary>

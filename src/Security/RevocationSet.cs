@@ -33,7 +33,7 @@ public sealed record RevocationSet
     /// <summary>By the session's id.</summary>
     public ImmutableDictionary<string, EndedSession> Sessions { get; init; } = [];
 
-    /// <summary>When the ledger was last restored or started empty; 0: never. See <see cref="AccessRoles.EndsWithLedger"/>.</summary>
+    /// <summary>Tokens from before this time are older than the ledger, and have ended; 0: none have. See <see cref="AccessRoles.EndsWithLedger"/>.</summary>
     public long TokensEndedUnixMs { get; init; }
 
     /// <summary>Also revokes a name's tokens up to this time. An earlier time changes nothing.</summary>
@@ -61,7 +61,7 @@ public sealed record RevocationSet
         if (token.Role.EndsWithLedger() && issued.LatestUnixMs < TokensEndedUnixMs)
         {
             var ended = DateTimeOffset.FromUnixTimeMilliseconds(TokensEndedUnixMs);
-            return $"the token of {token.Name} has ended, because it is dated before the ledger was restored or started empty at {ended:u};"
+            return $"the token of {token.Name} has ended: since the ledger was restored or created, only tokens dated after {ended:u} are valid;"
                 + " get a new one from rasctl token create or from your sign-on provider";
         }
 

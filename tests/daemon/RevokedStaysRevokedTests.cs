@@ -1,6 +1,10 @@
+using System.Buffers.Text;
+using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using ClusterRas.Security;
 using Grpc.Core;
+using Microsoft.IdentityModel.JsonWebTokens;
+using Microsoft.IdentityModel.Tokens;
 
 namespace ClusterRas.Daemon.Tests;
 
@@ -54,6 +58,47 @@ public sealed class RevokedStaysRevokedTests
                 StringComparison.Ordinal
             )
         );
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task ServerWithoutAnyData_RefusesPeoplesTokensFromOverADayBefore_AlsoAfterARestart(bool onEtcd)
+    {
+        Assert.SkipWhen(onEtcd && !EtcdCluster.IsInstalled, "etcd is not installed");
+        using var cluster = new RealCluster(1);
+        using var etcd = new EtcdCluster(cluster.Folder, 1);
+        if (onEtcd)
+        {
+            await etcd.StartAsync();
+            cluster[1].Options.AddRange(["--etcd", etcd.Endpoints]);
+        }
+
+        var files = await TlsFiles.StartAsync(cluster);
+        await CheckAsync();
+        await cluster[1].StopAsync();
+        File.Delete(Path.Combine(cluster[1].Data, "revocations"));
+        await cluster.StartAsync();
+        await CheckAsync();
+
+        async Task CheckAsync()
+        {
+            (await SendWithAsync(AccessRole.Admin, ageHours: 25)).ShouldMatch("^401.*has ended.*rasctl token create");
+            (await SendWithAsync(AccessRole.Admin, ageHours: 23)).ShouldStartWith("200");
+            (await SendWithAsync(AccessRole.Metrics, ageHours: 25)).ShouldStartWith("200");
+        }
+
+        Task<string> SendWithAsync(AccessRole role, int ageHours)
+        {
+            var claims = JsonNode.Parse(Base64Url.DecodeFromChars(Token(cluster, files, "ana", role).Split('.')[1]))!;
+            claims["issued_ms"] = DateTimeOffset.UtcNow.AddHours(-ageHours).ToUnixTimeMilliseconds();
+            var key = new ECDsaSecurityKey(files.KeyPair("ca/ca").GetECDsaPrivateKey());
+            var token = new JsonWebTokenHandler().CreateToken(
+                claims.ToJsonString(),
+                new SigningCredentials(key, "ES256")
+            );
+            return SendAsync(files, cluster[1], "GET /metrics", $"Bearer {token}");
+        }
     }
 
     [Theory]

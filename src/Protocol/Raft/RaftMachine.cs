@@ -122,7 +122,7 @@ internal sealed partial class RaftMachine : ILogReplica
     /// <summary>Makes the first entry of a cluster (B3). It is on disk before anything of it is sent.</summary>
     public void Found(EntryPayload.Bootstrapped bootstrapped)
     {
-        AdoptBootstrap(new Entry(new LogIndex(1), new Term(1), bootstrapped), bootstrapped.Cluster);
+        AdoptBootstrap(Entry.After(default, new Term(1), bootstrapped, listener.EntryTime()), bootstrapped.Cluster);
         step.Note(new DiagnosticEvent.ClusterBootstrapped(bootstrapped.Cluster));
 
         // Campaign at once. No other node knows of the cluster yet, so there can be no rival.

@@ -18,6 +18,9 @@ public sealed record LostHistory
 
     private const long SkippedWithoutClock = 1_000_000_000;
 
+    /// <summary>A new cluster accepts tokens from this long before its bootstrap, since an installation may create them first.</summary>
+    private const long InstallationMs = 24 * 60 * 60 * 1000;
+
     public static LostHistory None { get; } = new();
 
     /// <summary>The entry with which the log continued after the latest loss; null: nothing was lost.</summary>
@@ -80,6 +83,9 @@ public sealed record LostHistory
         entry.Payload switch
         {
             EntryPayload.Bootstrapped { StartsEmpty: true, Audit: { } order } => Replacing(order),
+
+            // Emptied servers cannot tell that they replace a cluster, so an older token may have been revoked in a lost ledger.
+            EntryPayload.Bootstrapped when entry.UnixMs is { } time => EndingCredentials(time - InstallationMs),
             EntryPayload.Recovered { IsRestore: true } restore => Replacing(restore.Audit).With(entry),
             EntryPayload.Recovered or EntryPayload.LedgerLost { Audit: null } => With(entry),
             EntryPayload.LedgerLost { Audit: { } noticed } => Replacing(noticed).With(entry) with
@@ -111,10 +117,11 @@ public sealed record LostHistory
 
     private LostHistory With(Entry entry) => this with { Entries = Entries.Add(entry) };
 
-    private LostHistory Replacing(AuditDetails cause) =>
+    private LostHistory Replacing(AuditDetails cause) => EndingCredentials(cause.UnixMs) with { ReplacesLedger = true };
+
+    private LostHistory EndingCredentials(long unixMs) =>
         this with
         {
-            ReplacesLedger = true,
-            CredentialsEndedUnixMs = Math.Max(CredentialsEndedUnixMs, cause.UnixMs),
+            CredentialsEndedUnixMs = Math.Max(CredentialsEndedUnixMs, unixMs),
         };
 }

@@ -368,7 +368,9 @@ internal sealed class StoreLog : ILogReplica
             Successor = null,
             Topology = Digest,
         };
-        EquatableArray<Entry> entries = head is null ? [new(first, term, Bootstrap.FirstEntry(newCluster))] : [];
+        EquatableArray<Entry> entries = head is null
+            ? [Entry.After(default, term, Bootstrap.FirstEntry(newCluster), listener.EntryTime())]
+            : [];
         session.Send(new StoreRequest.Swap(head, next, entries));
     }
 
