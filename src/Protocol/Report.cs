@@ -9,7 +9,7 @@ public enum ReportOrigin
     /// <summary>Not set; refused.</summary>
     None = 0,
 
-    /// <summary>A kernel's device record. Cannot be authenticated.</summary>
+    /// <summary>A record read from the device file of sysSentry's kernel driver. It cannot be authenticated.</summary>
     Device = 1,
 
     /// <summary>Sent by a program through the public Events service.</summary>
@@ -51,7 +51,7 @@ public enum Waiter
 /// restarts.</summary>
 /// <param name="Boot">The witness's boot, so that ids from two boots never collide.</param>
 /// <param name="Kind">Part of the id, because events of two kinds can have the same numbers.</param>
-/// <param name="High">The msgid of a device record, or else the upper half of a 128-bit nonce.</param>
+/// <param name="High">The msgid of a device record, which its ack must name, or else the upper half of a 128-bit nonce.</param>
 /// <param name="Low">The start_send_time of a device record in ns, or else the lower half of the nonce.</param>
 public readonly record struct ReportId(
     NodeId Witness,

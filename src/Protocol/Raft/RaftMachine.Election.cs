@@ -2,6 +2,8 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
+/// <summary>Elections, including the fast failover: a campaign that starts before the election timeout, because a report says that the
+/// leader is going down.</summary>
 internal sealed partial class RaftMachine
 {
     /// <summary>The election timeout doubles with each failed candidacy, at most this many times.</summary>
@@ -22,7 +24,8 @@ internal sealed partial class RaftMachine
     private Instant lastLeaderBeat;
     private int failedCandidacies;
 
-    /// <summary>The fast failover attempts since a leader was last known. An early retry does not count.</summary>
+    /// <summary>The fast failover attempts since a leader was last known. The early retry of <see cref="AskAgainSoon"/> does not
+    /// count.</summary>
     private int triesByReport;
 
     /// <summary>The failure report that justifies the fast failover in progress. Vote requests carry it.</summary>
@@ -44,7 +47,7 @@ internal sealed partial class RaftMachine
     private (Message.RequestVote Request, Instant At)? repeats;
 
     /// <summary>The candidate that this node voted for, and when. A failure report on it starts a fast failover, like one on a leader. It
-    /// is cleared when the leader changes or this node campaigns.</summary>
+    /// is cleared when the leader or the term changes, or this node campaigns.</summary>
     /// <remarks>It is not set where that could keep a cluster with slow disks from ever electing. A report known before the vote may be
     /// false and would abort every election. And if this node's own candidacy has failed, elections evidently take long.</remarks>
     private (NodeId Node, Instant At)? elect;
@@ -240,8 +243,8 @@ internal sealed partial class RaftMachine
         {
             if (voter.Node != self)
             {
-                // A fast failover has no time to detect cut links, so it also sends the request through every peer, except to the failing
-                // node.
+                // A fast failover has no time to detect cut links, so every peer also relays the request. The failing node gets it only in
+                // the usual way.
                 Say(voter.Node, ask, reason is null || IsBeingReplaced(voter.Node) ? Spread.All : Spread.Flood);
             }
         }
@@ -371,8 +374,8 @@ internal sealed partial class RaftMachine
 
     /// <summary>Schedules an early retry after a voter has refused the first fast failover attempt.</summary>
     /// <remarks>That voter has had a later beat, or has voted for a rival. One beat later it misses the leader too, or the rival has won.
-    /// Waiting for the whole attempt would exceed the 0.5 s of L4. There is only one early retry, because slow disks need the full
-    /// time.</remarks>
+    /// Waiting for the whole attempt would exceed the 0.5 s that a fast failover may take (L4). There is only one early retry, because slow
+    /// disks need the full time.</remarks>
     private void AskAgainSoon()
     {
         if (because is not null && triesByReport == 1 && !hasAskedAgain)
@@ -385,6 +388,7 @@ internal sealed partial class RaftMachine
     {
         if (asked.Term.CompareTo(term) > 0)
         {
+            // While a leader is heard, do not even adopt the term, so that one node cannot disrupt a working cluster.
             if (HearsLeader && !asked.Transfer && !AllowsFastFailover(asked.Because, asked.LastTerm))
             {
                 return;

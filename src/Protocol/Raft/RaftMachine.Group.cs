@@ -22,9 +22,9 @@ internal sealed partial class RaftMachine
         !host.IsDiskStalled && (stuckSince is not { } since || step.Now - since < options.BeatEvery);
 
     /// <summary>The open change has not committed within an election timeout of its fsync here, and should be undone (G2).</summary>
-    /// <remarks>Before the fsync, the change has not been sent, and an undo could not be sent either. A change from an even group is never
-    /// undone. Any three of four voters, for example, are still a majority if a voter is added or removed, so nodes that could commit the
-    /// undo could also commit the change.</remarks>
+    /// <remarks>The undo is a second change that restores the committed voters. Before the fsync, the change has not been sent, and an undo
+    /// could not be sent either. A change from an even number of voters is never undone, because nodes that could commit the undo could
+    /// also commit the change: any three of four voters, for example, still make a majority if a voter is added or removed.</remarks>
     public bool IsChangeOverdue =>
         OpenChange is { Cause: not GroupCause.Undone }
         && CommittedVoters.Count % 2 == 1
@@ -149,7 +149,7 @@ internal sealed partial class RaftMachine
         }
     }
 
-    /// <summary>The node's disk was found to be rolled back in this term (B5).</summary>
+    /// <summary>In this term, the node has reported fewer entries than it had fsynced, so its disk was rolled back (B5).</summary>
     public bool HasGoneBack(NodeId node) => progress.TryGetValue(node, out var peer) && peer.WentBack;
 
     /// <summary>A node has fsynced the log up to here (G4).</summary>
@@ -206,8 +206,8 @@ internal sealed partial class RaftMachine
             var isRemoval = IsInGroup(groups[at - 1].Voters, to) && !IsInGroup(groups[at].Voters, to);
             if (isRemoval && groups[at].From.CompareTo(from) >= 0 && groups[at].From.CompareTo(CommitIndex) > 0)
             {
-                // If the removal and its undo do not both fit, end this batch before the removal, so that the next one starts with it
-                // (S12).
+                // If the removal and its undo do not both fit, end this batch before the removal, so that the next one starts with it. Only
+                // a batch that starts with the removal may exceed the limit to include the undo (S12).
                 var isWhole =
                     PromotedAgainAt(to, at, last) is { } again && (again.Value <= end || groups[at].From == from);
                 end = isWhole ? Math.Max(end, PromotedAgainAt(to, at, last)!.Value.Value) : groups[at].From.Value - 1;

@@ -36,7 +36,9 @@ internal sealed partial class RaftMachine
     /// <summary>See <see cref="HardState.RetiredBy"/>.</summary>
     public long RetiredBy { get; private set; }
 
-    /// <summary>This node's disk was retired or declared lost, so it can neither campaign nor be the base of a recovery.</summary>
+    /// <summary>This node's disk is out of the cluster, so it can neither campaign nor be the base of a recovery.</summary>
+    /// <remarks>Either the committed log declares the disk lost, or this node has retired it on finding that a recovery excluded it or that
+    /// its log has diverged. A retired disk ignores all Raft messages.</remarks>
     public bool IsOut => RetiredBy != 0 || host.IsLost(new Voter(self, disk));
 
     /// <summary>Like <see cref="LeaderHeardAt"/>, but the leader of two that ignores check-quorum gives the other voter's last reply. Null:
@@ -62,6 +64,8 @@ internal sealed partial class RaftMachine
 
     /// <summary>Makes this node the only voter, with the log that it has. The caller has checked the plan.</summary>
     /// <param name="seen">The highest term that any survivor has seen.</param>
+    /// <param name="isRestore">The log comes from a backup.</param>
+    /// <param name="skipsAhead">The entry gets an index above those that lost entries may have had; see <see cref="LostHistory"/>.</param>
     /// <remarks>The entry, term and vote are one write, so a crash cannot leave half a recovery (R3). No peer gets the entry before the
     /// fsync, because all peers are now non-voters and get only committed entries.</remarks>
     public EntryPayload.Recovered Recover(
@@ -78,6 +82,8 @@ internal sealed partial class RaftMachine
         {
             IsRestore = isRestore,
         };
+
+        // The entry belongs to the term that StartElection begins below, in which this node elects itself.
         var next = new Term(term.Value + 1);
         AppendToLog(
             skipsAhead
@@ -169,6 +175,7 @@ internal sealed partial class RaftMachine
         var isDiverged = Contradicts(index, indexTerm, unixMs);
         foreach (var entry in entries)
         {
+            // After a loss, the leader's log skips indexes. If that gap contains our commit index, the leader lacks a committed entry.
             var skipsCommitted = entry.Previous.CompareTo(CommitIndex) < 0 && entry.Index.CompareTo(CommitIndex) > 0;
             isDiverged |= skipsCommitted || Contradicts(entry.Index, entry.Term, entry.UnixMs);
         }

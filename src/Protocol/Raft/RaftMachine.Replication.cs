@@ -313,7 +313,8 @@ internal sealed partial class RaftMachine
         }
     }
 
-    /// <summary>Commits entries that this node's log itself proves to be committed, without waiting for a leader.</summary>
+    /// <summary>Commits entries that this node's log itself proves to be committed, without waiting for a leader. For example, a second
+    /// topology change proves that the first was committed (<see cref="ImpliedTopology"/>).</summary>
     public void CommitProven(LogIndex upTo)
     {
         if (upTo.CompareTo(CommitIndex) > 0)
@@ -357,8 +358,10 @@ internal sealed partial class RaftMachine
             return;
         }
 
+        // This is Raft's consistency check. Committed entries may be compacted, and HasDiverged has checked them as far as possible.
         if (append.PreviousIndex.CompareTo(CommitIndex) >= 0 && log.TermAt(append.PreviousIndex) != append.PreviousTerm)
         {
+            // Tell the leader where to resume: after our last entry if our log is too short, or else after the last committed one.
             var hint = append.PreviousIndex.CompareTo(log.LastIndex) > 0 ? log.LastIndex : CommitIndex;
             Say(from, new Message.AppendEntriesReply(term, disk, false, hint, append.Probe));
             return;

@@ -9,6 +9,7 @@ internal sealed partial class RaftMachine
     private const int SnapshotsUnwrittenMax = 8;
     private const int BatchesBeforeCompactionMax = 4;
 
+    /// <summary>A compaction waits for a lagging peer only if that peer has replied within this time.</summary>
     private static readonly TimeSpan BusyPeerAnswersWithin = TimeSpan.FromSeconds(5);
 
     private readonly Queue<Ticket> snapshotsUnwritten = new();
@@ -54,6 +55,7 @@ internal sealed partial class RaftMachine
         }
     }
 
+    /// <summary>The peer lacks committed entries that are still in the log, and is answering and accepting requests.</summary>
     private bool KeepsUp(Progress peer) =>
         peer.Next.CompareTo(log.SnapshotIndex) > 0
         && peer.Next.CompareTo(CommitIndex) <= 0

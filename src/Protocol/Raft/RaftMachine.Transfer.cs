@@ -75,6 +75,8 @@ internal sealed partial class RaftMachine
             return "it is reported to be going down";
         }
 
+        // A leader of two whose own disk is lost may not add a voter, and cannot remove itself. It must therefore hand over even to a voter
+        // that is about to leave.
         if (host.IsStopping(voter.Node) && !IsLostOfTwo)
         {
             return "it is being drained or removed";
@@ -101,6 +103,7 @@ internal sealed partial class RaftMachine
     /// that has everything before that change therefore counts as caught up.</remarks>
     private void HandOverStuckDisk()
     {
+        // Restart the timer, so that the next attempt comes an election timeout later.
         stuckSince = step.Now;
         var (caughtUp, last) = (0, LastToLeave);
         var voters = log.VotersAt(last);

@@ -4,12 +4,15 @@ namespace ClusterRas.Protocol;
 
 /// <summary>Consensus of the control group: Raft with pre-vote and check-quorum (protocol.md 5).</summary>
 /// <remarks>Source: Ongaro, "Consensus: Bridging Theory and Practice" (2014), chapters 3, 4 and 9.6. There are no leases. The control group
-/// is the set of voters, and a beat is the leader's periodic AppendEntries. This file holds what all roles share.</remarks>
+/// is the set of voters, and a voter is a node together with the id of its disk. A beat is the leader's periodic AppendEntries, whereas
+/// heartbeats go between all nodes. A ticket identifies a disk write. This file holds what all roles share.</remarks>
 internal sealed partial class RaftMachine : ILogReplica
 {
     private readonly NodeId self;
     private readonly DiskId disk;
     private readonly ProtocolOptions options;
+
+    /// <summary>The nodes that get the log even if they do not vote.</summary>
     private EquatableArray<NodeId> nodes;
     private readonly Prng prng;
     private readonly StepContext step;
@@ -101,11 +104,12 @@ internal sealed partial class RaftMachine : ILogReplica
     /// <summary>The control group as of the newest entry.</summary>
     public EquatableArray<Voter> Voters => log.Voters;
 
-    /// <summary>This node may campaign: its disk is in the group and neither lost nor retired, and its log has every known
+    /// <summary>This node may campaign: its disk is in the group, it is not <see cref="IsOut"/>, and its log has every known quorum
     /// recovery.</summary>
     public bool IsVoter => VoterOf(new Voter(self, disk)) >= 0 && !IsOut && log.Epoch >= Epoch;
 
-    /// <summary>The entries that the snapshot has kept, and those after it up to <paramref name="last"/>.</summary>
+    /// <summary>The snapshot's entries, and the later ones up to <paramref name="last"/>. A snapshot is the log without the entries that no
+    /// longer matter.</summary>
     public IEnumerable<Entry> EntriesUpTo(LogIndex last) => log.UpTo(last);
 
     /// <summary>Entries appended and not committed.</summary>
@@ -201,7 +205,7 @@ internal sealed partial class RaftMachine : ILogReplica
         electionDeadline += pause;
         lastLeaderBeat += pause;
 
-        // Stop yielding. The pre-votes collected before the pause are stale, and a leader's beats may be waiting to be read.
+        // Stop waiting for another candidate. The pre-votes collected before the pause are stale, and a leader's beats may be unread.
         yieldsUntil = null;
     }
 

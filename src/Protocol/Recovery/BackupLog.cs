@@ -3,7 +3,7 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>The log of a backup, and the entries with which one server continues it on a new topology.</summary>
-/// <remarks>As in a quorum recovery, entries beyond the stored commit index count: they may have been acked.</remarks>
+/// <remarks>As in a quorum recovery, entries beyond the stored commit index are kept, because they may have been acked.</remarks>
 public sealed class BackupLog
 {
     private readonly StoredState stored;
@@ -55,7 +55,8 @@ public sealed class BackupLog
             .Cast<NodeId?>()
             .LastOrDefault();
 
-    /// <summary>The server that gets the backup. Only the one that it came from can send its pending reports.</summary>
+    /// <summary>The server that gets the backup. The one that it came from is preferred, because no other can send the reports in its
+    /// outbox.</summary>
     public NodeId FirstServer(Topology next) =>
         OriginOf(stored) is { } origin && next.ControlGroup.Contains(origin) ? origin : next.ControlGroup[0];
 
@@ -113,11 +114,13 @@ public sealed class BackupLog
         };
         var first = LostHistory.FirstEntryAfter(log.LastIndex, term, restore, audit.UnixMs);
 
-        // That entry is a format of this level. Raising it keeps out servers that cannot read it.
+        // An entry that skips indexes needs this feature level. Raising the level keeps out servers that cannot read the entry.
         List<EntryPayload> payloads =
             State.FeatureLevel < FeatureLevels.HistoryLoss
                 ? [.. HandlerRegistry.Migration(State), new EntryPayload.FeatureLevelRaised(FeatureLevels.HistoryLoss)]
                 : [];
+
+        // A topology in the log overrides the servers' files, so it must be replaced. If the log has none, the files apply anyway.
         if (State.TopologyRecord.Change is { } change && Topology is { } old && old.Digest != next.Digest)
         {
             payloads.Add(

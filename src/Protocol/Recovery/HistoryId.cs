@@ -2,10 +2,11 @@ using System.Globalization;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Identifies a log's history, and changes whenever the log loses entries. Scheduler marks and nodes' own files carry it, so that
-/// their indexes are not mistaken for those of another history.</summary>
+/// <summary>Identifies a log's history, and changes whenever the log loses entries. A log index that is kept elsewhere, such as in a Slurm
+/// drain reason or a node's own files, is stored with it, so that it is not mistaken for an index of another history.</summary>
 /// <remarks>The default value means unknown, because release 0.5.0 did not record this id.</remarks>
-/// <param name="Cluster">The first 32 bits of the <see cref="ClusterId"/>. Emptied servers choose another.</param>
+/// <param name="Cluster">The first 32 bits of the <see cref="ClusterId"/>. Servers that bootstrap again after losing their data choose a
+/// new one.</param>
 /// <param name="ResumedAt">See <see cref="LostHistory.ResumedAt"/>.</param>
 public readonly record struct HistoryId(uint Cluster, LogIndex ResumedAt)
 {

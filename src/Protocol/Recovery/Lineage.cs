@@ -4,10 +4,10 @@ using System.Text;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>A hash of the recoveries that a node knows, and of the cluster id if an operator ordered the bootstrap. Nodes with different
-/// lineages exchange no consensus messages (R4).</summary>
-/// <remarks>It is zero if there is neither. A count of recoveries would not do: operators on two sides of a partition may each perform
-/// recovery 1.</remarks>
+/// <summary>A hash of the quorum recoveries that a node knows. Nodes with different lineages exchange no consensus messages (R4).</summary>
+/// <remarks>A count of recoveries would not do: operators on two sides of a partition may each perform recovery 1. If an operator
+/// bootstrapped the cluster with voters missing, the hash includes the cluster id, since two such bootstraps can compete. The value is zero
+/// only if there is nothing to hash.</remarks>
 public readonly record struct Lineage(ulong Value)
 {
     public static Lineage Of(ClusterId cluster, EquatableArray<RecoveryMark> recoveries)

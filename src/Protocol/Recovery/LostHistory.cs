@@ -2,9 +2,10 @@ using System.Collections.Immutable;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>The points at which the cluster has lost part of its log: restores, quorum recoveries and an empty start (S21).</summary>
-/// <remarks>Ids, message keys and scheduler marks are log indexes. The log skips ahead at each such point, so that it never reuses
-/// an index of the lost part.</remarks>
+/// <summary>The points at which the cluster has lost part of its log: restores, quorum recoveries and an empty start, in which servers
+/// without data replace an earlier cluster (S21).</summary>
+/// <remarks>Log indexes leave the cluster, for example as incident ids in notifications and in Slurm. The log skips ahead at each such
+/// point, so that it never reuses an index of the lost part.</remarks>
 public sealed record LostHistory
 {
     /// <summary>Far more entries than a cluster commits per second, on average.</summary>
@@ -87,6 +88,9 @@ public sealed record LostHistory
             // Emptied servers cannot tell that they replace a cluster, so an older token may have been revoked in a lost ledger.
             EntryPayload.Bootstrapped when entry.UnixMs is { } time => EndingCredentials(time - InstallationMs),
             EntryPayload.Recovered { IsRestore: true } restore => Replacing(restore.Audit).With(entry),
+
+            // A quorum recovery leaves tokens valid. A LedgerLost without audit details follows an ordered empty start, whose Bootstrapped
+            // entry has already ended them.
             EntryPayload.Recovered or EntryPayload.LedgerLost { Audit: null } => With(entry),
             EntryPayload.LedgerLost { Audit: { } noticed } => Replacing(noticed).With(entry) with
             {
@@ -101,6 +105,7 @@ public sealed record LostHistory
         };
 
     /// <summary>On the master, with the appended state: appends a request to record or accept the loss of the ledger, unless that is done.</summary>
+    /// <returns>An empty refusal if the request is accepted.</returns>
     internal static MasterReply Decide(ClusterState appended, EntryPayload request, Func<EntryPayload, bool> propose)
     {
         if (appended.FeatureLevel < FeatureLevels.HistoryLoss)

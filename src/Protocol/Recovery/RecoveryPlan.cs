@@ -12,7 +12,7 @@ namespace ClusterRas.Protocol;
 /// <param name="Confirmation">A token that names the cluster and ties an order to the state that the dry run showed.</param>
 public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArray<Voter> Lost, string Confirmation)
 {
-    /// <summary>Recoveries that a log may hold.</summary>
+    /// <summary>The most recoveries that a log may hold. Every hello lists them all, and the codec refuses a longer list.</summary>
     public const int EpochMax = 64;
 
     private const int ConfirmationDigits = 12;
@@ -54,6 +54,8 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
             );
         }
 
+        // A recovery that a node has only heard of is kept in memory and passed on in hellos. It is forgotten only if all survivors are
+        // stopped at the same time.
         foreach (var state in survivors.Where(state => state.EpochHeard > newest.Epoch))
         {
             problems.Add(

@@ -12,7 +12,9 @@ public sealed record RestoreFinding(bool IsRestored = false, string? Refusal = n
 /// <param name="Discard">The short id of another cluster whose data may be given up; empty: none.</param>
 public sealed record RestoreGuard(ClusterId Cluster, (Term Term, LogIndex Index) Last, string Discard)
 {
-    /// <summary>A restore appends at most a recovery, a feature level and a topology.</summary>
+    /// <summary>The entries that a restore appends: a recovery, and perhaps a feature level and a topology.</summary>
+    /// <remarks>This does not count the entries of <see cref="HandlerRegistry.Migration"/>, which only a backup from before release 0.5.0
+    /// can need.</remarks>
     private const int RestoreEntriesMax = 3;
 
     private const string UseOwnLedger = "it needs no restore, so see rasctl health for what else is wrong";
@@ -81,6 +83,7 @@ public sealed record RestoreGuard(ClusterId Cluster, (Term Term, LogIndex Index)
     {
         if (cluster == Cluster)
         {
+            // A log with only the cluster's first entry may be overwritten. A restore resets the other servers to just that entry (B6).
             return state.Group.Recoveries.Exists(IsRestore)
                 ? new(IsRestored: true)
                 : new(Refusal: last.Value > 1 ? StillHas(last, adviceIfSame) : null);

@@ -3,8 +3,8 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>
-/// The last report that each device delivered with each msgid (<c>ReportId.High</c>). The driver matches acks by msgid alone, so an ack
-/// for an older report would release the waiter of the newer one (D2).
+/// The last report that each sysSentry device delivered with each msgid, the kernel's number for a record (<c>ReportId.High</c>).
+/// The driver matches acks by msgid alone, so an ack for an older report would release the waiter of the newer one (D2).
 /// </summary>
 internal sealed class LastRead
 {
@@ -22,8 +22,8 @@ internal sealed class LastRead
         && last != known.Report.Id;
 
     /// <summary>
-    /// Forgets a report. The entry for its msgid stays while any other report with that msgid is known, because an overtaken report
-    /// would otherwise look safe to ack again.
+    /// Forgets a report. The entry for its msgid stays while any other report with that msgid is known, because an older one would
+    /// otherwise look safe to ack again.
     /// </summary>
     public void Forget(ReportCase known)
     {

@@ -4,6 +4,8 @@ namespace ClusterRas.Protocol;
 /// Answers a synchronous out-of-memory event, in which a task of this node waits for memory. The local handlers run at once and their
 /// freed pages go into the ack, without waiting for the master or a quorum (protocol.md 9).
 /// </summary>
+/// <remarks>The kernel repeats its record until it is acked, and leaves one more copy behind. Acking that copy could release a later event,
+/// so copies are ignored for <see cref="ReporterMachine.CopyWithin"/> after an ack (D3).</remarks>
 /// <param name="process">A number that no other process has.</param>
 internal sealed class LocalReclaim(StepContext step, Instant startedAt, ulong process)
 {
@@ -15,7 +17,7 @@ internal sealed class LocalReclaim(StepContext step, Instant startedAt, ulong pr
     private readonly OlderRecords older = new(startedAt);
 
     // Numbers the handler calls. They have no incident, so the numbers are negative and cannot collide with an incident's. Handlers
-    // recognize a repeated call by its number, so each process starts from a different one.
+    // recognize a repeated call by its number, so each process starts from a different one. The shift leaves room to count down.
     private long calls = -(long)(process >> 2);
 
     /// <summary>One out-of-memory event, from the start of its handlers until after its ack.</summary>
@@ -192,7 +194,7 @@ internal sealed class LocalReclaim(StepContext step, Instant startedAt, ulong pr
     }
 
     /// <summary>
-    /// The I/O layer handed back a release because the decision had become stale. Decide again, as the window may have ended.
+    /// The I/O layer handed back an ack as too old to write, usually after a pause. Decides again, as the window may have ended.
     /// </summary>
     /// <returns>False if the release belongs to <see cref="ReporterMachine"/>.</returns>
     public bool OnReturned(ReportId report)

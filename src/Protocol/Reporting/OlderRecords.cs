@@ -2,8 +2,9 @@ namespace ClusterRas.Protocol;
 
 /// <summary>Withholds the ack from device records that were raised before this process started (D3).</summary>
 /// <remarks>
-/// The previous process may have acked such a record, in which case we are reading a leftover copy, and a second ack would release a
-/// later event. A kernel that still waits keeps repeating the record, so a copy that comes after the delay is safe to ack.
+/// sysSentry's kernel leaves one copy of a record behind after its ack. The previous process may have sent that ack, and a second one
+/// would release a later event. So copies are not acked during a delay of <see cref="ReporterMachine.CopyWithin"/>. A kernel that still
+/// waits keeps repeating the record, so a copy that comes after the delay is safe to ack.
 /// </remarks>
 internal sealed class OlderRecords(Instant startedAt)
 {

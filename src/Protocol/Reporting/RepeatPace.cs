@@ -21,7 +21,8 @@ internal sealed class RepeatPace(TimeSpan resendEvery)
     /// <summary>Answers come in bursts. This delay lets one scan of the outbox serve a whole burst.</summary>
     private static readonly TimeSpan AnswersWithin = TimeSpan.FromMilliseconds(1);
 
-    // By falling priority: failures whose window is open; other failures, and other events whose window is open; everything else.
+    // By falling priority: failures (panic, reboot, power-off) whose window is open; other failures, and other events whose window is open;
+    // everything else, including all answered reports.
     private readonly Lane dying = new();
     private readonly Lane pressing = new();
     private readonly Lane rest = new();

@@ -27,7 +27,8 @@ internal sealed class ReportCase(long order, Report report, DeviceRef? device)
     public long? LeftAtReleaseMs { get; set; }
 
     /// <summary>
-    /// When the time for ignoring identical records began (D3): at the last ack, or later after a pause or a reopened device.
+    /// The time of the last ack, moved forward by a pause or a reopened device. Identical records are ignored for a short time after it,
+    /// because the kernel leaves one copy behind, and acking that would release a later event (D3).
     /// </summary>
     public Instant? AckedAt { get; set; }
 
