@@ -70,7 +70,7 @@ public closed record Input
     /// <summary>A handler that was started here has answered.</summary>
     public sealed record HandlerAnswered(IncidentId Incident, HandlerResult Result) : Input
     {
-        /// <summary>The term of the call that this answers, or 0 if the node made the call itself.</summary>
+        /// <summary>The term of the call that this answers. It is 0 for a call that <c>LocalReclaim</c> made without the master.</summary>
         public Term Term { get; init; }
     }
 

@@ -1,7 +1,8 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>A point of this node's own monotonic clock (CLOCK_MONOTONIC), in nanoseconds. Never sent to another node.</summary>
-/// <remarks>It is the clock that the kernel uses for <c>start_send_time</c>, so the age of a device record can be computed.</remarks>
+/// <summary>A point of a monotonic clock (CLOCK_MONOTONIC), in nanoseconds.</summary>
+/// <remarks>The clock is this node's own, except in a received frame's timestamp, which is by the sender's clock. sysSentry's kernel stamps
+/// its records (<c>start_send_time</c>) with the same clock as ours, so their age can be computed.</remarks>
 public readonly record struct Instant(long Nanoseconds) : IComparable<Instant>
 {
     /// <summary>Later than every other instant: "no deadline".</summary>

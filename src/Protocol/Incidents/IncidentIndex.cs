@@ -5,8 +5,10 @@ namespace ClusterRas.Protocol;
 
 /// <summary>The retained incidents with secondary indexes, so that frequent queries need not scan them all.</summary>
 /// <param name="Ids">The keys of All, as a set that can be read by position, for paging.</param>
-/// <param name="Dismissed">The incidents that an operator closed and whose boot has not been heard since.</param>
+/// <param name="Dismissed">The incidents that an operator closed and whose boot has not been heard since. The master keeps checking them
+/// for a sign of life.</param>
 /// <param name="Outages">By victim, the panic, reboot, silent and power-off incidents, open or closed.</param>
+/// <param name="LastChange">The ids of recently added or changed incidents, newest first. Removals are not listed.</param>
 internal sealed record IncidentIndex(
     ImmutableSortedDictionary<IncidentId, Incident> All,
     ImmutableSortedSet<IncidentId> Ids,
@@ -61,7 +63,7 @@ internal sealed record IncidentIndex(
         }
     }
 
-    /// <summary>The ids written since an earlier version, ascending. All ids if the list of changes does not reach it.</summary>
+    /// <summary>The ids written since an earlier version, ascending. All ids if <c>LastChange</c> does not go back that far.</summary>
     public IEnumerable<IncidentId> WrittenSince(IncidentIndex earlier) =>
         LastChange?.Since(earlier.LastChange) ?? Ids.AsEnumerable();
 }

@@ -20,7 +20,8 @@ internal readonly record struct IncidentSet(
     );
 
     /// <summary>The incident that an entry belongs to, if any. A snapshot keeps the entry for as long as it keeps the incident.</summary>
-    /// <remarks>Attachments and condition changes give null, because a snapshot keeps them only until a later entry replaces them.</remarks>
+    /// <remarks>Attachments and condition changes give null, because a snapshot keeps them only until a later entry replaces them. So does
+    /// a hold decision, which can name several incidents and is kept through their <c>DependsOn</c>.</remarks>
     public static IncidentId? IncidentOf(Entry entry) =>
         entry.Payload switch
         {
@@ -39,7 +40,8 @@ internal readonly record struct IncidentSet(
     public Incident? Find(IncidentId id) => Index.All.GetValueOrDefault(id);
 
     /// <summary>The node's newest open incident that says that it is down, whether reported or unresponsive. Drills do not count.</summary>
-    /// <remarks>An incident whose boot is unknown is about an earlier boot, so it is returned only if there is no other.</remarks>
+    /// <remarks>A granted power-off counts too. An incident with neither a boot id nor a boot counter is returned only if there is no
+    /// other.</remarks>
     public Incident? OpenFatal(NodeId victim)
     {
         Incident? ofUnknownBoot = null;
@@ -95,7 +97,8 @@ internal readonly record struct IncidentSet(
             .Reports.Select(static report => report.Report.Id)
             .Where(report => byReport.GetValueOrDefault(report) == id);
 
-        // Remove it from Open too: a follower's copy of the appended state may not have seen it close.
+        // Remove it from Open too. Followers also evict from their appended state, which they do not keep up to date, so the incident may
+        // still be open there.
         return new(
             Index.Without(incident),
             OpenAfter(incident, isOpen: false),

@@ -1,6 +1,7 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>What a witness did with the answer to one report: see <see cref="EntryPayload.Released"/>.</summary>
+/// <summary>A release is a witness's attempt to deliver the ack for one report. See <see cref="EntryPayload.Released"/>.</summary>
+/// <param name="LeftMs">How much of the window remained at the attempt, or null if there was no window.</param>
 public sealed record ReleaseRecord(
     LogIndex Index,
     ReportId Report,
@@ -26,8 +27,8 @@ public sealed partial record Incident
             ),
         };
 
-        // If a power-off was vetoed, or its requester has stopped waiting, the node keeps running and the incident closes as noted. If the
-        // answer only failed to arrive, the incident stays open, because the next answer may still grant the power-off.
+        // If a power-off was vetoed, or its answer came too late, the node keeps running and the incident closes as noted. If the witness
+        // could not write the answer (Overtaken or Failed), the incident stays open, because the next answer may still grant the power-off.
         var isMissed = released.Outcome is ReleaseOutcome.Overtaken or ReleaseOutcome.Failed;
         return Kind == EventKind.PowerOff && IsOpen && !next.IsFailureReported && !isMissed
             ? next with

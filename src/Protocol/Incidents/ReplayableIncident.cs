@@ -13,7 +13,7 @@ public sealed class ReplayableIncident
 
     public Incident Incident { get; }
 
-    /// <summary>Null: the boot was not described.</summary>
+    /// <summary>The details of the incident's boot, or null if no <c>BootDescribed</c> entry has recorded them.</summary>
     public BootRecord? Boot => state.Boots.Of(Incident);
 
     /// <summary>In log order, without those that later ones have replaced.</summary>
@@ -31,7 +31,8 @@ public sealed class ReplayableIncident
     /// <summary>The latest entry that changed it.</summary>
     public LogIndex Changed => new(Entries.Max(static entry => entry.Index.Value));
 
-    /// <param name="entries">In log order. They open one incident, and may begin with its node's last two boots.</param>
+    /// <param name="entries">In log order. They open one incident, and may begin with the entries of its node's last two boots, which
+    /// decide whether the failed boot had already ended.</param>
     /// <exception cref="FormatException">They open none, or several.</exception>
     public static ReplayableIncident Of(IReadOnlyCollection<Entry> entries)
     {
@@ -60,7 +61,8 @@ public sealed class ReplayableIncident
     public static ClusterState Replay(IEnumerable<Entry> entries) =>
         entries.Aggregate(ClusterState.Empty, static (state, entry) => state.Apply(entry, Instant.Zero));
 
-    /// <summary>The incidents that an entry names.</summary>
+    /// <summary>The incidents that an entry names. Unlike <see cref="ClusterState.IncidentOf"/>, this covers attachments, condition changes
+    /// and hold decisions too.</summary>
     public static EquatableArray<IncidentId> NamedBy(Entry entry) =>
         entry.Payload switch
         {
@@ -97,8 +99,8 @@ public sealed class ReplayableIncident
     }
 
     /// <summary>Merges in the entries up to <paramref name="upTo"/> that another copy of this incident has and this one lacks.</summary>
-    /// <param name="guessed">The indexes at which this copy may have a closing entry that was guessed instead of read from the log. The
-    /// other copy's entries replace those.</param>
+    /// <param name="guessed">The indexes at which this copy may have a guessed closing entry. An archive that missed part of the log
+    /// guesses how incidents ended meanwhile. The other copy's entries replace those guesses.</param>
     public ReplayableIncident WithChangesOf(ReplayableIncident other, long upTo, IReadOnlySet<long> guessed)
     {
         var opened = Incident.Id.Index.Value;

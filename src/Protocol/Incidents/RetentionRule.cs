@@ -1,6 +1,7 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>Chooses the closed incidents that a snapshot drops (docs/guides/concepts.md).</summary>
+/// <summary>Chooses the closed incidents that a snapshot drops. A "noted" incident is an event that the node survives, such as a memory
+/// error, and every other closed incident is called an "outage" here.</summary>
 /// <remarks>Nodes compact at different times but must keep the same incidents, so the rule may change only with the feature level.</remarks>
 public static class RetentionRule
 {
@@ -15,12 +16,14 @@ public static class RetentionRule
     // incidents.
     private const int RecentDivisor = 20;
 
-    /// <summary>The oldest outage after which none can have been dropped; null if all are retained. A new archive is complete from then
-    /// on.</summary>
+    /// <summary>The outage from which the state is certain to have all later ones, or null if none can have been dropped. A new archive
+    /// that starts from this state is complete from that outage on.</summary>
     /// <param name="closedMax">The cluster's <see cref="ProtocolOptions.ClosedIncidentsMax"/>.</param>
     public static Incident? OldestCertain(ClusterState state, int closedMax)
     {
         var outages = state.NewestFirst().Where(static one => one.IsOver).ToList();
+
+        // The old rule keeps at least the newest closedMax / 2 outages. This is the last of those.
         var byAge = outages.ElementAtOrDefault((closedMax - 2) / 2);
         var byShare = IsFair(state) ? OldestCertainByShare(state, outages, Limit(state, closedMax)) : null;
         return new[] { byAge, byShare }.MaxBy(static one => one?.Id.Index.Value);

@@ -3,10 +3,12 @@ namespace ClusterRas.Protocol;
 /// <summary>Every shutdown is a <see cref="EventKind.KernelReboot"/>; only the texts of its reports tell them apart.</summary>
 public static class Shutdowns
 {
-    /// <summary>The master's own report about an agent that went down during a shutdown of the servers.</summary>
+    /// <summary>The text of the master's own report about an agent that disappeared while the servers were shut down. The agent had nobody
+    /// to report to, so it is presumed to have shut down too (F7).</summary>
     public const string PresumedText = "went down while the servers were shut down";
 
-    /// <summary>The cause given to an unresponsive node if its verified BMC soon afterwards shows that the power is off.</summary>
+    /// <summary>The cause given to an unresponsive node if its BMC soon afterwards shows that the power is off. The BMC must be verified to
+    /// belong to that machine.</summary>
     public const string PoweredOffCause = "Powered off";
 
     /// <summary><see cref="ShutdownKind.Reboot"/> for an incident of any other kind.</summary>

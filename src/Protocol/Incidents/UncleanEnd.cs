@@ -17,8 +17,8 @@ public static class UncleanEnd
     /// <summary>The incident that records the end of this boot; null: none.</summary>
     public static Incident? Find(ClusterState state, NodeId node, BootIdentity ended)
     {
-        // Boot counters restart with an empty data directory. An incident that has only the counter therefore does not match if it was
-        // already closed when this boot registered.
+        // Boot counters restart with an empty data directory. If this is the node's previous boot, an incident that has only the counter
+        // therefore does not match if it was already closed when the boot registered. For any other boot, the counter alone decides.
         var boots = state.NodeBoots.GetValueOrDefault(node);
         var registered = boots?.Previous?.Id == ended.Id ? boots?.PreviousIndex?.Value : null;
         return state
@@ -34,7 +34,7 @@ public static class UncleanEnd
             );
     }
 
-    /// <param name="survivedIncidents">How many incidents the boot has survived.</param>
+    /// <param name="survivedIncidents">How many earlier incidents this boot has survived. The new incident records that number.</param>
     /// <returns>Why the request is refused; empty: the log has the incident.</returns>
     internal static MasterReply Decide(
         ClusterState appended,
@@ -54,6 +54,7 @@ public static class UncleanEnd
             return "the boot has not ended";
         }
 
+        // An agent that was cloned from a running machine finds that machine's boot on its disk, and takes it for its own earlier one.
         if (node.IsAgent && boots.Previous is null)
         {
             return "this is the node's first boot; its disk may be a copy";

@@ -3,8 +3,8 @@ namespace ClusterRas.Protocol;
 /// <summary>Schedules this node's heartbeats so that they all leave together, in step with the master's.</summary>
 /// <remarks>An idle node then wakes once per interval instead of once per peer. To get in step, a heartbeat may be sent early, but it is
 /// delayed by at most 1/30 of the interval. A node that hears no master keeps its own schedule.</remarks>
-/// <param name="gather">How long a received heartbeat is held for batching. The master sent its heartbeat this long before we process
-/// it.</param>
+/// <param name="gather">How long the I/O layer holds a received heartbeat, to deliver it together with others. The master's heartbeat is
+/// taken to have been sent this long before we process it.</param>
 internal sealed class BeatClock(TimeSpan every, TimeSpan gather, Instant first)
 {
     // Our heartbeat counts as in step if it is this close to the master's.

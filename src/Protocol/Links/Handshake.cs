@@ -4,7 +4,9 @@ namespace ClusterRas.Protocol;
 
 /// <summary>Exchanges hellos with peers, decides which peers may join this node, and remembers refusals (protocol.md 7).</summary>
 /// <remarks>A link is usable only after the peer has echoed this process's random nonce. That proves that the peer's hello is recent, and
-/// was not left in a queue by a process that has ended since.</remarks>
+/// was not left in a queue by a process that has ended since. A "recovery" is an operator's rebuilding of a cluster that has lost its
+/// majority, and a "lineage" identifies a cluster together with its recoveries. A disk is "retired" if a recovery excluded it or its log
+/// has diverged.</remarks>
 internal sealed class Handshake(
     BackendContext context,
     ulong nonce,
@@ -247,7 +249,8 @@ internal sealed class Handshake(
         }
     }
 
-    /// <summary>Repeats our hello until this node has a cluster, because a peer's answer may have been lost.</summary>
+    /// <summary>Repeats our hello until this node has a cluster. A peer that has one answers with the bootstrap entry, and that answer may
+    /// have been lost.</summary>
     public void RepeatHellos()
     {
         if (!raft.Cluster.IsNone)
@@ -315,7 +318,8 @@ internal sealed class Handshake(
         }
     }
 
-    /// <summary>One side lacks the other's recoveries: repeats the hello, at most once per heartbeat interval.</summary>
+    /// <summary>Repeats the hello after a frame of another lineage, so that the side that has missed a recovery learns of it. It does so at
+    /// most once per heartbeat interval.</summary>
     public void RepeatHelloForRecovery(LinkId id)
     {
         if (links.Find(id) is { IsUsable: true } link && step.Now - link.HelloSentAt >= options.HeartbeatEvery)

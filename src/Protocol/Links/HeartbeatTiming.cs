@@ -1,8 +1,9 @@
 namespace ClusterRas.Protocol;
 
 /// <summary>A process's heartbeat interval and timeouts, taken from <c>ProtocolOptions</c>.</summary>
-/// <remarks>They are fixed until the process restarts, so nodes use different timings for a while after the topology changes
-/// them.</remarks>
+/// <remarks>They are fixed until the core restarts, so nodes use different timings for a while after the topology changes them.</remarks>
+/// <param name="SuspectAfter">How long the master waits for a frame from a node before it probes it.</param>
+/// <param name="ProbeWithin">How long the node then has to answer the probe.</param>
 public readonly record struct HeartbeatTiming(TimeSpan HeartbeatEvery, TimeSpan SuspectAfter, TimeSpan ProbeWithin)
 {
     /// <summary>The silence timeout. A node that nobody has heard on any rail for this long can be declared unresponsive.</summary>

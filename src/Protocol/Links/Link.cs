@@ -18,15 +18,18 @@ public enum LinkState
 }
 
 /// <summary>The link to one peer on one rail: its state, sequence numbers and unacknowledged frames.</summary>
+/// <remarks>A "pause" is a time in which this process did not run, as after SIGSTOP, or was behind with its receive queue.</remarks>
 /// <param name="lastSequence">The last number used by an earlier link with this id, so that a process never reuses a number.</param>
 internal sealed class Link(LinkId id, ulong lastSequence = 0)
 {
-    /// <summary>Further frames are sent but not tracked, because the oldest ones are enough to detect a broken link.</summary>
+    /// <summary>The most frames that are tracked. Beyond that, a new frame replaces the oldest if that is overdue. Otherwise it is sent
+    /// untracked, because the older ones are enough to detect a broken link.</summary>
     private const int PendingMax = 64;
 
     /// <summary>Caps the acknowledgement timeout, so that a slow peer cannot postpone the switch to another route indefinitely.</summary>
     private static readonly TimeSpan AckTimeoutMax = TimeSpan.FromSeconds(1);
 
+    /// <summary>One in this many heartbeats requests an acknowledgement. This has nothing to do with liveness probes.</summary>
     private const int BeatsPerProbe = 50;
 
     // Sent frames that await an acknowledgement, oldest first.
@@ -56,8 +59,8 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
     /// it.</summary>
     public Instant? LivedAt { get; private set; }
 
-    /// <summary>A conservative <c>LivedAt</c>. It ignores hellos and subtracts a round trip, because every frame may have been delayed
-    /// equally.</summary>
+    /// <summary>A conservative <c>LivedAt</c>. It ignores hellos, whose delay may be unknown. It also subtracts a round trip, because
+    /// delays are measured against the fastest frame, which may itself have taken that long.</summary>
     public Instant? SpokeAt { get; private set; }
 
     /// <summary>Updates the transit delay from an accepted hello.</summary>
@@ -92,7 +95,8 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
     /// <summary>The host has refused a connection, or a handshake was rejected. Either shows that the machine runs.</summary>
     public bool IsRefused { get; set; }
 
-    /// <summary>A refusal outlasts the first other failure by <paramref name="grace"/>: a starting rasd may answer too slowly.</summary>
+    /// <summary>Records why a connection ended. If an attempt after a refusal fails in another way, the refusal still counts for <paramref
+    /// name="grace"/>, because a starting rasd may answer too slowly.</summary>
     /// <remarks>Further failures do not extend it, because the machine may have died while its rasd was down.</remarks>
     public void NoteLoss(Instant now, LinkLoss loss, TimeSpan grace)
     {
@@ -211,7 +215,7 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
     private bool WantsProbe() =>
         State == LinkState.Suspect || IsMissed || Score.RoundTrip is null || ++beats % BeatsPerProbe == 0;
 
-    /// <summary>Whether the reply differs from the last one, apart from its probe number.</summary>
+    /// <summary>Whether the reply differs from the last one, apart from <c>Probe</c>, the number of the request that it answers.</summary>
     /// <remarks>An idle follower's repeated reply needs no acknowledgement. It carries the acknowledgement of the leader's request, so the
     /// leader notices if it is lost.</remarks>
     private bool IsNews(Message.AppendEntriesReply reply)

@@ -26,7 +26,7 @@ internal sealed partial class LinkTable
         }
     }
 
-    /// <summary>Builds a heartbeat from our vector and from whether we alternate rails.</summary>
+    /// <summary>Builds a heartbeat from our vector (see <c>Vector</c>) and from whether we alternate rails.</summary>
     public required Func<EquatableArray<Heard>, bool, Message> Heartbeat { get; init; }
 
     public required Action<Link> SayHello { get; init; }
@@ -52,8 +52,8 @@ internal sealed partial class LinkTable
         {
             if (link.State == LinkState.Opening && now - link.HelloSentAt >= options.HeartbeatEvery)
             {
-                // A starting rasd sends its hello soon after it accepts a connection. If none has come by now, the machine may have died,
-                // so the earlier refusal no longer shows that it is alive.
+                // A refused connection showed that the machine was alive while its rasd was down. A starting rasd sends its hello soon
+                // after it accepts a connection. If none has come by now, the machine may have died, so forget the refusal.
                 link.IsRefused &= now - link.OpenedAt <= options.SilentAfter * 2;
                 SayHello(link);
             }

@@ -14,7 +14,8 @@ internal sealed partial class LinkTable
 
     /// <summary>Adds and drops links to match a topology. Links that remain keep their state.</summary>
     /// <param name="topology">Null if this node has been removed from the topology.</param>
-    /// <param name="leaving">Removed nodes whose existing links are kept for now (M3).</param>
+    /// <param name="leaving">Nodes outside the topology whose existing links are kept for now, such as a removed node that still votes
+    /// (M3).</param>
     public void Follow(Instant now, Topology? topology, IReadOnlyCollection<NodeId> leaving)
     {
         var wanted = new HashSet<LinkId>(links.Keys.Where(id => leaving.Contains(id.Peer)));
@@ -22,6 +23,7 @@ internal sealed partial class LinkTable
         {
             if (node.Id != self)
             {
+                // The core has one link per rail and always labels it Grpc. The real transport is chosen below the core.
                 wanted.UnionWith(node.Dies.Select(die => new LinkId(node.Id, die.Die, TransportKind.Grpc)));
             }
         }
@@ -45,7 +47,8 @@ internal sealed partial class LinkTable
         Renew();
     }
 
-    /// <summary>Adds a link to a peer that has connected to us although it is not in our topology (M8).</summary>
+    /// <summary>Adds a link to a peer that has connected to us although it is not in our topology. The caller admits such a peer if it is
+    /// still a voter or has a newer topology (M8).</summary>
     public Link Welcome(LinkId id, Instant now)
     {
         Add(id, now);

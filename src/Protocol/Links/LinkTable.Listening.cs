@@ -4,7 +4,8 @@ namespace ClusterRas.Protocol;
 
 /// <summary>Tracks how long each node has been listening for each other node.</summary>
 /// <remarks>Not having heard a node is evidence only after listening for a whole silence timeout. Removing a dead voter depends on this
-/// (G3). Here a "witness" is a peer whose vector is used as evidence; no failure report is involved.</remarks>
+/// (G3). A "vector" is the list in each heartbeat of how long ago its sender last heard every node. Here a "witness" is a peer whose vector
+/// is used as evidence; no failure report is involved.</remarks>
 internal sealed partial class LinkTable
 {
     // When a relayed message that originated at each node last arrived here.
@@ -35,8 +36,8 @@ internal sealed partial class LinkTable
         }
     }
 
-    /// <summary>The longest silence timeout among this node, the given node and the peers that we hear, since a verdict waits for them
-    /// all.</summary>
+    /// <summary>The longest silence timeout among this node, the given node and the peers that we hear. The master waits for them all
+    /// before it declares the node unresponsive.</summary>
     public TimeSpan LongestSilence(Instant now, NodeId node) =>
         slower
             .Where(peer => peer.Key == node || IsHeard(now, peer.Key))

@@ -50,7 +50,7 @@ internal sealed partial class LinkTable
         return SendThroughPeers(now, to, message, wanted, step) || routes.Count > 0;
     }
 
-    /// <param name="wanted">How many peers should relay the message. A known detour is used first, even if this is 0.</param>
+    /// <param name="wanted">How many peers should relay the message. A detour (see <c>Relay</c>) is used first, even if this is 0.</param>
     /// <returns>False if no peer was asked to relay it.</returns>
     private bool SendThroughPeers(Instant now, NodeId to, Message message, int wanted, StepContext step)
     {
@@ -157,8 +157,8 @@ internal sealed partial class LinkTable
             step.Emit(new Effect.Relink(link.Id));
             if (wasSuspect)
             {
-                // Repeat the hello on the previously dialled connection. The peer may have dropped the link while its topology lacked us,
-                // and then it accepts nothing but a hello.
+                // The last redial did not help, so repeat the hello. The peer may have dropped the link while its topology lacked us, and
+                // then it accepts nothing but a hello.
                 SayHello(link);
             }
         }
@@ -193,7 +193,8 @@ internal sealed partial class LinkTable
 
         foreach (var message in messages)
         {
-            // Do not reroute heartbeats, probes or old decisions, which are useless when late, or messages that are already being relayed.
+            // Do not reroute heartbeats and probes, which are useless when late, or messages that are already being relayed. A master's
+            // decision, such as a handler start, is dropped after an election timeout, because there may be another master by then.
             var isFresh = Freshness.DecidedAt(message) is not { } decided || now - decided < options.ElectionTimeoutMin;
             if (
                 isFresh

@@ -122,8 +122,8 @@ internal sealed partial class LinkTable
     public bool IsLinked(NodeId node) =>
         byPeer.TryGetValue(node, out var rails) && rails.Exists(static link => link.IsUsable);
 
-    /// <summary>The node was heard on some rail within the silence timeout, and that frame was delayed by less than an election
-    /// timeout.</summary>
+    /// <summary>The node was heard on some rail within our own silence timeout, and that frame was delayed by less than an election
+    /// timeout. Raft uses this to judge whether replacing a congested master would help.</summary>
     public bool IsHeardInTime(Instant now, NodeId node)
     {
         foreach (var link in byPeer.GetValueOrDefault(node) ?? [])
@@ -202,7 +202,8 @@ internal sealed partial class LinkTable
         vectors[from] = (vector, now);
     }
 
-    /// <summary>Excludes a pause of this process from all timeouts, so that no peer looks silent because of it.</summary>
+    /// <summary>Excludes from all timeouts a time in which this process did not run or was behind with its receive queue, so that no peer
+    /// looks silent because of it.</summary>
     public void OnPaused(Instant now, TimeSpan pause)
     {
         foreach (var link in all)

@@ -7,8 +7,8 @@ namespace ClusterRas.Protocol;
 /// than A. This holds whatever their clocks and boot counters say.</remarks>
 internal sealed class PeerProcesses
 {
-    /// <summary>No connection delays a frame for longer. The limit also lets the survivor back in if two processes were started as one node
-    /// by mistake.</summary>
+    /// <summary>We assume that no connection delays a frame for longer. The limit also lets the survivor back in if two processes were
+    /// started as one node by mistake.</summary>
     private static readonly TimeSpan HeldAtMost = TimeSpan.FromMinutes(1);
 
     private readonly Dictionary<NodeId, Latest> latest = [];

@@ -3,8 +3,9 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>The recent processes of each peer, for detecting restart loops.</summary>
-/// <remarks>A verdict of silence waits until every peer that we hear has listened for a whole silence timeout. A peer in a restart loop
-/// never does, and would block every verdict. It is therefore not waited for, and its listening times are added up.</remarks>
+/// <remarks>Before the master declares a node unresponsive, every peer that it hears must have listened for a whole silence timeout. A peer
+/// in a restart loop never has, and would block this for ever. It is therefore not waited for, and its listening times are added
+/// up.</remarks>
 internal sealed class PeerRestarts
 {
     /// <summary>The most processes remembered for one peer. That many count as a loop, however little time they took.</summary>
@@ -82,7 +83,7 @@ internal sealed class PeerRestarts
         return count == ProcessesMax || (count >= LoopMin && now - runs[^count].StartedAt > patience) ? listened : null;
     }
 
-    /// <summary>One process of a peer, and its last vector, which arrived at <c>ReportedAt</c>.</summary>
+    /// <summary>One process of a peer, and its last vector (see <c>LinkTable</c>), which arrived at <c>ReportedAt</c>.</summary>
     private readonly record struct Run(
         ulong Process,
         Instant StartedAt,

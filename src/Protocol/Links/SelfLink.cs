@@ -52,7 +52,7 @@ internal sealed class SelfLink(NodeId self)
         return null;
     }
 
-    /// <summary>Excludes a pause from the queueing delay.</summary>
+    /// <summary>Excludes a time in which this process did not run from the queueing delay.</summary>
     /// <remarks><c>SentAt</c> must not move: frames that arrived during the pause are queued behind the heartbeat, so its return says
     /// nothing of them.</remarks>
     public void OnPaused(TimeSpan pause)

@@ -4,8 +4,8 @@ namespace ClusterRas.Protocol;
 
 /// <summary>Detects missing heartbeats, and probes a node before it can be declared unresponsive (protocol.md 10).</summary>
 /// <remarks>A "suspect" is a peer that the master has not heard for <c>SuspectAfter</c>. The master probes it on every rail and through
-/// peers. Any other node sends the master its vector (see <c>LinkTable</c>) as soon as it misses a peer, so that the verdict need not wait
-/// for its next heartbeat.</remarks>
+/// peers. Any other node sends the master its vector (see <c>LinkTable</c>) as soon as it misses a peer, so that the master need not wait
+/// for that node's next heartbeat.</remarks>
 /// <param name="process">A number unique to this process. Probe numbers start there, so a late reply to the previous process matches
 /// none.</param>
 internal sealed class SilenceWatch(
@@ -68,7 +68,8 @@ internal sealed class SilenceWatch(
         && suspicion.TimesOutAt <= step.Now
         && echo.TakenUpTo >= suspicion.TimesOutAt;
 
-    /// <summary>Suspects whose probe has timed out and whose silence is not in the log yet. Only the other observers' agreement is missing.</summary>
+    /// <summary>Suspects whose probe has timed out and whose silence is not in the log yet. Only the other observers' agreement is
+    /// missing.</summary>
     public NodeId[] Overdue()
     {
         // This runs on every heartbeat, and a dead node stays a suspect. Avoid allocating when every silence is already in the log.

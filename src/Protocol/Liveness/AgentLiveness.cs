@@ -3,6 +3,8 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>The liveness of agents, from the servers' observations. Only the master receives those of other servers.</summary>
+/// <remarks>An observation lists the agents that one server does not hear on every rail, with the results of its TCP probes of
+/// them.</remarks>
 internal sealed class AgentLiveness(
     NodeId self,
     ActiveTopology activeTopology,
@@ -11,7 +13,7 @@ internal sealed class AgentLiveness(
     StepContext step
 ) : ILiveness
 {
-    /// <summary>Older observations are not used for a verdict, because the agent may have come back since.</summary>
+    /// <summary>An older observation cannot make an agent unresponsive, because the agent may have come back since.</summary>
     private static readonly TimeSpan ObservationLasts = AgentTiming.ObserveEvery * 2;
 
     /// <summary>How much older another server's observation may be than it appears, because of transit delay.</summary>
@@ -77,6 +79,7 @@ internal sealed class AgentLiveness(
                 return SilenceVerdict.Heard;
             }
 
+            // A server that has the agent only as Late abstains. A probe that was refused or accepted shows that the machine runs.
             var found = seen.Find(node)!.Value.State;
             missed += found == AgentState.Late ? 0 : 1;
             isUnreachable |= found == AgentState.Unreachable;
@@ -133,15 +136,16 @@ internal sealed class AgentLiveness(
 
     public Instant? SpokeAt(NodeId node, BootIdentity boot) => LivedAt(node, boot);
 
-    /// <remarks>Other servers' observations are backdated by <c>TransitDoubt</c>. That misses no sign of life, because each server also
-    /// compares its own observation with the panic, and is asked before a proof of death is given.</remarks>
+    /// <remarks>Other servers' observations are backdated by <c>TransitDoubt</c>, so a heartbeat that one of them got just after a panic
+    /// can look older than the panic here. That server still notices it by its own clock, and is asked before a proof of death is
+    /// given.</remarks>
     public Instant? SpokeNotBefore(NodeId node, BootIdentity boot) =>
         boot == AnnouncedBoot(node) ? LastHeard(node, TransitDoubt) : null;
 
     private NodeBoots? BootsOf(NodeId node) =>
         states.Committed.Agents.Active.ContainsKey(node) ? states.Committed.NodeBoots.GetValueOrDefault(node) : null;
 
-    /// <summary>The server's last observation, or null if it has none or that is too old for a verdict.</summary>
+    /// <summary>The server's last observation, or null if it has none or that is older than <c>ObservationLasts</c>.</summary>
     private AgentObservation? Current(NodeId server) =>
         observations.TryGetValue(server, out var known) && step.Now - known.At <= ObservationLasts ? known.Seen : null;
 

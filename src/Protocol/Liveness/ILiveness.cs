@@ -11,10 +11,11 @@ internal interface ILiveness
     /// <summary>The node was heard within its silence timeout. Pauses of this process do not count.</summary>
     bool IsHeard(NodeId node);
 
-    /// <summary>The node or its machine answers here or at a peer; null: this process has not listened for long enough.</summary>
+    /// <summary>Whether we or a peer hear the node, or its machine answers although its rasd is down. Null if it is too early to
+    /// say.</summary>
     bool? IsThere(NodeId node);
 
-    /// <summary>The machine answers, but its rasd does not run.</summary>
+    /// <summary>The machine answers, but its rasd does not run. Despite the name, this applies to members too.</summary>
     bool IsAgentDown(NodeId node);
 
     /// <summary>A link to the node is up, or it is this node. Agents have no links.</summary>
@@ -26,13 +27,13 @@ internal interface ILiveness
     /// <summary>A cheap precheck. If it is false, <c>Silence</c> would not return <c>Silent</c>.</summary>
     bool MayBeSilent(NodeId node) => true;
 
-    /// <summary>The node's silence timeout. A live node is heard at least this often.</summary>
+    /// <summary>The silence timeout for this kind of node, by our own timing. A live node is heard at least this often.</summary>
     TimeSpan SilentAfter(NodeId node);
 
     /// <summary>The longest silence timeout that the node, or an observer of it, uses.</summary>
     TimeSpan LongestSilence(NodeId node);
 
-    /// <summary>The observations behind a verdict of silence.</summary>
+    /// <summary>The observations on which the node is declared unresponsive.</summary>
     EntryPayload.SilenceSeen EvidenceOf(IncidentId incident, NodeId node);
 
     /// <summary>The boot that the node last announced; null: none.</summary>

@@ -117,7 +117,8 @@ internal sealed class MemberLiveness(BackendContext context, SilenceWatch watch,
         return links.HasListened(step.Now) ? true : null;
     }
 
-    /// <summary>A node is silent only if our probe has failed, no peer hears it, and the back end confirms that (S9).</summary>
+    /// <summary>A node is silent only if our probe has failed and no peer hears it (S9). A majority of the voters must also have missed it
+    /// or, with etcd, it must fail to answer through etcd.</summary>
     public SilenceVerdict Silence(NodeId node)
     {
         var now = step.Now;
