@@ -11,14 +11,14 @@ internal enum Spread
     /// <summary>Every link that is up, or one relay hop if none is. During an election, also the relay that is known to work.</summary>
     All,
 
-    /// <summary>Every link, and a relay through each peer that hears the recipient. A fast failover uses this, because it has no time to
-    /// find out which links are cut.</summary>
+    /// <summary>Every link, and a relay through each peer that hears the recipient. The election after a master's reported failure uses
+    /// this, because it has no time to find out which links are cut.</summary>
     Flood,
 }
 
 /// <summary>Collects the effects that the parts of a node produce in the current step.</summary>
-/// <remarks>All writes of a step become one <see cref="Effect.Persist"/>. Work that needs a write to be durable waits for its
-/// ticket.</remarks>
+/// <remarks>All writes of a step become one <see cref="Effect.Persist"/>, which has a sequence number, its ticket. Work that needs the
+/// write to be durable waits until the disk confirms that ticket.</remarks>
 internal sealed class StepContext(LinkTable links)
 {
     /// <summary>Once this many writes wait for the disk, changes to the outbox are held here, where adding and dropping a report cancel
@@ -44,7 +44,7 @@ internal sealed class StepContext(LinkTable links)
 
     public Instant Now { get; private set; }
 
-    /// <summary>This node's lineage, which every frame carries; set by the node machine.</summary>
+    /// <summary>The hash of the recoveries that this node knows, which every frame carries. The node machine sets it.</summary>
     public Func<Lineage> Lineage { get; set; } = static () => default;
 
     /// <summary>Identifies this process in every frame.</summary>
@@ -61,6 +61,7 @@ internal sealed class StepContext(LinkTable links)
     private bool HasRaftWrite =>
         hardState is not null || truncateFrom is not null || snapshot is not null || appended.Count > 0;
 
+    // A long run of writes that only drop reports is never confirmed, so the distance between the tickets alone does not show a backlog.
     private bool IsDiskBehind => answered.CompareTo(Persisted) > 0 && issued.Value - Persisted.Value >= WaitingMax;
 
     public void Begin(Instant now, List<Effect> into)
@@ -120,7 +121,8 @@ internal sealed class StepContext(LinkTable links)
     public bool Send(NodeId to, Message message, Spread spread = Spread.One) =>
         links.Send(Now, to, message, spread, this);
 
-    /// <summary>Runs an action once a pending write is on disk.</summary>
+    /// <summary>Runs an action once a write is on disk. The write must still be pending, because only <see cref="OnPersisted"/> runs
+    /// actions.</summary>
     public void AfterWrites(Ticket after, Action then) => gated.Enqueue((after, then));
 
     public void OnPersisted(Ticket ticket)

@@ -5,7 +5,8 @@ namespace ClusterRas.Protocol;
 /// <summary>Derives the <see cref="ProtocolOptions"/> from the topology's tuning.</summary>
 public static class TunedProtocol
 {
-    /// <summary>If any node has a CNA, the kernels are assumed to report over UVB too.</summary>
+    /// <summary>If any node has a UnifiedBus address (CNA), the kernels are assumed to report over the UVB transport too. A report
+    /// without a boot counter can then join an open incident for longer (F3).</summary>
     public static ProtocolOptions Of(Topology topology) =>
         Of(topology.Tuning) with
         {

@@ -3,7 +3,7 @@ namespace ClusterRas.Protocol;
 /// <summary>The master's answer to a report. Only <see cref="Recorded"/> can later change to another verdict.</summary>
 public enum Verdict
 {
-    /// <summary>Not set; refused.</summary>
+    /// <summary>Not set. The decoder refuses this value.</summary>
     None = 0,
 
     /// <summary>Committed on a majority. There is no required handler, or they have not finished in time.</summary>
@@ -25,10 +25,10 @@ public enum Verdict
 /// <summary>The result of an attempt to ack. Only <see cref="Acked"/> may be shown as "acked".</summary>
 public enum ReleaseOutcome
 {
-    /// <summary>Not set; refused.</summary>
+    /// <summary>Not set. The decoder refuses this value.</summary>
     None = 0,
 
-    /// <summary>The waiter took the answer (MSG_ACK returned 0, or the caller read it).</summary>
+    /// <summary>The waiting kernel or caller took the answer: sysSentry's MSG_ACK ioctl returned 0, or the caller read it.</summary>
     Acked = 1,
 
     /// <summary>The window was over by the witness's clock; nothing was written.</summary>
@@ -37,7 +37,8 @@ public enum ReleaseOutcome
     /// <summary>The kernel knows no such message any more (ENOENT).</summary>
     NoSuchMessage = 3,
 
-    /// <summary>The device was reopened, or another event has reused the msgid; nothing was written (D1, D2).</summary>
+    /// <summary>The device was reopened, or another event has reused the kernel's message id. Nothing was written, because the ack could
+    /// have released the wrong event (D1, D2).</summary>
     Overtaken = 4,
 
     /// <summary>Writing failed otherwise, or the caller had gone.</summary>
@@ -50,7 +51,7 @@ public enum ReleaseOutcome
 /// <summary>Why an incident ended.</summary>
 public enum CloseReason
 {
-    /// <summary>Not set; refused.</summary>
+    /// <summary>Not set. The decoder refuses this value.</summary>
     None = 0,
 
     /// <summary>The victim has joined with a new boot.</summary>
@@ -75,7 +76,7 @@ public enum CloseReason
 /// <summary>What one handler answered for one incident.</summary>
 public enum HandlerOutcome
 {
-    /// <summary>Not set; refused.</summary>
+    /// <summary>Not set. The decoder refuses this value.</summary>
     None = 0,
 
     /// <summary>Did its work.</summary>
@@ -90,6 +91,7 @@ public enum HandlerOutcome
     /// <summary>Did not answer by its deadline.</summary>
     TimedOut = 4,
 
-    /// <summary>The master or the <c>rasd</c> that started it is gone, and it may not be started twice (H3).</summary>
+    /// <summary>The master or the <c>rasd</c> that started it is gone. The handler is not idempotent, so it is not started again
+    /// (H3).</summary>
     Unknown = 5,
 }

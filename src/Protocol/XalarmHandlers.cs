@@ -1,9 +1,11 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>The handlers that represent the xalarm subscribers to other nodes' panics and reboots.</summary>
+/// <summary>The handlers that stand for the programs that subscribe to other nodes' panics and reboots through xalarm, sysSentry's alarm
+/// service.</summary>
 /// <remarks>
-/// A client that sends no registration may be a subscriber, or may only listen to other alarms. For such clients the handler is declared
-/// as not required. The master then waits for it while a node offers it, and does not miss it otherwise.
+/// An xalarm client need not register for the alarms that it wants. One that does not may be a subscriber, or may only listen to other
+/// alarms. For such clients the handler is declared as not required, which is called tentative here. The master waits for it while a node
+/// has such a client and so offers the handler. Otherwise its absence is no failure.
 /// </remarks>
 public static class XalarmHandlers
 {

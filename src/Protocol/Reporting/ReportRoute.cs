@@ -33,7 +33,8 @@ internal sealed class ReportRoute(
         }
     }
 
-    // An incident that was committed but is no longer retained (S12) cannot take an outcome, so the witness must stop sending it.
+    // Whether the log has the outcome of an ack. If the incident's index is committed but the state lacks it, a snapshot has dropped it.
+    // It can no longer take an outcome, so the witness must stop sending one.
     public bool IsRecorded(Message.Releasing releasing) =>
         states.Committed.Incidents.TryGetValue(releasing.Incident, out var incident)
             ? MasterMachine.IsRecorded(incident, releasing)

@@ -17,6 +17,8 @@ internal sealed partial class ReporterMachine
     private void Remember(ReportCase known)
     {
         done.Enqueue(known);
+
+        // A late copy can make a report finish again, so it can be in the queue several times. Ends counts those entries.
         known.Ends++;
         while (done.Count > DoneMax)
         {
@@ -35,13 +37,14 @@ internal sealed partial class ReporterMachine
     }
 
     /// <summary>
-    /// Keeps the outbox bounded (S12). It drops the oldest non-fatal event first, then a report that only waits for its outcome to be
-    /// recorded, and only then the oldest pending failure.
+    /// Keeps the outbox bounded (S12). It first drops the oldest event that is only noted, such as a memory error, then a report that
+    /// only waits for its outcome to be recorded, and only then the oldest pending failure. A power-off counts as a failure here.
     /// </summary>
-    /// <returns>False if the new report is non-fatal and only a pending failure could make room for it.</returns>
+    /// <returns>False if the new event is only noted, and nothing but a pending failure could make room for it.</returns>
     private bool TryMakeRoom(Report report)
     {
-        // The outbox can be over its limit, because Finish puts a retired report back when a copy of it is released again.
+        // There is one more place for each agent. The outbox can be over its limit, because Finish puts a retired report back when a copy
+        // of it is released again.
         while (open.Count >= options.OutboxMax + Route.AgentCount)
         {
             var spare = open.Values.FirstOrDefault(known => known.Report.Event.Kind.IsOnlyNoted())
@@ -60,6 +63,9 @@ internal sealed partial class ReporterMachine
     private void Shed(ReportCase victim)
     {
         open.Remove(victim.Order);
+
+        // If the source repeats an unanswered report, it must enter the outbox as a new one. An answered report may have been acked, so
+        // its copies must still be recognized (D3).
         if (victim.Answer is null)
         {
             Forget(victim);

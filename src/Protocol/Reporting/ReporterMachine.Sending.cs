@@ -30,7 +30,8 @@ internal sealed partial class ReporterMachine
         SendTo(master, raised.Report, Spread.All);
     }
 
-    /// <summary>An agent's kernel repeats its report to every server while it waits, so copies would only slow down a storm.</summary>
+    /// <summary>An agent's kernel repeats its report to every server while it waits. Copies for the voters would only add load when many
+    /// agents fail at once.</summary>
     private static bool ReachesEveryServer(ReportCase known) =>
         known
             is {
@@ -57,7 +58,8 @@ internal sealed partial class ReporterMachine
         }
     }
 
-    /// <summary>Resends paced reports, the longest overdue first, so that none starves.</summary>
+    /// <summary>Resends a backlog at the rate that <see cref="RepeatPace"/> allows, the longest overdue first, so that none
+    /// starves.</summary>
     private void SendInTurn(List<ReportCase> due)
     {
         foreach (var known in due.OrderBy(static known => known.SendAt))
@@ -80,7 +82,7 @@ internal sealed partial class ReporterMachine
         deadlines.Note(known);
     }
 
-    /// <summary>Sends the report, or its outcome if it has one.</summary>
+    /// <summary>Sends the report or, once its ack has been attempted, the outcome of that attempt.</summary>
     /// <param name="spread">For an unanswered report. All: to every voter on every rail. One: to the master on the best rail.</param>
     private void Send(ReportCase known, Spread spread = Spread.All)
     {

@@ -7,16 +7,21 @@ namespace ClusterRas.Protocol;
 /// kernel or caller if the window is still open (protocol.md 3, 4).
 /// </summary>
 /// <remarks>
-/// sysSentry's driver matches an ack by msgid alone, so a stray ack can release a later event. Rules D1 to D3 prevent that.
+/// A record is a report as it is read from a device, such as sysSentry's. The kernel repeats it while it waits, and the repeats are
+/// called copies. The driver matches an ack only by the record's message id (msgid), which a later event can reuse, so a stray ack can
+/// release that event. Rules D1 to D3 prevent that.
 /// </remarks>
 internal sealed partial class ReporterMachine
 {
+    // How many finished reports are remembered, to recognize their copies.
     private const int DoneMax = 1000;
+
+    // In a cluster with agents, an outbox with more reports than this is scanned at most once per StormScanEvery.
     private const int StormFrom = 64;
 
     /// <summary>
-    /// How long after an ack an identical record is ignored (D3). The kernel repeats a record every second and leaves one copy behind
-    /// after the ack. If the wake-up for that copy is lost, we read it at the next poll, 250 ms later.
+    /// How long after an ack an identical record is ignored (D3). The kernel repeats a record every second, and once more after the ack.
+    /// If the device does not wake its reader for that last copy, we read it at the next poll, 250 ms later.
     /// </summary>
     public static readonly TimeSpan CopyWithin = TimeSpan.FromMilliseconds(1400);
     private static readonly TimeSpan StormScanEvery = TimeSpan.FromMilliseconds(10);
@@ -56,9 +61,9 @@ internal sealed partial class ReporterMachine
         deadlines = new(DueAt);
         foreach (var kept in stored.Outbox)
         {
-            // The open file that the report came from was closed with the old process, so it cannot take an ack (D1). If the machine
-            // has rebooted, the stored times are from another boot's clock. We only know that the report predates this boot, and treat
-            // its window as over.
+            // An ack must go to the open device file that the record was read from, and that was closed with the old process (D1). If the
+            // machine has rebooted, the stored times are from another boot's clock. We only know that the report predates this boot, and
+            // treat its window as over.
             var report =
                 kept.Report.Id.Boot == boot.Id
                     ? kept.Report
@@ -137,6 +142,7 @@ internal sealed partial class ReporterMachine
             lastRead.Note(at, report.Id);
         }
 
+        // A record from before this process started may already have been acked, so this copy may have to go without an ack (D3).
         var isWithheld = older.IsWithheld(step.Now, report, device);
         if (cases.TryGetValue(report.Id, out var known))
         {
@@ -226,7 +232,8 @@ internal sealed partial class ReporterMachine
     }
 
     /// <summary>
-    /// The I/O layer handed back a release because the decision had become stale. Decide again, as the window may have ended.
+    /// The I/O layer handed back a release that was too old to carry out, usually because the process was paused. Decide again, as the
+    /// window may have ended.
     /// </summary>
     public void OnReturned(Effect.Release release)
     {
@@ -400,8 +407,8 @@ internal sealed partial class ReporterMachine
     }
 
     /// <summary>
-    /// Whether this is a local caller's synchronous OOM, which <see cref="LocalReclaim"/> answers instead of the master (protocol.md
-    /// 9).
+    /// Whether a local caller reported that a task waits for memory to be freed. <see cref="LocalReclaim"/> answers that instead of the
+    /// master (protocol.md 9).
     /// </summary>
     private static bool IsAnsweredHere(EventReport report) =>
         report

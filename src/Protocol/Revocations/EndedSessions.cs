@@ -14,7 +14,7 @@ public sealed record EndedSessions
     public static readonly EndedSessions Empty = new();
 
     /// <summary>How many sessions have ever been ended, including expired ones.</summary>
-    /// <remarks>It is part of the generation of the revocations, which two servers compare to tell which of them is behind.</remarks>
+    /// <remarks>It is part of <see cref="RevocationRecord.Generation"/>, so it must not fall when a session expires.</remarks>
     public int Total { get; private init; }
 
     public IEnumerable<EntryPayload.SessionEnded> Entries => All.Values.Select(static one => one.End);

@@ -3,6 +3,8 @@ using System.Collections.Immutable;
 namespace ClusterRas.Protocol;
 
 /// <summary>The certificates, tokens and console sessions that the log has revoked. None is ever taken back.</summary>
+/// <param name="Serials">Serial numbers from a certificate revocation list. They apply to certificates and tokens.</param>
+/// <param name="Retained">The entries that a snapshot must keep, apart from those of <see cref="Sessions"/>.</param>
 public sealed record RevocationRecord(ImmutableHashSet<string> Serials, ImmutableList<LogIndex> Retained)
 {
     /// <summary>The most serial numbers and revocations by name in a log.</summary>
@@ -24,7 +26,7 @@ public sealed record RevocationRecord(ImmutableHashSet<string> Serials, Immutabl
     /// <summary>The console sessions whose users have signed out.</summary>
     public EndedSessions Sessions { get; init; } = EndedSessions.Empty;
 
-    /// <summary>What counts towards <see cref="CountMax"/>.</summary>
+    /// <summary>The number of revocations, without the sessions, which have their own limit.</summary>
     public int Count => Serials.Count + TokenSerials.Count + HolderOrders;
 
     /// <summary>Grows with everything that is revoked, so two servers can tell which of them is behind.</summary>
@@ -93,6 +95,7 @@ public sealed record RevocationRecord(ImmutableHashSet<string> Serials, Immutabl
     /// <summary>Whether the master must refuse an operator's request because the node that accepted it knew fewer revocations.</summary>
     /// <remarks>That node may have accepted a credential that is already revoked. A request that is already in the log is not refused, so
     /// that a retransmission gets the same answer.</remarks>
+    /// <param name="known">The <see cref="Generation"/> that the node had when it authorized the caller.</param>
     internal bool Outdates(EntryPayload request, int known, ClusterState appended) =>
         known < Generation
         && request switch

@@ -13,7 +13,8 @@ public enum JobKind
 }
 
 /// <summary>A pure function of immutable values, which the caller of the core evaluates on another thread.</summary>
-/// <remarks>The result is the same wherever it is computed, so a recording notes only when the job was done.</remarks>
+/// <remarks>The result is the same wherever it is computed. A recording of the core's inputs therefore notes only when the job was done,
+/// and its replay computes the result again.</remarks>
 internal sealed class Job<T>
 {
     // Not Lazy<T>, which would make the trimmer keep a default constructor of every T.

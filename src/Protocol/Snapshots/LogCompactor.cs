@@ -14,8 +14,8 @@ internal sealed class LogCompactor(
 {
     internal const int DropsPerStep = 512;
 
-    // A larger snapshot is installed only after lagging peers have caught up, or after AwaitPeersFor. Sending it to a busy peer would take
-    // far longer than sending the entries that the peer lacks.
+    // A snapshot with more entries than this replaces the log only after lagging peers have caught up, or after AwaitPeersFor. Otherwise
+    // such a peer would need the snapshot, which takes far longer to send than the entries that it lacks.
     private const int SmallEntriesMax = 4096;
     private static readonly TimeSpan AwaitPeersFor = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan CheckPeersEvery = TimeSpan.FromMilliseconds(250);

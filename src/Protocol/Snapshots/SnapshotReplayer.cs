@@ -1,10 +1,11 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>Holds back another node's large snapshot until a job has replayed it. To the log, it merely arrives later.</summary>
+/// <summary>Holds back another node's large snapshot until a job has replayed it, that is, applied its entries to an empty state. To the
+/// log, the snapshot merely arrives later.</summary>
 internal sealed class SnapshotReplayer(ProtocolOptions options, IReplicatedLog log, StepContext step)
 {
-    // A larger snapshot would delay heartbeats if one step replayed it. A lower LogEntriesMax lowers this limit too, so that tests with
-    // short logs also use the job.
+    // Replaying more entries than this in one step would delay heartbeats. A lower LogEntriesMax lowers this limit too, so that tests
+    // with short logs also use the job.
     private const int EntriesInOneStepMax = 4096;
 
     private (Snapshot Snapshot, Action Deliver, Job<ClusterState> State)? replaying;

@@ -8,6 +8,7 @@ internal sealed class SnapshotSchedule(NodeId self, ActiveTopology activeTopolog
 {
     private const int EntriesPerAgent = 4;
 
+    // A storm is a run of incidents. It is over once none has opened for this long.
     private static readonly TimeSpan StormEndsAfter = TimeSpan.FromSeconds(5);
 
     // After an incident, the members return to the lower limit this far apart, so that they do not all write a snapshot at once.
@@ -27,12 +28,13 @@ internal sealed class SnapshotSchedule(NodeId self, ActiveTopology activeTopolog
             rank += member.Id.Value < self.Value ? 1 : 0;
         }
 
-        // A snapshot's cost grows with the number of agents, so a large site takes fewer. Shortly after an incident the limit is higher
-        // still, because kernels may be waiting for acks.
+        // A snapshot's cost grows with the number of agents, so each agent raises the limit. During a storm it raises it twice as much,
+        // because kernels may be waiting for acks.
         var isStorm = now - incidentOpenedAt < StormEndsAfter + (TurnAfterStorm * rank);
         var limit = options.LogEntriesMax + ((isStorm ? 2 : 1) * EntriesPerAgent * agents);
 
-        // Give each member its own limit. The limits are whole batches apart, or one commit could pass several of them at once.
+        // Give each member its own limit, between half and all of this one. The limits differ by whole batches of EntriesPerAppendMax
+        // entries, or one commit could pass several of them at once.
         var batchesApart = limit / (2 * members.Length * options.EntriesPerAppendMax);
         return limit - (rank * batchesApart * options.EntriesPerAppendMax);
     }

@@ -2,12 +2,13 @@ using System.Collections.Immutable;
 
 namespace ClusterRas.Protocol;
 
-// A snapshot is the log without the entries that no longer matter (S12). Each part lists the entries that it still needs.
+// A snapshot is the log without the entries that no longer matter. Each part of the state lists the entries that it still needs.
 public sealed partial record ClusterState
 {
     /// <summary>Drops old incidents, and returns the smaller state with the entries that a replay needs to rebuild it.</summary>
     /// <remarks>The caller adds the entries that <see cref="IncidentOf"/> assigns to a retained incident.</remarks>
-    /// <param name="closedMax">How many closed incidents to keep. Up to as many panics are kept beyond that.</param>
+    /// <param name="closedMax">How many closed incidents to keep. The same number of panics is kept even if that exceeds the limit, so
+    /// that other events cannot evict them.</param>
     public (ClusterState State, ImmutableHashSet<LogIndex> Retained) Retain(int closedMax)
     {
         var state = Without(RetentionRule.Dropped(this, closedMax)).WithoutUnusedRecords();
@@ -50,7 +51,7 @@ public sealed partial record ClusterState
         return incidents == IncidentSet ? this : this with { IncidentSet = incidents };
     }
 
-    /// <summary>Forgets the removed agents, boots and proofs that no incident or node refers to.</summary>
+    /// <summary>Forgets the removed agents, boots, and BMC and console checks that no incident or node refers to.</summary>
     internal ClusterState WithoutUnusedRecords()
     {
         var agents = Agents.Trimmed(Audit.Retained, Incidents.Values.Select(static incident => incident.Victim));

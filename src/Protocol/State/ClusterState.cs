@@ -5,7 +5,8 @@ namespace ClusterRas.Protocol;
 
 /// <summary>The replicated state machine. It is immutable: <see cref="Apply"/> passes an entry to the parts that it concerns.</summary>
 /// <remarks>Every node applies the same entries in the same order and reaches the same state, apart from the <see cref="Instant"/> values.
-/// Those come from each node's own clock. They decide only where the master puts a later report that has no boot counter (F3).</remarks>
+/// Those come from each node's own clock. The master uses them only to choose the boot and incident for a later report that has no boot
+/// counter (F3).</remarks>
 public sealed partial record ClusterState
 {
     public static readonly ClusterState Empty = new();
@@ -102,7 +103,7 @@ public sealed partial record ClusterState
     public IEnumerable<Incident> ClosedBy(Entry entry, ClusterState before) =>
         IncidentSet.ClosedBy(entry, before.IncidentSet);
 
-    /// <summary>The incidents that have a <see cref="Incident.DismissedAt"/>, oldest first.</summary>
+    /// <summary>The incidents that an operator has closed and whose boot has not been heard since, oldest first.</summary>
     internal IEnumerable<Incident> Dismissed() => IncidentSet.Index.Dismissed.Select(id => Incidents[id]);
 
     /// <summary>A node's panic, reboot, silent and power-off incidents, open or closed, oldest first.</summary>
@@ -124,7 +125,8 @@ public sealed partial record ClusterState
     public IReadOnlyCollection<NodeId>? NodesChangedSince(ClusterState earlier) =>
         NodeChanges?.Since(earlier.NodeChanges);
 
-    /// <summary>The node was removed from the topology and added again, but has not rejoined, so it is not watched yet (M6).</summary>
+    /// <summary>The node was removed from the topology and added again, but has not rejoined. Until it does, it is not declared
+    /// unresponsive (M6).</summary>
     public bool IsYetToReturn(NodeId node) =>
         BootRegistry.Of(node)?.LeftAt is not null && !TopologyRecord.IsFormer(node);
 
@@ -229,7 +231,8 @@ public sealed partial record ClusterState
         return record.Level == FeatureLevel ? this : this with { FeatureLevelRecord = record };
     }
 
-    /// <summary>Revocations and triage take effect with the decision. For other orders, <see cref="OrderRunner"/> appends further entries.</summary>
+    /// <summary>An order that revokes, or that changes a note, an owner or a known issue, takes effect with this entry. For other orders,
+    /// <see cref="OrderRunner"/> appends further entries.</summary>
     private ClusterState ApplyOrder(Entry entry, EntryPayload.Ordered ordered, Instant now) =>
         ordered.Order switch
         {

@@ -2,7 +2,8 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Asks through the store whether nodes that are silent on the links are alive, and answers such questions from others.</summary>
+/// <summary>Asks through the store (etcd) whether nodes that are silent on the links are alive, and answers such questions from others.
+/// Both a question and an answer are a <see cref="StoreSignal"/>, which a node writes to the store and all nodes watch.</summary>
 /// <remarks>The wait for an answer starts when the question is committed, and ends with a read of the store. An unavailable store, a broken
 /// watch or a pause of this process therefore cannot make another node look absent.</remarks>
 internal sealed class RollCall(NodeId self, ProtocolOptions options, StepContext step, StoreSession session)
@@ -88,6 +89,8 @@ internal sealed class RollCall(NodeId self, ProtocolOptions options, StepContext
         }
     }
 
+    /// <summary>Repeats a question that is not known to be committed. Any other failed signal may have been an answer, so that is owed
+    /// again.</summary>
     public void OnSignalFailed()
     {
         if (round is { EndsAt: null })

@@ -18,17 +18,19 @@ internal sealed class StoreBackend : Backend
 
     public override ILogReplica Log => log;
 
-    /// <summary>An embedded cluster's lineage is zero or odd, so the two back ends ignore each other's masters.</summary>
+    /// <summary>Nodes with different lineages exchange no consensus messages. An embedded cluster's is zero or odd, so with 2 the two
+    /// back ends ignore each other's masters.</summary>
     public override Lineage Lineage => new(2);
 
-    // The master and its standbys. This node is included too, because it may be the only survivor.
+    // The master, and the standbys that are first in line to replace it. This node is included too, because it may be the only survivor.
     public override List<NodeId> ReportTargets() =>
         [
             .. log.Leader is { } leader ? [leader] : Array.Empty<NodeId>(),
             .. candidates.StandbysOf(log.Leader).Union([context.Self]).Where(node => node != log.Leader),
         ];
 
-    // There are no voters to ask. Unless its machine refuses connections, the node must also fail to answer through the store.
+    // There are no voters to confirm that a node is unresponsive. Unless its machine refuses connections, the node must instead fail to
+    // answer through the store (RollCall).
     public override bool ConfirmsSilence(NodeId node, Instant lastSign, List<NodeId> observers, bool isRefused) =>
         isRefused || log.IsAbsent(node, lastSign);
 

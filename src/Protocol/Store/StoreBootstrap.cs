@@ -1,7 +1,7 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>Decides whether a node may write the first entry to an empty store. After a lost ledger, that needs an operator's order
-/// (B8).</summary>
+/// <summary>Decides whether a node may write the first entry to an empty store. If a server is known to have lost its ledger, this is not
+/// a new cluster, and an operator must order it with <c>rasctl cluster init --start-empty</c> (B8).</summary>
 internal sealed class StoreBootstrap(BackendContext context)
 {
     private readonly BootstrapGuard guard = new(context);
@@ -32,7 +32,7 @@ internal sealed class StoreBootstrap(BackendContext context)
 
     public void OnWithdrawn(ulong nonce) => order = order?.Nonce == nonce ? null : order;
 
-    /// <summary>Called in each timer step.</summary>
+    /// <summary>Logs why the node waits, and tells the operator that the order has succeeded once the cluster has a master.</summary>
     public void Wake(bool hasMaster)
     {
         guard.NoteWait(IsStoreEmpty ? guard.LossReason : null);

@@ -6,7 +6,8 @@ namespace ClusterRas.Protocol;
 /// races.</summary>
 internal sealed class StoreCandidates(BackendContext context)
 {
-    /// <summary>This many nodes hold copies of reports and campaign one after another. The rest campaign together.</summary>
+    /// <summary>The standbys are the first candidates that could replace the master. They hold copies of reports and campaign one after
+    /// another. The other nodes campaign together, after them.</summary>
     private const int Standbys = 4;
 
     private readonly NodeIdentity self = context.Identity;
@@ -48,12 +49,13 @@ internal sealed class StoreCandidates(BackendContext context)
     public IEnumerable<NodeId> StandbysOf(NodeId? master) =>
         InOrder.Where(node => node != master && Obstacle(node) is null).Take(Standbys);
 
-    /// <summary>How many turns this node waits before it campaigns.</summary>
+    /// <summary>How many turns of <c>SeatDelay</c> this node waits before it campaigns. A node that should not become master goes
+    /// last.</summary>
     public int Rank(NodeId? master) =>
         Obstacle(self.Node) is null ? StandbysOf(master).TakeWhile(node => node != self.Node).Count() : Standbys + 1;
 
-    /// <summary>This node reaches at most half of the nodes, and the signal's sender reaches more nodes than we do and is not
-    /// leaving.</summary>
+    /// <summary>Whether the signal's sender would be a better master after a partition: this node reaches at most half of the nodes, and
+    /// the sender reaches more than this node does and is not leaving.</summary>
     public bool IsOutreachedBy(StoreSignal signal) =>
         Reach is var reach
         && reach * 2 <= activeTopology.Topology.Nodes.Length

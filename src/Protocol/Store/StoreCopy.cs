@@ -36,7 +36,8 @@ internal sealed class StoreCopy
 
     public HardState State { get; private set; }
 
-    /// <summary>The ledger is too far behind to queue more (S12).</summary>
+    /// <summary>Too many writes, or a snapshot from the store, still wait for this node's disk. The node then takes no more entries from
+    /// the store and cannot be master, which bounds the write queue (S12).</summary>
     public bool IsBacklogged =>
         unwritten.Count >= options.UnpersistedMax
         || unwrittenEntries >= (long)options.UnpersistedMax * EntriesPerWriteAllowed
@@ -56,7 +57,7 @@ internal sealed class StoreCopy
         if (State.Cluster.IsNone)
         {
             // A new node has no cluster id to compare, so it compares topology digests: its own must be the current one or an ancestor.
-            // Right after a migration the head has no digest, so there is nothing to check.
+            // Right after rasctl ledger migrate has filled the store, the head has no digest, so there is nothing to check.
             var isRelated =
                 head.Topology.Length == 0
                 || head.Topology == topology

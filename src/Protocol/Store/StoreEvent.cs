@@ -3,7 +3,8 @@ namespace ClusterRas.Protocol;
 /// <summary>What a node learns from the external store.</summary>
 public closed record StoreEvent
 {
-    /// <summary>Some node's swap was committed. These events may be lost, repeated or late.</summary>
+    /// <summary>Some node has replaced the head with a <see cref="StoreRequest.Swap"/>. These events may be lost, repeated or
+    /// late.</summary>
     public sealed record Changed(StoreHead Head, EquatableArray<Entry> Entries) : StoreEvent;
 
     /// <summary>The result of a read.</summary>

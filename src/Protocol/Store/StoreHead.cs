@@ -6,7 +6,7 @@ namespace ClusterRas.Protocol;
 /// <param name="Serial">Counts the changes.</param>
 public sealed record StoreHead(ClusterId Cluster, long Serial, Term Term, LogIndex LastIndex)
 {
-    /// <summary>Null after a migration.</summary>
+    /// <summary>Null after <c>rasctl ledger migrate</c> has copied a ledger into the store, until a node is elected.</summary>
     public NodeId? Master { get; init; }
 
     /// <summary>Distinguishes the master's process from earlier and later ones on the same node.</summary>
@@ -27,7 +27,8 @@ public readonly record struct StoreSnapshot(LogIndex LastIndex, UInt128 Hash);
 
 /// <summary>Shows through the store that a node is alive. Signals are written only when some node is silent on the links.</summary>
 /// <param name="Asks">The nodes that should answer with a signal.</param>
-/// <param name="Reach">How many nodes it has two-way contact with, itself included.</param>
+/// <param name="Reach">How many nodes the sender has two-way contact with, itself included. After a partition, a master that reaches at
+/// most half of the nodes hands over to a sender that reaches more.</param>
 /// <param name="Revision">Its position among the store's writes; 0 until it is written.</param>
 public sealed record StoreSignal(NodeId Node, EquatableArray<NodeId> Asks, int Reach, long Revision = 0);
 

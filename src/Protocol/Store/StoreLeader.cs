@@ -33,7 +33,7 @@ internal sealed class StoreLeader(
     /// it.</summary>
     public bool HasSentUpload { get; private set; }
 
-    /// <summary>The node that is being asked to take over; null: no handover is running.</summary>
+    /// <summary>The node that is being asked to take over, by naming it in the head; null if no handover is running.</summary>
     public NodeId? Successor => transfer is var (node, until) && step.Now < until ? node : null;
 
     /// <summary>How long the store has been failing, or has committed none of the waiting entries.</summary>
@@ -81,7 +81,8 @@ internal sealed class StoreLeader(
             return;
         }
 
-        // The two sides notice a partition at different times. Hand over only if the signals continue for a whole silence timeout.
+        // The two sides notice a partition at different times. Hand over only if the signals continue for a whole heartbeat timeout.
+        // After a gap of three timeouts, that wait starts again.
         var since = outreached is var (first, last) && step.Now - last <= options.SilentAfter * 3 ? first : step.Now;
         outreached = (since, step.Now);
         if (step.Now - since >= options.SilentAfter && MayRetryTransfer)
@@ -106,6 +107,8 @@ internal sealed class StoreLeader(
 
         // Only one transaction is in flight, so its size bounds the throughput.
         var count = Math.Min(uncommitted.Count, 2 * options.EntriesPerAppendMax);
+
+        // The successor campaigns as soon as the head names it, which would discard our uncommitted entries. Commit those first.
         var successor = count == 0 ? Successor : null;
         var differs = count > 0 || (successor, stored, topology) != (head.Successor, head.Snapshot, head.Topology);
         if (session.ShouldSend(StoreOperation.Swap, differs))

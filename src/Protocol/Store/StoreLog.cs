@@ -3,9 +3,10 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>Election and log on an external store with compare-and-swap (docs/guides/etcd.md).</summary>
-/// <remarks>Commits and elections follow only from heads that the store has shown, never from a request's failure or a timer.
-/// Timers and the master's beats decide only when a node tries to take over.
-/// The head is the one value that every change must swap.</remarks>
+/// <remarks>The <see cref="StoreHead"/> is one value in the store that names the term, the master and the last entry. Every append and
+/// election must compare and swap it. A node learns of a commit or an election only from a head that the store has shown, never from a
+/// request's failure or a timer. Timers and the master's beats (empty AppendEntries messages on the links) decide only when a node tries
+/// to take over.</remarks>
 internal sealed class StoreLog : ILogReplica
 {
     private static readonly TimeSpan ReadEvery = TimeSpan.FromSeconds(2);
@@ -123,7 +124,8 @@ internal sealed class StoreLog : ILogReplica
 
     private TimeSpan MissedBeats => options.BeatEvery * 1.5;
 
-    /// <summary>Long enough for a master to outlast an election within the store.</summary>
+    /// <summary>A master that cannot write steps down after this long, and a follower forgets a master that it does not hear. It is long
+    /// enough to outlast an election within etcd.</summary>
     private TimeSpan GiveUpAfter => options.ElectionTimeoutMax + TimeSpan.FromSeconds(3) + context.MasterGrace;
 
     private bool IsStalled => leader?.StalledFor > options.ElectionTimeoutMax;
@@ -207,6 +209,8 @@ internal sealed class StoreLog : ILogReplica
         }
 
         EnterTerm(beat.Term);
+
+        // A beat that was delayed in transit for an election timeout does not count, or a congested master would never be replaced.
         if (!IsLeader && beat.Held < options.ElectionTimeoutMin)
         {
             lastBeat = beat;
@@ -341,6 +345,8 @@ internal sealed class StoreLog : ILogReplica
                 && Bootstrap.IsAllowed;
         }
 
+        // There is no other master to wait for if it has asked us to take over, if the head names none, or if the head names this node,
+        // which has since stepped down or restarted.
         if (isInvited || head.Master is not { } master || master == self)
         {
             return true;

@@ -22,10 +22,11 @@ public closed record StoreRequest(StoreOperation Operation)
     /// <summary>A linearizable read; results in <see cref="StoreEvent.Loaded"/>.</summary>
     /// <param name="Known">If the head equals this, the log is not read.</param>
     /// <param name="From">The last entry that this node has. It is read again, for comparison.</param>
-    /// <param name="WithSignals">Also reads the nodes' signals, to end a roll call.</param>
+    /// <param name="WithSignals">Also reads the nodes' signals, to see which of them have answered a <c>RollCall</c>.</param>
     public sealed record Read(StoreHead? Known, LogIndex From, bool WithSignals) : StoreRequest(StoreOperation.Read);
 
-    /// <summary>Atomically replaces the head and appends entries; results in <see cref="StoreEvent.Changed"/> or <see cref="StoreEvent.Missed"/>.</summary>
+    /// <summary>Atomically replaces the head and appends entries, if the head is still the expected one. It results in
+    /// <see cref="StoreEvent.Changed"/>, or in <see cref="StoreEvent.Missed"/> if the head was another.</summary>
     /// <remarks>A store may take only the first entries, and then lowers the head's last index to match.</remarks>
     /// <param name="Expected">Null: there must be no head.</param>
     public sealed record Swap(StoreHead? Expected, StoreHead Head, EquatableArray<Entry> Entries)

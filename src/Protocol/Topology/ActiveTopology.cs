@@ -76,8 +76,8 @@ internal sealed class ActiveTopology(NodeId self, Topology file)
 
     /// <summary>Chooses the topology at startup. The ledger's takes precedence over the file's (M7).</summary>
     /// <remarks>The exception is a node that the ledger's topology lacks. It uses its file, because it may have been added again while it
-    /// was down. Its peers then decide by their links and its digest whether to admit it. A node that is still a voter gets no exception:
-    /// it could become master, so it must follow the log (S10).</remarks>
+    /// was down. Its peers admit it only if it has been. A node that is still a voter gets no exception: it could become master, so it
+    /// must follow the log (S10).</remarks>
     /// <param name="appended">Topology changes in the ledger that are not known to be committed. We do not run with them, but we accept
     /// peers that do (M4), because without those peers we may never learn of the commit.</param>
     /// <param name="hasVote">The ledger lists this node as a voter.</param>
@@ -110,7 +110,7 @@ internal sealed class ActiveTopology(NodeId self, Topology file)
             return TopologyFileStatus.Leaving;
         }
 
-        // Run with the file, but keep the ledger's digest, so that peers which still run with that topology are not foreign.
+        // Run with the file, but keep the ledger's digest, so that WhyForeign accepts peers that still run with that topology.
         Ancestors = new([.. Ancestors, Digest]);
         Topology = kept;
         IsTakenOut = true;

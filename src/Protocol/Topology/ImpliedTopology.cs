@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Finds topology changes that must be committed, because later log entries could not otherwise exist.</summary>
+/// <summary>Finds topology changes that are provably committed, because later log entries could not otherwise exist.</summary>
 /// <remarks>The commit index on disk can lag. After a restart, all voters might thus fall back to a topology in which they have no links to
 /// each other. They could then never elect a master and learn that the newer topology was committed.</remarks>
 internal static class ImpliedTopology

@@ -2,7 +2,8 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>A member's id stays paired with its name forever, because incidents, orders and proofs are stored by id.</summary>
+/// <summary>A member's id stays paired with its name forever. Incidents, orders and other records are stored by id, so a new member with
+/// an old id would inherit them.</summary>
 public static class MemberIds
 {
     /// <summary>What an operator can do when <see cref="Unused"/> finds nothing.</summary>

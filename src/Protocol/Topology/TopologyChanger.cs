@@ -11,8 +11,8 @@ internal sealed class TopologyChanger(
     ITopologyRules? backendRules
 )
 {
-    /// <summary>Handles a new or retransmitted proposal. It holds the text, the audit details, and its parent's digest as the only
-    /// ancestor.</summary>
+    /// <summary>Handles a new or retransmitted proposal. A proposal has only the text, the audit details and one ancestor: the digest of
+    /// the topology that it is based on. The master fills in the rest.</summary>
     /// <returns>The reason for a refusal. Empty if the change was appended, now or earlier.</returns>
     public MasterReply OnProposal(EntryPayload.TopologyChanged proposal)
     {
@@ -79,6 +79,7 @@ internal sealed class TopologyChanger(
 
     private string? WhyNotNow(EntryPayload.TopologyChanged proposal)
     {
+        // The log is ahead of the active topology if a change is still uncommitted, or if this node could not parse the committed one.
         if (states.Appended.TopologyRecord.Version != activeTopology.Version)
         {
             return states.Committed.TopologyRecord.Version == states.Appended.TopologyRecord.Version

@@ -5,7 +5,8 @@ namespace ClusterRas.Protocol;
 /// <summary>The newest topology change in the log. That entry also holds everything that is needed about earlier topologies.</summary>
 public sealed record TopologyRecord
 {
-    /// <summary>How many earlier digests are kept. A node that has missed more changes must be started with the newest file.</summary>
+    /// <summary>How many digests of earlier topologies are kept. Peers recognize each other by them, so a node that has missed more
+    /// changes must be started with the newest file.</summary>
     public const int AncestorsMax = 64;
 
     /// <summary>The longest topology text, in UTF-16 characters. 32 nodes take about 12,000.</summary>

@@ -5,7 +5,8 @@ namespace ClusterRas.Protocol;
 /// <param name="Text">Untrusted. Only a change of owner may have none.</param>
 public sealed record IncidentNote(LogIndex Index, OrderKind Kind, string By, string Text, long UnixMs)
 {
-    /// <summary>The most notes that an incident can have. Its owner can still give it up at the limit.</summary>
+    /// <summary>The most notes that an incident can have, changes of owner included. Removing the owner is allowed even at the
+    /// limit.</summary>
     public const int CountMax = 64;
 
     /// <summary>The incident's owner after these notes; empty if it has none.</summary>

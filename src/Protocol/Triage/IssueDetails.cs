@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>What a further crash of a known issue does to channels and alerts.</summary>
+/// <summary>How another crash with a known issue's signature is notified.</summary>
 public enum IssuePaging
 {
     /// <summary>Not set. A request keeps the issue's value.</summary>
@@ -14,7 +14,8 @@ public enum IssuePaging
     Muted = 3,
 }
 
-/// <summary>What an operator says about a crash signature. In a request, an empty value keeps the current one.</summary>
+/// <summary>What an operator says about a crash signature, which is a hash of the kind of crash and its top functions. In a request, an
+/// empty value keeps the current one.</summary>
 public sealed record IssueDetails(string Signature, string Note, string Link, IssuePaging Paging)
 {
     /// <summary>As the link of a request, it removes the current one.</summary>

@@ -19,8 +19,8 @@ public sealed record KnownIssues
 
     /// <summary>The entries that a snapshot must keep.</summary>
     /// <remarks>
-    /// Those that forget an issue are not needed. If a snapshot keeps an old mark as an audit entry, it also keeps all later audit entries,
-    /// including the one that forgets the issue.
+    /// An entry that forgets an issue is not needed. A snapshot may keep the older entry that marked the issue, as part of the audit log.
+    /// But then it also keeps all later audit entries, so a replay forgets the issue again.
     /// </remarks>
     internal IEnumerable<LogIndex> Retained => BySignature.Values.Select(static issue => issue.Index);
 
@@ -32,19 +32,20 @@ public sealed record KnownIssues
             return null;
         }
 
-        // A condition has its signature before its stack trace is attached.
+        // The signature normally comes from the attached evidence. A condition carries its own, which is known before that arrives.
         var signature = Diagnosis.Of(incident).Signature;
         return BySignature.GetValueOrDefault(
             signature.Length > 0 ? signature : incident.Condition?.Condition.Signature ?? ""
         );
     }
 
-    /// <summary>The note of its issue, or else of a site rule; empty: none.</summary>
+    /// <summary>The note of the incident's known issue, or else of a site rule that matches its kernel log (docs/guides/kernel-logs.md);
+    /// empty if there is none.</summary>
     public string NoteOf(Incident incident) => Of(incident)?.Details.Note ?? Diagnosis.Of(incident).Note;
 
     public bool IsRegression(Incident incident) => !incident.IsDrill && Of(incident)?.IsRegression(incident.Id) == true;
 
-    /// <summary>A drill and a regression page as usual.</summary>
+    /// <summary>A drill and a regression are notified as usual, even if their issue is lowered or muted.</summary>
     public IssuePaging PagingOf(Incident incident) =>
         Of(incident) is { } issue && !incident.IsDrill && !issue.IsRegression(incident.Id)
             ? issue.Details.Paging

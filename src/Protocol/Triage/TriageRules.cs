@@ -6,7 +6,8 @@ internal static class TriageRules
     /// <summary>Decides a note or a change of owner.</summary>
     /// <remarks>The incident may exist only in the archive, which the core cannot read. The request therefore carries its owner and note
     /// count as of one entry, and the master adds the notes that it has decided since.</remarks>
-    /// <param name="after">That entry. The caller has checked that the master still remembers every later decision.</param>
+    /// <param name="after">The entry as of which the request gives the owner and the count. The caller has checked that the master still
+    /// remembers every later decision.</param>
     public static EntryPayload.Ordered Decide(ClusterState state, Order order, IncidentId incident, LogIndex after)
     {
         var since = state.Orders.NotesAfter(incident, after).ToList();
@@ -29,7 +30,9 @@ internal static class TriageRules
         return new(order, isFull ? OrderRefusal.TooManyNotes : OrderRefusal.None);
     }
 
-    /// <returns>The entry has the whole issue, so a snapshot needs only the latest.</returns>
+    /// <summary>Decides a change of a known issue.</summary>
+    /// <returns>An entry with the whole issue, so that a snapshot needs only the latest. It has no issue if nothing would
+    /// change.</returns>
     public static EntryPayload.Ordered Decide(KnownIssues issues, Order order, IssueDetails request)
     {
         var current = issues.BySignature.GetValueOrDefault(request.Signature);
