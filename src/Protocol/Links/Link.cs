@@ -95,8 +95,8 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
     /// <summary>The host has refused a connection, or a handshake was rejected. Either shows that the machine runs.</summary>
     public bool IsRefused { get; set; }
 
-    /// <summary>Records why a connection ended. If an attempt after a refusal fails in another way, the refusal still counts for <paramref
-    /// name="grace"/>, because a starting rasd may answer too slowly.</summary>
+    /// <summary>Records why a connection ended. If an attempt after a refusal fails in another way, the refusal still counts for
+    /// <paramref name="grace"/>, because a starting rasd may answer too slowly.</summary>
     /// <remarks>Further failures do not extend it, because the machine may have died while its rasd was down.</remarks>
     public void NoteLoss(Instant now, LinkLoss loss, TimeSpan grace)
     {

@@ -17,8 +17,8 @@ internal sealed class TransitClock
     private TimeSpan last;
     private Instant? firstSentAt;
 
-    /// <summary>The last frame was sent no later than the first hello that we accepted from this boot of the peer, so it may have been meant
-    /// for our previous process.</summary>
+    /// <summary>The last frame was sent no later than the first hello that we accepted from this boot of the peer, so it may have been
+    /// meant for our previous process.</summary>
     public bool IsLastFromBefore { get; private set; }
 
     /// <summary>The delay of the last frame, or zero if none has arrived.</summary>
