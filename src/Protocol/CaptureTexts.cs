@@ -1,12 +1,14 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>The texts about capture methods that the doctor, rasctl and the console share.</summary>
+/// <summary>
+/// The texts that the doctor, rasctl and the console share about capture methods, the ways in which a panic reaches the cluster.
+/// </summary>
 public static class CaptureTexts
 {
-    /// <summary>Why netconsole does not count.</summary>
+    /// <summary>Why netconsole does not count as a node's capture method although it is set up.</summary>
     public const string NetconsoleUnheard = "no server has received the netconsole test line";
 
-    /// <summary>What to do about that.</summary>
+    /// <summary>What to do about <see cref="NetconsoleUnheard"/>.</summary>
     public const string NetconsoleFix =
         "look for netconsole.setup_failed in the node's rasd log; if there is none, let UDP port 6666 through to the servers";
 

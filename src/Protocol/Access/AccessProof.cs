@@ -53,7 +53,7 @@ public sealed record AccessProof(AccessKind Kind, string Target, ProofState Stat
     /// <summary>The console echoed typing while the node was healthy. Only then does a missing echo later indicate a hang.</summary>
     public bool Echoes { get; init; }
 
-    /// <summary>It is within the limits of the log.</summary>
+    /// <summary>Whether its fields are within the limits of a log entry.</summary>
     public bool IsValid =>
         Kind is AccessKind.Bmc or AccessKind.Console
         && State is >= ProofState.Unverified and <= ProofState.Wrong

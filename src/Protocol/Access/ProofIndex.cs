@@ -16,6 +16,7 @@ public sealed class ProofIndex
 
     public static ProofIndex Empty { get; } = new([]);
 
+    /// <summary>The entries that a snapshot must keep.</summary>
     internal IEnumerable<LogIndex> Retained =>
         records.Values.SelectMany(static list => list, static (_, record) => record.Index);
 
@@ -48,6 +49,7 @@ public sealed class ProofIndex
             return "";
         }
 
+        // Compare and swap, so that a delayed copy of a request cannot undo a later test.
         if ((appended.Proofs.Find(request)?.Index ?? default) != request.Replaces)
         {
             return "a newer test has been recorded";
@@ -56,6 +58,7 @@ public sealed class ProofIndex
         return propose(request) ? "" : MasterReply.Outdated;
     }
 
+    /// <summary>Whether the log already has this proof, so that the request needs no entry.</summary>
     internal bool Holds(EntryPayload.AccessChecked request) => Find(request)?.Proof == request.Proof;
 
     internal ProofIndex Apply(LogIndex index, EntryPayload.AccessChecked change)

@@ -63,7 +63,9 @@ internal sealed class AgentAdmission(
         return refusal.Reason;
     }
 
-    /// <summary>If an admitted machine was renamed, removes its old name, which would otherwise be declared unresponsive.</summary>
+    /// <summary>
+    /// If an admitted machine was renamed, removes the node with its old name, which would otherwise be declared unresponsive.
+    /// </summary>
     /// <returns>Why the join must wait; null: it need not.</returns>
     public MasterReply? RemoveFormerName(EntryPayload.AgentJoinRequested request)
     {
@@ -82,6 +84,7 @@ internal sealed class AgentAdmission(
     /// <returns>Why it is not recorded; empty if it is.</returns>
     public MasterReply OnRefused(EntryPayload.JoinRefused refused)
     {
+        // A caller with a bad token has not proven its name, so its call does not count as a sign of who has the address.
         if (refused.Refusal.Cause != JoinRefusalCause.Token)
         {
             if (
@@ -107,6 +110,7 @@ internal sealed class AgentAdmission(
             return AgentPresence.Gone;
         }
 
+        // Liveness knows only committed boots. While a newer join is uncommitted, its answers are about the boot before.
         if (boots.Current != liveness.AnnouncedBoot(node))
         {
             return AgentPresence.Undecided;
@@ -119,6 +123,7 @@ internal sealed class AgentAdmission(
 
         return liveness.Silence(node) switch
         {
+            // This verdict also means "too early to say". An agent that is really heard has returned above.
             SilenceVerdict.Heard => AgentPresence.Undecided,
             SilenceVerdict.AgentDown when state.OpenFatal(node) is null && !HasLostAddress(state.Agents.Active[node]) =>
                 AgentPresence.Answers,
@@ -155,6 +160,7 @@ internal sealed class AgentAdmission(
         {
             if (!attempts.ContainsKey(KeyOf(refused)) && !TryAppend(refused with { IsOver = true }))
             {
+                // Continue at the next review, without waiting for SweepEvery.
                 sweepAt = now;
                 return;
             }

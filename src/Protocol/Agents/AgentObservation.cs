@@ -24,13 +24,13 @@ public enum AgentState
     /// <summary>Heard, but not on every rail.</summary>
     Degraded = 1,
 
-    /// <summary>Not heard lately, but not missed: too little time has passed, or the server could not listen and abstains.</summary>
+    /// <summary>Not heard lately, but not counted as missed: too little time has passed, or the server itself could not listen.</summary>
     Late = 2,
 
     /// <summary>Missed, with no current result of a TCP probe.</summary>
     Missed = 3,
 
-    /// <summary>Missed, and its kernel refuses the probe.</summary>
+    /// <summary>Missed, and its kernel refuses the TCP connection of the probe, so the machine still runs.</summary>
     Refused = 4,
 
     /// <summary>Missed, and a program accepts the probe.</summary>

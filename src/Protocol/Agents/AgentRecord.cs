@@ -3,7 +3,7 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>An agent's registration in the log.</summary>
-/// <param name="Token">The serial of the join token that it last joined with.</param>
+/// <param name="Token">The serial of the join token in its newest registration; empty if it has never joined.</param>
 /// <param name="Index">The log entry of its newest registration.</param>
 public sealed record AgentRecord(
     NodeId Node,
@@ -22,6 +22,6 @@ public sealed record AgentRecord(
     /// <summary>The entry that declared it before it joined; null if none did, or if a snapshot has dropped that entry.</summary>
     public LogIndex? DeclaredAt { get; init; }
 
-    /// <summary>The later declarations, which corrected its addresses.</summary>
+    /// <summary>The later declarations, which corrected its addresses. Replaying any of them would declare the agent again.</summary>
     internal EquatableArray<LogIndex> CorrectedAt { get; init; }
 }

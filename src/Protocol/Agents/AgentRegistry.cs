@@ -21,7 +21,7 @@ public sealed record AgentRegistry
 
     public int Count => Active.Count + Expected.Count;
 
-    /// <summary>The removed agents. See <c>FormerMax</c>.</summary>
+    /// <summary>The removed agents. Snapshots drop the oldest beyond <see cref="FormerMax"/>.</summary>
     public ImmutableSortedDictionary<NodeId, AgentRecord> Former { get; private init; } =
         ImmutableSortedDictionary<NodeId, AgentRecord>.Empty;
 
@@ -105,7 +105,8 @@ public sealed record AgentRegistry
             .Select(static agent => agent.Node)
             .ToList();
 
-        // A retained entry may label a node whose removal is no longer retained.
+        // A snapshot may keep an entry that labels several nodes, but not the removal of one of them. Its replay then leaves labels on a
+        // node that no longer exists.
         var unknown = Labels.Keys.Where(node => node.IsAgent && Listed(node) is null).ToList();
         return dropped.Count + unknown.Count == 0
             ? this

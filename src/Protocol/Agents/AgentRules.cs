@@ -3,6 +3,8 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>The master's rules for joining (docs/guides/agents.md).</summary>
+/// <remarks>A request's <c>Holder</c> is the node whose own credential the caller has shown, or null if it has only a join token. Its
+/// <c>After</c> is the entry of the node's current boot at the time when a server accepted the call.</remarks>
 public static class AgentRules
 {
     /// <summary>Why the state rules out a join; null: it does not. Any server can check this before it asks the master.</summary>
@@ -113,7 +115,8 @@ public static class AgentRules
             return MasterReply.Outdated;
         }
 
-        // The master keeps an agent's boot counter, so the counter never restarts. The disk id is therefore a constant, the node's id.
+        // A member keeps its boot counter on its disk, and a new disk id tells that the counter has restarted. The master counts an agent's
+        // boots itself, so that counter never restarts, and the node's id serves as a constant disk id.
         var boot = new BootIdentity(request.Boot, ((boots?.Current.Counter ?? 0) % BootIdentity.CounterMax) + 1);
         return !isNewBoot || log.Propose(new EntryPayload.Joined(node, boot, new DiskId((UInt128)node.Value)))
             ? ""

@@ -93,8 +93,8 @@ internal static class IdentityRules
             return JoinRefusal.OfDuplicate(name);
         }
 
-        // The name's own address is always accepted. So is a new address, if the boot that has joined proves itself with its
-        // credential.
+        // The name's own address is accepted without waiting, since this is how a rebooted node returns. The server that takes the call
+        // watches for duplicates (DuplicateWatch). A new address is accepted if the current boot shows its credential.
         var isAtHome = known.Addresses.Any(address => address.Host == request.Source);
         if (isAtHome || (isCurrentBoot && request.Holder is not null))
         {

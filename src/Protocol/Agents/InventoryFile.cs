@@ -2,7 +2,10 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>The inventory in a server's bundle: <c>NAME[=ADDRESS[,ADDRESS]] [labels=KEY=VALUE,...]</c> on each line.</summary>
+/// <summary>
+/// Reads and writes <c>inventory.txt</c>, which lists the expected agents among a server's setup files. Each line is
+/// <c>NAME[=ADDRESS[,ADDRESS]] [labels=KEY=VALUE,...]</c>.
+/// </summary>
 /// <remarks>It is also a valid host list for <c>rasctl nodes add --hosts</c>.</remarks>
 public static class InventoryFile
 {

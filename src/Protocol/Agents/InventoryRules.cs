@@ -97,6 +97,7 @@ public static class InventoryRules
         EntryPayload.NodesDeclared request
     )
     {
+        // An automatic request, such as the import of the inventory file, must not bring back agents that were removed.
         var removed = request.KeepsRemovals ? state.Agents.Former.Values.Select(static agent => agent.Name) : [];
         return request
             .Nodes.Where(node => members.FindNode(node.Name) is null && state.Agents.IdOf(node.Name) is null)

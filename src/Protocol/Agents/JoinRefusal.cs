@@ -12,10 +12,10 @@ public enum JoinRefusalCause
     /// <summary>Its name is bound to other addresses.</summary>
     Moved = 3,
 
-    /// <summary>One of its addresses belongs to another node.</summary>
+    /// <summary>One of its addresses belongs to another node, or it has run under another name in this boot.</summary>
     AddressTaken = 4,
 
-    /// <summary>A machine still answers at the addresses that its name had.</summary>
+    /// <summary>Another machine with its name may still be running.</summary>
     NameInUse = 5,
 
     /// <summary>It has run at the same time as the machine that has its name.</summary>

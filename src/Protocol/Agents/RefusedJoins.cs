@@ -77,6 +77,7 @@ public sealed record RefusedJoins
                 agent.Name,
                 known => known.Refusal.Cause != JoinRefusalCause.Duplicate || known.Request.Boot == joined.Boot.Id
             ),
+            // The name is now bound to these addresses, which ends the refusals of calls from them.
             EntryPayload.AgentRegistered agent => Without(agent.Name, known =>
                 agent.Addresses.Any(address => address.Host == known.Request.Source)
             ),

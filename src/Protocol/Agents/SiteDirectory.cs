@@ -52,7 +52,7 @@ public sealed class SiteDirectory(Topology members, EquatableArray<FormerNode> f
     /// <summary>For lists. Unlike <see cref="FindNode(NodeId)"/> it knows agents that are only declared, which may have no address.</summary>
     public TopologyNode? Listed(NodeId id) => id.IsAgent ? Describe(agents.Listed(id)) : members.FindNode(id);
 
-    /// <summary>A node's labels, sorted by key. A server's rack in the topology counts as one, unless it has that label.</summary>
+    /// <summary>A node's labels, sorted by key. A server without a <c>rack</c> label gets one from its rack in the topology.</summary>
     public EquatableArray<NodeLabel> LabelsOf(NodeId id)
     {
         var labels = agents.LabelsOf(id);

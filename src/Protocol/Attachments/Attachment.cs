@@ -18,7 +18,7 @@ public sealed record Attachment(string Type, string Source, long UnixMs, string 
     /// <summary>Tells apart attachments of the same type and source, such as two SysRq keys.</summary>
     public string Name { get; init; } = "";
 
-    /// <summary>One of <see cref="AttachmentStates"/>; empty: it has no progress.</summary>
+    /// <summary>One of <see cref="AttachmentStates"/>; empty if there is no progress to track, as for a log that arrived whole.</summary>
     public string State { get; init; } = "";
 
     /// <summary>Bytes of the text, or of the file at <see cref="Location"/> if there is no text.</summary>
@@ -36,7 +36,7 @@ public sealed record Attachment(string Type, string Source, long UnixMs, string 
     /// <summary>Equal for crashes with the same cause and top frames; empty: none.</summary>
     public string Signature { get; init; } = "";
 
-    /// <summary>The known-issue note of a site rule that matched.</summary>
+    /// <summary>The note of the site rule that matched. A site rule is the operator's description of a known issue.</summary>
     public string Note { get; init; } = "";
 
     /// <summary>The source can be spoofed, as console text can.</summary>

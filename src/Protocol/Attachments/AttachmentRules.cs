@@ -23,7 +23,8 @@ public static class AttachmentRules
             current.State is AttachmentStates.Complete or AttachmentStates.Deleted
             && next.State is AttachmentStates.Incomplete or AttachmentStates.Stalled
         )
-        // Each witness may have lost different packets of the kernel's log. An incomplete copy replaces only a shorter incomplete one.
+        // Each witness may have lost different packets of the kernel's log. An incomplete copy replaces only a shorter incomplete one, and
+        // never a whole copy, whose State is empty.
         && !(
             next is { Source: AttachmentSources.KernelModule, State: AttachmentStates.Incomplete }
             && (current.State.Length == 0 || current.Size >= next.Size)

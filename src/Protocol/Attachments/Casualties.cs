@@ -5,7 +5,7 @@ namespace ClusterRas.Protocol;
 /// <summary>The jobs or pods that a scheduler had on a node when it failed.</summary>
 /// <param name="Count">How many there were in all.</param>
 /// <param name="NewCount">
-/// The count without jobs that were already lost with another node, and without pods that belong to the node itself.
+/// The count without jobs that were already lost with another node, and without pods that run nowhere else, such as a DaemonSet's.
 /// </param>
 /// <param name="Listed">The first of them, within <see cref="ListedMax"/> and <see cref="TextBytesMax"/>.</param>
 public sealed record Casualties(int Count, int NewCount, EquatableArray<Workload> Listed)
@@ -16,7 +16,10 @@ public sealed record Casualties(int Count, int NewCount, EquatableArray<Workload
     /// <summary>Most UTF-8 bytes of their texts together.</summary>
     public const int TextBytesMax = 16 * 1024;
 
-    /// <summary>The workload of the <see cref="RunningTask"/>, if the scheduler had it on the node but the list does not identify it.</summary>
+    /// <summary>
+    /// The workload of the <see cref="RunningTask"/>, if the scheduler had it on the node but it cannot be found in <see cref="Listed"/>,
+    /// for example because the job was already ending.
+    /// </summary>
     public Workload? Running { get; init; }
 
     /// <summary>Lists as many as fit.</summary>

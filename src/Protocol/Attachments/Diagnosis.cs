@@ -75,7 +75,7 @@ public sealed record Diagnosis(
             AttachmentSources.Kdump => 0,
             AttachmentSources.Pstore => 1,
             AttachmentSources.Operator => 2,
-            // The module's log has a state only if pieces of it were lost.
+            // The kernel module's log ranks lower if pieces of it were lost. Only then is its State set.
             AttachmentSources.KernelModule => attachment.State.Length == 0 ? ReportRank : ReportRank + 2,
             _ => attachment.Type switch
             {

@@ -3,7 +3,8 @@ namespace ClusterRas.Protocol;
 /// <summary>A workload that was on the crashing CPU of several nodes, each time with the same signature.</summary>
 /// <param name="Workload">The <see cref="Workload.Family"/>.</param>
 /// <param name="Incidents">Oldest first.</param>
-/// <param name="ProvenJob">Its latest run, if Slurm's lists prove that this same job was running on two of the nodes.</param>
+/// <param name="ProvenJob">The latest run of the job, if the job lists that Slurm gave for the incidents prove that the same job, and not
+/// just one with its number, ran on two of the nodes; otherwise null.</param>
 public sealed record RepeatSuspect(
     Workload Workload,
     IReadOnlyList<Incident> Incidents,
@@ -29,8 +30,8 @@ public sealed class RepeatSuspects(ClusterState state)
     // Crashes further apart than this are separate series, because job numbers and service names are reused.
     private const long GapMsMax = 7 * TimeSpan.MillisecondsPerDay;
 
-    // How far a requeued job's SubmitTime may be from when its node was marked as failed. Slurm resets that time only after the job's
-    // epilogs have ended, and by its own clock.
+    // How far a requeued job's SubmitTime may be from when its node was marked as failed in Slurm. Slurm resets that time only after the
+    // job's epilogs have ended, and by its own clock.
     private const long RequeueMsMax = 15 * TimeSpan.MillisecondsPerMinute;
 
     private readonly Lazy<Dictionary<IncidentId, RepeatSuspect>> byIncident = new(() => Index(state));

@@ -10,7 +10,7 @@ namespace ClusterRas.Protocol;
 /// <param name="Cgroup">Empty: the root, or unknown.</param>
 public sealed partial record RunningTask(uint Pid, uint Uid, string Command, string Cgroup)
 {
-    /// <summary>In the text of an OOM kill, this precedes the cgroup, which the kernel logs in another line.</summary>
+    /// <summary>The kernel logs an OOM kill and its cgroup in separate lines. The report joins them with this label.</summary>
     public const string CgroupLabel = " task_memcg=";
 
     /// <summary>Older kernels do not log the user of an OOM kill.</summary>
@@ -58,13 +58,13 @@ public sealed partial record RunningTask(uint Pid, uint Uid, string Command, str
             return null;
         }
 
-        // An squeue that is older than the node's slurmd prints no SLUID to match the cgroup with. If the node had only one job, the
-        // task must belong to it.
+        // Slurm may name a job's cgroup by its SLUID, a unique id that begins with 's'. An squeue that is older than the node's slurmd
+        // prints no SLUID to match the cgroup with. If the node had only one job, the task must belong to it.
         var isSluid = Workload.OfCgroup(Cgroup) is { Kind: Workload.Job, Id: ['s', ..] };
         return isSluid && unlisted.Count == 0 ? lost.OnlyJobWithoutSluid() : FindIn(unlisted);
     }
 
-    /// <summary>The workload among these that owns the task's cgroup; null if none does.</summary>
+    /// <summary>The workload among these that owns the task's cgroup, preferring a match of its <c>Id</c>; null if none does.</summary>
     public Workload? FindIn(IEnumerable<Workload> workloads) =>
         Workload.OfCgroup(Cgroup) is { } found
             ? workloads

@@ -29,7 +29,10 @@ public sealed partial record Workload(string Kind, string Id)
     /// <summary>A job's own name.</summary>
     public string Title { get; init; } = "";
 
-    /// <summary>What its cgroup may have instead of <see cref="Id"/>: a job's SLUID, or the UID under which a static pod runs.</summary>
+    /// <summary>
+    /// What its cgroup may have instead of <see cref="Id"/>: a job's SLUID (Slurm's unique job id), or the UID under which a static pod
+    /// runs.
+    /// </summary>
     public string CgroupId { get; init; } = "";
 
     /// <summary>A job's SubmitTime, which each requeue resets; 0: Slurm has not listed it.</summary>
@@ -61,6 +64,7 @@ public sealed partial record Workload(string Kind, string Id)
     /// <summary>Whether this is a later run or another part of the earlier job, and not a new job that reuses its number.</summary>
     public bool Continues(Workload earlier)
     {
+        // A sibling is another task of the same array, or another component of the same heterogeneous job.
         var isSibling = Id != earlier.Id;
         var existedThen =
             SubmittedUnixMs == earlier.SubmittedUnixMs || (isSibling && SubmittedUnixMs < earlier.SubmittedUnixMs);
@@ -86,6 +90,7 @@ public sealed partial record Workload(string Kind, string Id)
     /// <remarks>The outermost one counts, because users and containers can give any name to the cgroups inside their own.</remarks>
     public static Workload? OfCgroup(string path)
     {
+        // Users can create cgroups under user.slice, so one there that looks like a job's or a pod's is not believed.
         if (
             !path.StartsWith("/user.slice/", StringComparison.Ordinal)
             && Scheduled().Match(path) is { Success: true } found

@@ -86,7 +86,7 @@ public sealed record AuditRecord
             EntryPayload.Closed closed => closed.Reason == CloseReason.Operator,
             EntryPayload.Ordered ordered => ordered.IsChange,
 
-            // If these carry out an order, the order's own entry is the audit entry.
+            // If these carry out an order, the order's own entry is the audit entry. An expiry is not an operator's action.
             EntryPayload.AgentsRemoved removed => removed is { IsExpiry: false, Order.Value: 0 },
             EntryPayload.NodesLabelled labelled => labelled.Order.Value == 0,
             EntryPayload.NoOp

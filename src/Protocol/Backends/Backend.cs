@@ -7,13 +7,19 @@ internal abstract class Backend
 {
     public abstract ILogReplica Log { get; }
 
-    /// <summary>Carried by every frame. Nodes that differ in it ignore each other's masters.</summary>
+    /// <summary>
+    /// A hash of the recoveries that this node knows, and of the cluster id after an ordered bootstrap. Every frame carries it, and nodes
+    /// that differ in it ignore each other's masters.
+    /// </summary>
     public abstract Lineage Lineage { get; }
 
-    /// <summary>The recoveries that this node's hello announces.</summary>
+    /// <summary>The quorum recoveries that this node announces in its hello, the message that introduces it to a peer.</summary>
     public virtual EquatableArray<RecoveryMark> Recoveries => [];
 
-    /// <summary>The recovery that excluded this disk, or HardState.Diverged; 0: the disk is not retired.</summary>
+    /// <summary>
+    /// Why this disk may no longer take part in the log: the number of the recovery that excluded it, or <c>HardState.Diverged</c> if it
+    /// has committed entries that the master lacks. Zero if it may.
+    /// </summary>
     public virtual long RetiredBy => 0;
 
     /// <summary>Nodes that the log depends on, even if they have left the topology.</summary>
@@ -25,6 +31,7 @@ internal abstract class Backend
     /// <inheritdoc cref="NodeMachine.NeedsNewDiskId"/>
     public virtual bool NeedsNewDiskId => false;
 
+    /// <param name="log">The random numbers of the replicated log.</param>
     /// <param name="bootstrap">Draws the id of a new cluster.</param>
     public static Backend Create(BackendContext context, StoredState stored, Prng log, Prng bootstrap) =>
         context.Identity.UsesStore
@@ -35,6 +42,7 @@ internal abstract class Backend
     public abstract List<NodeId> ReportTargets();
 
     /// <summary>Whether enough of the cluster agrees that a node is gone, given that no reachable peer hears it.</summary>
+    /// <param name="lastSign">When the node was last heard.</param>
     /// <param name="observers">The peers that have missed its heartbeats too.</param>
     /// <param name="isRefused">Its machine refuses connections.</param>
     public abstract bool ConfirmsSilence(NodeId node, Instant lastSign, List<NodeId> observers, bool isRefused);
@@ -78,7 +86,7 @@ internal abstract class Backend
     /// <summary>Decides on voter changes. Called in a timer step, after the master has reviewed the incidents.</summary>
     public virtual void ReviewMembers() { }
 
-    /// <summary>Runs the timers of bootstrap, election and beats. Called last in a timer step.</summary>
+    /// <summary>Runs the timers of the bootstrap, of elections and of the leader's heartbeats. Called last in a timer step.</summary>
     public virtual void Wake(bool isHeartbeat) => Log.Wake(isHeartbeat);
 
     /// <summary>Why a peer of this cluster is not let in; null: it is.</summary>

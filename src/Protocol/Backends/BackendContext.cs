@@ -18,12 +18,14 @@ internal sealed record BackendContext(
 
     public NodeId Self => Identity.Node;
 
-    /// <summary>How much longer than the election timeout a master may be unheard, unless it is reported to be going down.</summary>
-    /// <remarks>With much of a site down, every server is busy, and an election only adds to the work of the next master.</remarks>
+    /// <summary>
+    /// Extra time before an unheard master is replaced. It does not delay the early election after a report that the master is going down.
+    /// </summary>
+    /// <remarks>With over 1,000 open incidents, every server is busy, and an election only adds to the work of the next master.</remarks>
     public TimeSpan MasterGrace => States.Committed.Open.Count > AgentTurns.PerRound ? GraceInAStorm : TimeSpan.Zero;
 
     /// <summary>How much longer than usual a server may take to answer a probe, unless it is reported to be going down.</summary>
-    /// <remarks>A server that is short of memory stops for a second or more to compact the state of a large site.</remarks>
+    /// <remarks>With over 1,000 agents, a server that is short of memory can pause for a second or more to compact its heap.</remarks>
     public TimeSpan ProbeGrace(NodeId server) =>
         States.Committed.Agents.Active.Count > AgentTurns.PerRound && States.Appended.OpenFatal(server) is null
             ? GraceInAStorm

@@ -2,7 +2,10 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Why servers without a ledger wait for their peers, a restore or an order to start empty.</summary>
+/// <summary>
+/// Why servers without a ledger do not form a new cluster. They wait for a peer that has the ledger, for a restore, or for <c>rasctl
+/// cluster init --start-empty</c>.
+/// </summary>
 /// <param name="Lost">The servers that are known to have lost their ledger.</param>
 /// <param name="Unreachable">The servers that do not answer, and so may still have it.</param>
 public sealed record LedgerLoss(EquatableArray<NodeId> Lost, EquatableArray<NodeId> Unreachable);
@@ -20,7 +23,7 @@ internal sealed class BootstrapGuard(BackendContext context)
     public string? WaitsFor => wait.Reason;
 
     /// <summary>For a node without a cluster. Null: no ledger is known to be lost, or a peer has a copy.</summary>
-    /// <remarks>A peer that has stopped since its hello still counts.</remarks>
+    /// <remarks>A loss that a peer has announced in its hello still counts after that peer has stopped.</remarks>
     public LedgerLoss? Loss =>
         !peers.KnowsCluster && Servers.Any(HasLostLedger)
             ? new([.. Servers.Where(HasLostLedger)], [.. Unreachable])

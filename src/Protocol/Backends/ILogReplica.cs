@@ -13,7 +13,7 @@ internal interface ILogReplica : IReplicatedLog
 
     Instant? LeaderHeardAt { get; }
 
-    /// <summary>Entries that a snapshot could replace.</summary>
+    /// <summary>How many committed entries are still in memory, and so could be replaced by a snapshot.</summary>
     int CommittedInMemory { get; }
 
     Instant NextWake { get; }
@@ -30,6 +30,8 @@ internal interface ILogReplica : IReplicatedLog
     /// <summary>Sets the peers that this node has links to.</summary>
     void Follow(EquatableArray<NodeId> others);
 
+    /// <summary>Runs the timers that are due.</summary>
+    /// <param name="isHeartbeat">This node's link heartbeats leave in this step, so a leader sends its own with them.</param>
     void Wake(bool isHeartbeat);
 
     /// <summary>Sends what the last steps have appended.</summary>
@@ -37,7 +39,11 @@ internal interface ILogReplica : IReplicatedLog
 
     void OnMessage(NodeId from, Message message);
 
+    /// <summary>
+    /// This process did not run for this long. Timeouts are extended, and a leader may need to confirm that it still leads.
+    /// </summary>
     void OnPaused(TimeSpan pause);
 
+    /// <summary>All disk writes up to the one with this ticket have completed.</summary>
     void OnPersisted(Ticket ticket);
 }

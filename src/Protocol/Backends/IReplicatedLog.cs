@@ -12,7 +12,7 @@ internal interface IReplicatedLog
     /// <summary>This node leads, and its first entry of the term is committed.</summary>
     bool IsReady { get; }
 
-    /// <summary>Another leader may have been elected without this one knowing.</summary>
+    /// <summary>Another leader may have been elected without this one knowing, for example while this process was paused.</summary>
     bool MayBeReplaced { get; }
 
     /// <summary>A handover is being prepared. Entries that can wait should stay out of the log, so that the successor can catch
@@ -30,7 +30,10 @@ internal interface IReplicatedLog
     /// <summary>Appends an entry as leader; false: not now, and nothing has changed.</summary>
     bool Propose(EntryPayload payload);
 
-    /// <summary>It is confirmed that no later term had begun at that instant.</summary>
+    /// <summary>
+    /// Whether a majority, or etcd, has confirmed this leader since that instant, as in Raft's ReadIndex. If so, this log has every entry
+    /// that was committed by then.
+    /// </summary>
     bool HasLedAt(Instant then);
 
     /// <summary>The nodes that can be elected, this one included, each with why it cannot take over now.</summary>

@@ -29,7 +29,7 @@ public sealed record BootDetails(string Kernel, ulong Taint, string Model, strin
 }
 
 /// <summary>The newest description of a boot, and its log entry.</summary>
-/// <param name="BootedUnixMs">By the master's clock, like the times of incidents; null: not recorded.</param>
+/// <param name="BootedUnixMs">The time of the entry minus the uptime, so it uses the same clock as incidents; null: not recorded.</param>
 public sealed record BootRecord(LogIndex Index, BootDetails Details, long? BootedUnixMs)
 {
     /// <summary>How long the boot had run when the incident began; null: unknown.</summary>

@@ -3,7 +3,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>The descriptions of each node's last two boots, and of every boot that has a retained incident.</summary>
+/// <summary>The <see cref="BootDetails"/> of each node's last two boots, and of every boot that has a retained incident.</summary>
 public sealed class BootIndex
 {
     private readonly ImmutableDictionary<(NodeId Node, BootId Boot), BootRecord> records;
@@ -12,6 +12,7 @@ public sealed class BootIndex
 
     public static BootIndex Empty { get; } = new([]);
 
+    /// <summary>The entries that a snapshot must keep.</summary>
     internal IEnumerable<LogIndex> Retained => records.Values.Select(static record => record.Index);
 
     /// <summary>Null: the boot was not described.</summary>

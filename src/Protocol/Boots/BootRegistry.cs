@@ -8,6 +8,7 @@ internal readonly record struct BootRegistry(ImmutableSortedDictionary<NodeId, N
 {
     public static readonly BootRegistry Empty = new(ImmutableSortedDictionary<NodeId, NodeBoots>.Empty);
 
+    /// <summary>The entries that a snapshot must keep.</summary>
     public IEnumerable<LogIndex> Retained => ByNode.Values.SelectMany(static boots => boots.Retained);
 
     public NodeBoots? Of(NodeId node) => ByNode.GetValueOrDefault(node);
@@ -28,7 +29,7 @@ internal readonly record struct BootRegistry(ImmutableSortedDictionary<NodeId, N
         return new(ByNode.SetItem(joined.Node, boots.Under(topology, joined.Node)));
     }
 
-    /// <summary>Marks the nodes that a new topology lists as removed.</summary>
+    /// <summary>Sets <c>LeftAt</c> for each node that the new topology lists among its removed members.</summary>
     public BootRegistry Apply(LogIndex index, TopologyRecord topology) =>
         new(
             ByNode.SetItems(
@@ -49,6 +50,8 @@ internal readonly record struct BootRegistry(ImmutableSortedDictionary<NodeId, N
         );
 
     /// <summary>Whether the incident is about the boot that its victim is running now.</summary>
+    /// <remarks>It is assumed to be if the victim has no registered boot. An incident without a boot id is matched by its
+    /// counter.</remarks>
     /// <param name="announcedBoot">The boot that the victim last announced to us; null if we have heard none.</param>
     public bool IsCurrentBoot(Incident incident, BootIdentity? announcedBoot)
     {
@@ -63,7 +66,8 @@ internal readonly record struct BootRegistry(ImmutableSortedDictionary<NodeId, N
             return boot != boots.Previous && incident.Boot.Means(boot);
         }
 
-        // A power cut can lose a registration before it commits. A slightly higher boot counter is then the current boot.
+        // A power cut can lose a registration before it commits. A boot counter that is slightly higher, or that looks restarted from 1, is
+        // then the current boot.
         return boots.Current.IsBefore(incident.Boot) && boots.Current.IsNear(incident.Boot.Counter);
     }
 
@@ -82,8 +86,8 @@ internal readonly record struct BootRegistry(ImmutableSortedDictionary<NodeId, N
         // A different boot is not always a later one. If boot 8 crashes before anyone hears it, the last announcement is from boot 7.
         var looksEarlier = announcedBoot.IsBefore(incident.Boot) && incident.Boot.IsNear(announcedBoot.Counter);
 
-        // But a new disk restarts the counter, so a lower counter does not count if we heard the boot after the failure,
-        // or if it comes from another disk than the registered one.
+        // But a new disk restarts the counter. So a lower counter is still a later boot if we heard it after the failed boot must have
+        // stopped (DeadBy), or if it comes from another disk than the registered one.
         var isHeardAfterFailure = heardAt > incident.DeadBy;
         var hasCounterRestarted =
             boots is not null && boots.Disk != announcedDisk && announcedBoot.IsBefore(boots.Current);

@@ -18,10 +18,15 @@ public sealed record NodeBoots(
     /// <summary>The disk that the current boot registered with. The boot counter is stored there, so it restarts with a new disk.</summary>
     public DiskId Disk { get; init; }
 
-    /// <summary>The newest topology change that lists this node as removed; null if there is none, or the node has rejoined since.</summary>
+    /// <summary>
+    /// The newest topology change that lists this node as removed; null if there is none, or the node has been added again and has rejoined
+    /// since. A join that is applied while the node is still removed does not clear it.
+    /// </summary>
     public LogIndex? LeftAt { get; init; }
 
-    /// <summary>The entry with which the node rejoined during the same boot, if it did.</summary>
+    /// <summary>
+    /// The entry with which the node rejoined without a reboot, after it was removed and added again; null if it did not.
+    /// </summary>
     public LogIndex? ReturnedAt { get; init; }
 
     /// <summary>The topology change that was in force when the node last joined; null if there had been none.</summary>

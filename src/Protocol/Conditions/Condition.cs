@@ -116,11 +116,11 @@ public sealed record ConditionRecord(
 )
 {
     /// <summary>
-    /// The entry of the operator's order that set it; zero if no operator did, or an earlier release did not record the entry.
+    /// The entry of the operator's order that set it; zero if no operator did, or an older version of rasd did not record the entry.
     /// </summary>
     public LogIndex Order { get; init; }
 
-    /// <summary>Whether an operator set it. Unlike <see cref="Order"/>, this is also known for entries of earlier releases.</summary>
+    /// <summary>Whether an operator set it. Unlike <see cref="Order"/>, this is also known for entries of older versions.</summary>
     public bool IsOrdered { get; init; }
 
     public bool IsActive { get; init; } = true;

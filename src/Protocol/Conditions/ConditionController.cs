@@ -23,6 +23,8 @@ internal sealed class ConditionController(
 
     // Caches the number of automatic quarantines for one version of the conditions.
     private (ConditionIndex? Of, int Count) quarantined;
+
+    // The time of the newest committed entry that has one. The quarantine rule takes it as the current time.
     private long lastUnixMs;
 
     private ConditionIndex Conditions => states.Appended.Conditions;
@@ -44,7 +46,7 @@ internal sealed class ConditionController(
             return "";
         }
 
-        // A delayed copy must not undo a later change.
+        // A delayed copy must not undo a later change. After is the commit index at which the request was made.
         var latest = Conditions.HistoryOf(node).LastOrDefault(record => record.Condition.Key == wanted.Key);
         if (IsBusy || latest?.Index.Value > request.After.Value)
         {
@@ -68,7 +70,7 @@ internal sealed class ConditionController(
         }
         else if (current.Condition.Severity != wanted.Severity)
         {
-            // The severity is part of an alert's identity, so a new severity needs a new incident.
+            // Notifications use the severity as a label, which is part of an alert's identity. So a new severity needs a new incident.
             isAppended = Clear(current, "") && Set(node, wanted);
         }
         else
@@ -84,6 +86,8 @@ internal sealed class ConditionController(
     {
         var state = states.Committed;
         lastUnixMs = entry.UnixMs ?? lastUnixMs;
+
+        // A cleared quarantine makes room under the cap. So can a join, because the cap is a percentage of all nodes.
         if (
             entry.Payload is EntryPayload.Joined or EntryPayload.ConditionChanged { IsCleared: true }
             && spared.Count > 0
@@ -202,6 +206,7 @@ internal sealed class ConditionController(
         return new(node, boot, 0, EventKind.Condition, null, 0, null, []) { Condition = condition };
     }
 
+    /// <summary>Proposes the incident that sets a condition; false if the log refuses it.</summary>
     public bool Set(NodeId node, Condition condition, LogIndex order = default) =>
         open(Opening(node, condition) with { Order = order });
 
