@@ -2,8 +2,9 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>The handler that represents one node's xalarm subscribers. Only reports from that node call it.</summary>
-/// <remarks>The scope is in the name, so the log format is unchanged. An older master calls it for all nodes, which it ignores.</remarks>
+/// <summary>The handler that represents one node's xalarm subscribers, which are the local programs that listen to sysSentry's alarms. Only
+/// reports that this node has witnessed call it.</summary>
+/// <remarks>A handler's declaration has no field for a node, so the node is part of its name, as in <c>xalarm-on-n7</c>.</remarks>
 public static class NodeHandler
 {
     private const string Prefix = "xalarm-on-";

@@ -4,6 +4,7 @@ namespace ClusterRas.Protocol;
 
 public sealed partial class NodeMachine
 {
+    // The interval of the presence message, which tells the master this node's boot and its connected handlers.
     private static readonly TimeSpan PresenceEvery = TimeSpan.FromSeconds(2);
 
     long? ILogListener.EntryTime() => entryClock.UnixMs(step.Now);
@@ -81,6 +82,7 @@ public sealed partial class NodeMachine
         proposals.GrantCommitted();
     }
 
+    /// <summary>Removes closed incidents from the working set. The archive still has them.</summary>
     private void Drop(IEnumerable<IncidentId> closed)
     {
         master.Forget(State, [.. closed.Select(State.Incidents.GetValueOrDefault).OfType<Incident>()]);
@@ -127,6 +129,7 @@ public sealed partial class NodeMachine
     /// presence message did, a busy node would never get to the rest of the work.</summary>
     private void RunPresenceRound()
     {
+        // The master registers our boot when it gets a presence message, so repeat it faster until that is committed.
         var isJoined = State.NodeBoots.GetValueOrDefault(self)?.Current == identity.Boot;
         presenceDue = step.Now + (isJoined ? PresenceEvery : options.HeartbeatEvery);
         handlers.SendPresence();

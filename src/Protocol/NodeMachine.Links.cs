@@ -4,15 +4,15 @@ namespace ClusterRas.Protocol;
 
 public sealed partial class NodeMachine
 {
-    // Before this, a suspect link that recovers does not make us resend to the master.
+    // A link is suspect while a frame's acknowledgement is overdue. Before this time, its recovery does not make us resend to the master.
     private Instant repeatsFrom;
 
     private void OnLinkOpened(LinkId id)
     {
         if (links.Find(id) is { State: LinkState.Down } link)
         {
-            // Leave IsRefused set until the hello is accepted. A rasd that is just starting sends no heartbeats yet, and must not be
-            // declared unresponsive in the meantime (S9).
+            // IsRefused says that the peer's machine runs but its rasd is down. Leave it set until the hello is accepted: a rasd that is
+            // just starting sends no heartbeats yet, and must not be declared unresponsive in the meantime (S9).
             link.State = LinkState.Opening;
             link.OpenedAt = step.Now;
             handshake.SendHello(link);
@@ -142,10 +142,12 @@ public sealed partial class NodeMachine
     }
 
     /// <summary>Corrects the times in a message for its delay in transit. A delayed report is older than it says, and may belong to an
-    /// earlier incident (F3). A delayed beat or presence message proves only that its sender was alive when it was sent. A delayed handler
-    /// call has used up part of its deadline (H5).</summary>
+    /// earlier incident (F3). A delayed AppendEntries or presence message proves only that its sender was alive when it was sent. A delayed
+    /// handler call has used up part of its deadline (H5).</summary>
     /// <remarks>A report's window is not corrected. Only the witness knows it exactly, and the witness checks its own clock before it
     /// acks.</remarks>
+    /// <param name="held">The measured delay on the last link.</param>
+    /// <param name="doubt">How much longer the real delay may have been.</param>
     private Message Aged(Message message, TimeSpan held, TimeSpan doubt) =>
         message switch
         {
@@ -158,7 +160,7 @@ public sealed partial class NodeMachine
                 }
             ),
             Message.Presence presence => presence with { Held = presence.Held + held },
-            // On a relay, the codec adds the wait from now until it is passed on.
+            // If we only relay this message, the encoder adds the time from ObservedAt until we send it on.
             Message.AgentsObserved observed => observed with { Held = observed.Held + held, ObservedAt = step.Now },
             Message.AppendEntries append when held >= options.BeatEvery => append with { Held = append.Held + held },
             Message.HandlerStart start => start with
@@ -174,6 +176,8 @@ public sealed partial class NodeMachine
 
     private void Deliver(LinkId link, NodeId from, Message message, Lineage lineage)
     {
+        // A lineage is a hash of the quorum recoveries that a node knows. Hellos list them, so another hello lets the side that lacks one
+        // learn of it.
         if (lineage != backend.Lineage)
         {
             if (from == link.Peer)

@@ -17,6 +17,7 @@ public sealed partial class NodeMachine
         watch.Wake();
     }
 
+    /// <summary>Sends a heartbeat to this node itself, to measure the delay in our own receive queue: see <see cref="SelfLink"/>.</summary>
     private void BeatToSelf()
     {
         selfBeatNumber = links.BeatNumber;
@@ -78,8 +79,8 @@ public sealed partial class NodeMachine
     private void OnProbe(LinkId cameBy, NodeId asker, Message.LivenessProbe probe) =>
         links.Reply(step.Now, cameBy, asker, new Message.LivenessReply(probe.Number, identity.Boot), step);
 
-    /// <summary>Sends the master an extra heartbeat with our last contacts. The other peers get them with the next regular
-    /// heartbeat.</summary>
+    /// <summary>Sends the master an extra heartbeat, whose vector says when we last heard each node on each rail. The other peers get the
+    /// vector with the next regular heartbeat.</summary>
     private void SendVector()
     {
         if (raft.Leader is { } leader && leader != self)

@@ -174,8 +174,8 @@ public sealed partial class NodeMachine
     private bool KnowsOurTopology(NodeId node) =>
         peers.Hellos.TryGetValue(node, out var hello) && activeTopology.MayBeBehind(hello);
 
-    /// <summary>A peer that has changed its topology has listened to some nodes only since that change, so its listening time starts again
-    /// (M6).</summary>
+    /// <summary>A peer's failure to hear a node counts only once it has listened for a whole heartbeat timeout. A topology change may have
+    /// given it new links, so that time starts again (M6).</summary>
     private void NoteTopologyVersion(NodeId peer, long version)
     {
         if (peerTopologyVersions.TryGetValue(peer, out var known) && known != version)

@@ -53,6 +53,8 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
     private readonly LiveDirectory nodes;
     private readonly AgentLiveness agents;
     private readonly Backend backend;
+
+    // The replicated log. Despite the name, it may be kept in etcd.
     private readonly ILogReplica raft;
     private readonly ReporterMachine reporter;
     private readonly ReportFrames frames = new();
@@ -79,7 +81,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
     // When the last pause of at least ReportedPauseMin ended.
     private Instant pausedUntil;
 
-    // Until then a kernel may still repeat a record that it has already delivered (D3).
+    // Until then, sysSentry's driver may still deliver a copy of an event record that we have already read (D3).
     private Instant copiesUntil;
     private string? storageStalled;
 
@@ -159,8 +161,9 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
 
         master.NoteBoots(raft.EntriesUpTo(raft.CommitIndex));
 
-        // This machine is back from an orderly shutdown, so agents that went down meanwhile are presumed shut down (F7). The disk must be
-        // the same: a restore also stops rasd in order, but its log is a backup, which has a new disk id.
+        // This machine is back from an orderly shutdown. Agents that went down meanwhile may have had nobody to report to, so they are
+        // presumed shut down, not failed (F7). The disk must be the same: a restore also stops rasd in order, but its log is a backup,
+        // which has a new disk id.
         if (
             self.WasStoppedInOrder
             && State.NodeBoots.GetValueOrDefault(self.Node) is { } own
@@ -349,8 +352,8 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         }
     }
 
-    /// <summary>When the master changes, sends it our pending reports and our presence at once, without waiting for their timers. This also
-    /// applies if the new master is this node, even if it was elected by its own vote alone.</summary>
+    /// <summary>When the master changes, sends it our pending reports and our <see cref="Message.Presence"/> at once, without waiting for
+    /// their timers. This also applies if the new master is this node, even if it was elected by its own vote alone.</summary>
     /// <remarks>The same node in a later term counts as a new master. It ignored presence messages while it was not leading, and a
     /// non-voter may not have noticed that gap.</remarks>
     private void FollowMaster()
@@ -382,6 +385,9 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         echo.OnPaused(pause);
         watch.OnPaused(pause);
         raft.OnPaused(pause);
+
+        // The pause may have begun right after the last step. Extend the time for ignoring copies of a kernel record by that whole span,
+        // because acking a leftover copy could release a later event (D3).
         reporter.OnPaused(now - steppedAt);
         reclaim.OnPaused(now - steppedAt);
         copiesUntil += now - steppedAt;
@@ -440,14 +446,15 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         }
         else
         {
-            // A synchronous OOM is answered on this node, because the task cannot wait for the cluster (protocol.md 9). The cluster gets a
-            // report for which nobody waits.
+            // In a synchronous OOM, a local task is blocked until the ack. It cannot wait for the cluster, so this node answers it
+            // (protocol.md 9). The cluster gets a report for which nobody waits.
             var report = raised.Report.Event with { Waiter = Waiter.Nobody };
             handlers.Announce();
             reporter.OnRaised(raised.Report with { Event = report, WindowEnds = null }, null);
         }
     }
 
+    /// <summary>An effect was too old to be carried out, as after a pause. The part that emitted it decides again.</summary>
     private void OnReturned(Effect effect)
     {
         if (effect is Effect.Release release)

@@ -25,7 +25,7 @@ public sealed record LinkStatus(
     public TimeSpan? RejectedAgo { get; init; }
 }
 
-/// <summary>The last contacts that a peer reported in its latest heartbeat.</summary>
+/// <summary>When a peer last heard each node, according to its latest heartbeat.</summary>
 /// <param name="Ago">The age of that heartbeat.</param>
 /// <param name="Heard">One item for each node and rail, as of that heartbeat.</param>
 public readonly record struct PeerContacts(NodeId By, TimeSpan Ago, EquatableArray<Heard> Heard);
@@ -37,7 +37,7 @@ public readonly record struct ProgramOfPeer(NodeId Node, string Version);
 /// <summary>What one node knows, at one instant. Immutable; may be handed to other threads.</summary>
 /// <param name="At">When the status was taken, on this node's clock.</param>
 /// <param name="Master">Null if no master is known.</param>
-/// <param name="MasterHeardAgo">Since the master's last beat; null: no master is known.</param>
+/// <param name="MasterHeardAgo">The time since the master's last Raft heartbeat; null if no master is known.</param>
 /// <param name="IsReady">This node is master and has committed an entry in its term, so it may act.</param>
 /// <param name="State">The committed state.</param>
 /// <param name="Health">How every node looks from here.</param>
@@ -80,10 +80,11 @@ public sealed record NodeStatus(
     /// <summary>The failures among the reports that <see cref="Outbox"/> counts.</summary>
     public EquatableArray<PendingReport> PendingReports { get; init; } = [];
 
-    /// <summary>How old <see cref="State"/> can be; null: no master is known, or <see cref="IsCatchingUp"/>.</summary>
+    /// <summary>How far <see cref="State"/> may be behind the master's. Null if no master is known, or if
+    /// <see cref="IsCatchingUp"/>.</summary>
     public TimeSpan? CopyAge => MasterHeardAgo + CopyLag;
 
-    /// <summary>It knows a master, but has not yet had all that the master has committed.</summary>
+    /// <summary>This node knows a master, but its copy of the log has not yet caught up with the master's commit index.</summary>
     public bool IsCatchingUp => Master is not null && CopyLag is null;
 
     /// <inheritdoc cref="Protocol.CopyLag.Of"/>
@@ -161,7 +162,8 @@ public sealed record NodeStatus(
             ? Health[TopologyStatus.Topology.Nodes.IndexOf(member)]
             : AgentsSeen?.HealthOf(node, BootsOfAgent(node)) ?? NodeHealth.Unknown;
 
-    /// <summary>Since a node was last heard here, on any rail; null: not by this process. For an agent it may be 2 s too long.</summary>
+    /// <summary>The time since this process last heard a node on any rail; null if it has not. An observation lists only the agents that
+    /// were not heard for 2 s, so any other agent gets that upper bound.</summary>
     public TimeSpan? HeardAgo(NodeId node) =>
         node.IsAgent
             ? AgentsSeen?.HeardAgo(node, BootsOfAgent(node)) + AgentsSeenAgo

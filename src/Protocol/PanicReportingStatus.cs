@@ -6,7 +6,7 @@ namespace ClusterRas.Protocol;
 /// <summary>Whether a node's kernel module would report a panic, and if not, why.</summary>
 public enum PanicReportingState
 {
-    /// <summary>No heartbeat has carried a state: the node is down.</summary>
+    /// <summary>No heartbeat of the node's current boot has carried a state.</summary>
     Unknown = 0,
 
     /// <summary>The kernel reports on every rail that supports netpoll, and waits for the ack.</summary>
@@ -18,7 +18,7 @@ public enum PanicReportingState
     /// <summary>The kernel reports but cannot receive the ack, so it does not wait for handlers.</summary>
     SendOnly = 3,
 
-    /// <summary>The module source, or the panic kind, is not enabled in the node's configuration.</summary>
+    /// <summary>The node's configuration does not enable the kernel module as a source, or does not enable panic events.</summary>
     Disabled = 4,
 
     /// <summary>The kernel module is not loaded.</summary>

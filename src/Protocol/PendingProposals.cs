@@ -34,6 +34,7 @@ internal sealed class PendingProposals(BackendContext context, ulong nonce, Back
 
     /// <summary>This node's uncommitted declarations of notification channels. A master appends them before it opens an incident, because a
     /// channel is notified only of incidents that come after its declaration.</summary>
+    /// <remarks>Proposals that set a channel's topics are left out.</remarks>
     public IEnumerable<EntryPayload.ChannelDeclared> PendingChannels() =>
         proposals
             .Values.Where(pending => pending.OnlyIn == default || pending.OnlyIn == raft.Term)
@@ -73,6 +74,7 @@ internal sealed class PendingProposals(BackendContext context, ulong nonce, Back
         }
         else if (pending.Proposal is EntryPayload.NoOp)
         {
+            // A NoOp is a read barrier. It appends nothing, so there may be no commit that would complete it.
             GrantIfCommitted(proposalNonce, pending);
         }
     }
@@ -112,7 +114,8 @@ internal sealed class PendingProposals(BackendContext context, ulong nonce, Back
     public void OnGranting(Message.Granting granting)
     {
         // Accept a refusal only from the master that we asked last, because that one may still commit what an earlier one refused. Accept a
-        // success only from the current term, because a deposed master may not know of the entry that the proposal undoes.
+        // success only from the current term. A deposed master could confirm that a handler is dropped, for example, without knowing that
+        // its successor has committed a declaration of it.
         if (
             !proposals.TryGetValue(granting.Nonce, out var pending)
             || granting.Term != (granting.Refusal.Length == 0 ? raft.Term : pending.AskedIn)
@@ -228,6 +231,7 @@ internal sealed class PendingProposals(BackendContext context, ulong nonce, Back
     {
         public EntryPayload Proposal => proposal;
 
+        /// <summary>If set, only the master of this term may accept the proposal.</summary>
         public Term OnlyIn { get; init; }
 
         /// <summary>See <see cref="Message.Asking.Revocations"/>.</summary>

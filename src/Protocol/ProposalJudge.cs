@@ -21,8 +21,10 @@ internal sealed class ProposalJudge(
 
     private RevocationRecord Revocations => State.Revocations;
 
-    /// <summary>Appends the proposal's entry, if it needs one, or refuses it. Only a ready master may call this.</summary>
-    /// <param name="revocations">How many revocations the proposing node had committed when it authorized the caller.</param>
+    /// <summary>Appends the proposal's entry, if it needs one, or refuses it. Only a ready master, which has committed an entry in its
+    /// term, may call this.</summary>
+    /// <param name="revocations">How many revocations the proposing node had committed when it authorized the caller. If it lacked one, it
+    /// may have accepted a revoked token.</param>
     public MasterReply Judge(NodeId from, EntryPayload proposal, int revocations) =>
         Revocations.Outdates(proposal, revocations, states.Appended)
             ? $"{activeTopology.Name(from)} had not yet received the latest revocations when it accepted the request; try again"
@@ -79,6 +81,7 @@ internal sealed class ProposalJudge(
                 && !incident.IsOpen,
             EntryPayload.HandlerDeclared declared => State.Handlers.TryGetValue(declared.Handler.Name, out var known)
                 && known.Handler == declared.Handler,
+            // StopPlanned drains a node, and with IsOff it cancels the drain.
             EntryPayload.StopPlanned { IsOff: true } back => State.Audit.Find(back) is not null
                 || (raft.IsReady && backend.IsDrainDone(back)),
             // Require this request's own entry. The node may look drained because of an earlier request that has since been undone, which a

@@ -1,6 +1,7 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>Intervals, timeouts and limits, which must be equal on all nodes. Their ranges are checked when they are parsed.</summary>
+/// <summary>Intervals, timeouts and limits, which are equal on all nodes except while a change of the timing spreads. Their ranges are
+/// checked when they are parsed.</summary>
 public sealed record ProtocolOptions
 {
     /// <summary>The interval of heartbeats to each peer. Healthy rails alternate; if one is not healthy, every rail gets each
@@ -17,17 +18,19 @@ public sealed record ProtocolOptions
     /// unresponsive.</summary>
     public TimeSpan ProbeWithin { get; init; } = TimeSpan.FromMilliseconds(150);
 
-    /// <summary>The interval of the Raft leader's beats.</summary>
+    /// <summary>The interval of the Raft leader's heartbeats, which are called beats to tell them from the heartbeats between all
+    /// nodes.</summary>
     public TimeSpan BeatEvery { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The election timeout of the first voter.</summary>
+    /// <summary>The lower end of the range of election timeouts. Each voter draws from its own part of the range, to avoid split
+    /// votes.</summary>
     public TimeSpan ElectionTimeoutMin { get; init; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The election timeout of the last voter.</summary>
+    /// <summary>The upper end of that range.</summary>
     public TimeSpan ElectionTimeoutMax { get; init; } = TimeSpan.FromMilliseconds(800);
 
-    /// <summary>In a fast failover, the delay between the campaigns of successive voters, which avoids split votes. Recordings store this
-    /// name.</summary>
+    /// <summary>The delay between the campaigns of successive voters after the master has reported its own failure, which avoids split
+    /// votes. Do not rename it: recordings for replay store the property's name.</summary>
     public TimeSpan SeatDelay { get; init; } = TimeSpan.FromMilliseconds(60);
 
     /// <summary>The minimum wait for a link-level acknowledgement. Three round trips are used if that is longer.</summary>
@@ -42,7 +45,7 @@ public sealed record ProtocolOptions
     /// <summary>How long the master waits for a handler to be connected somewhere before it records it as absent (H1).</summary>
     public TimeSpan HandlerPresentWithin { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The window that correlation assumes for an incident that has none.</summary>
+    /// <summary>The window that is assumed for an incident whose reports carry none.</summary>
     public TimeSpan WindowDefault { get; init; } = TimeSpan.FromSeconds(35);
 
     /// <summary>How many log entries are kept in memory before a snapshot is taken.</summary>
@@ -60,7 +63,8 @@ public sealed record ProtocolOptions
     /// <summary>How many appended entries may wait for the disk before a node accepts no more.</summary>
     public int UnpersistedMax { get; init; } = 1024;
 
-    /// <summary>The cluster's kernels also report over UVB, where a resend can be 40 s late (F3).</summary>
+    /// <summary>The cluster's kernels also report over the UVB transport, where a resend can be 40 s late. A report without a boot counter
+    /// can then join an open incident for that much longer (F3).</summary>
     public bool UvbEnabled { get; init; }
 
     /// <summary>A node that is not heard on any rail for this long is suspected and probed.</summary>

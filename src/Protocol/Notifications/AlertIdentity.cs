@@ -3,10 +3,12 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>The labels that an alert takes from its node and its storm.</summary>
+/// <summary>The labels that an alert takes from its node and from its storm, which is a group of similar incidents that began
+/// together.</summary>
 /// <remarks>
-/// Alertmanager identifies an alert by its labels, and a node's labels can change while it fires. So the entry that starts
-/// a delivery stores them in its detail, from feature level 9 on, and every later master resends and resolves the same alert.
+/// Alertmanager identifies an alert by its labels, and a node's labels can change while it fires. So the start entry of a notification
+/// (<see cref="NotificationStage.Started"/>) stores them in its free-text detail, from feature level 9 on. Every later master then resends
+/// and resolves the same alert.
 /// </remarks>
 public static class AlertIdentity
 {
@@ -44,7 +46,8 @@ public static class AlertIdentity
         return text;
     }
 
-    /// <summary>The labels in a start entry's detail. Empty for other channels, and below feature level 9.</summary>
+    /// <summary>The labels in a start entry's detail. Empty if it has none, as for a channel that sends no alerts or below feature level
+    /// 9.</summary>
     public static List<(string Name, string Value)> Parse(string detail) =>
         detail.Split(Marker) is [_, var labels]
             ? [.. from label in labels.Split(' ') let parts = label.Split('=') select (parts[0], parts[^1])]

@@ -8,8 +8,8 @@ public readonly record struct ChannelTopic(string Name, LogIndex Since)
     public const string BookmarkPrefix = "bookmark-";
 
     /// <summary>
-    /// It selects no messages, and only remembers a position, such as where a channel stopped sending the audit log. A removed channel can
-    /// still have these.
+    /// A bookmark selects no messages, and only remembers a position, such as where a channel stopped sending the audit log. A removed
+    /// channel can still have bookmarks.
     /// </summary>
     public bool IsBookmark => Name.StartsWith(BookmarkPrefix, StringComparison.Ordinal);
 }

@@ -8,7 +8,8 @@ public static class MuteRules
     // A request that would extend a mute by at most 1% of its length is a retry. Repeating "mute for 2 h" a few seconds later adds no entry.
     private const int RetryDivisor = 100;
 
-    /// <summary>The caller's mute that already does what this request asks for; null: none.</summary>
+    /// <summary>An active mute by the same operator, with the same reason and scope, that already lasts long enough; null if there is
+    /// none.</summary>
     public static LogIndex? Satisfying(NotificationRules rules, EntryPayload.Muted request)
     {
         var slack = Math.Max(0, request.UntilUnixMs - request.Audit.UnixMs) / RetryDivisor;
@@ -63,6 +64,8 @@ public static class MuteRules
     )
     {
         var rules = appended.NotificationRules;
+
+        // Append nothing if this very request is already in the log, or if an earlier mute satisfies it.
         if (appended.Audit.Find(request) is not null || Satisfying(rules, request) is not null)
         {
             return "";

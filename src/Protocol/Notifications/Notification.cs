@@ -48,6 +48,7 @@ public enum NotificationStage
 
 /// <summary>One committed step of a notification: see <see cref="EntryPayload.Notified"/>.</summary>
 /// <param name="Attempt">The number of attempts so far. From the second on, the receiver may get a duplicate.</param>
+/// <param name="Process">Identifies the sending process, so that a restarted rasd does not take an earlier attempt for its own.</param>
 public sealed record NotificationRecord(
     LogIndex Index,
     string Channel,

@@ -39,7 +39,8 @@ public sealed record NotificationRules
             .Concat(Channels.Values)
             .Concat(Topics.Values.Select(static one => one.Entry.Index));
 
-    /// <summary>The names of the channels that have not been removed.</summary>
+    /// <summary>The names of the channels that have not been removed. A removal leaves a channel with no topics, or only
+    /// bookmarks.</summary>
     public IEnumerable<string> ActiveChannels =>
         Channels.Keys.Where(name => TopicsOf(name)?.All(static topic => topic.IsBookmark) != true);
 
@@ -89,6 +90,7 @@ public sealed record NotificationRules
     /// <summary>The entry of the mute that equals this proposal, if any.</summary>
     public LogIndex? IndexOf(EntryPayload.Muted proposal)
     {
+        // The lookups return mutes that end strictly after a time, so ask for 1 ms before this one's end.
         var before = proposal.UntilUnixMs - 1;
         return (proposal.Node is { } first ? Covering(first, before) : Active(before))
             .Where(one => one.Mute == proposal)

@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Decides which refused joins an approval lets in.</summary>
+/// <summary>Decides an operator's approval of agents whose requests to join were refused.</summary>
 /// <remarks>An approval only marks the request. The machine has no keys yet and cannot be contacted, so it is admitted when it next asks to
 /// join.</remarks>
 internal static class ApprovalRules
@@ -60,7 +60,8 @@ internal static class ApprovalRules
                 && state.Agents.Has(agent.Node, join.Source)
                 && state.NodeBoots.GetValueOrDefault(agent.Node)?.Current.Id == join.Boot;
 
-    /// <summary>The node that has the join's name or, if that is new, one of its addresses.</summary>
+    /// <summary>The nodes whose place the machine would take: the one with its name or, if the name is new, those at its
+    /// addresses.</summary>
     private static IEnumerable<NodeId> Displaced(AgentRegistry agents, EntryPayload.AgentJoinRequested join) =>
         agents.IdOf(join.Name) is { } known ? [known] : join.Addresses.SelectMany(address => agents.At(address.Host));
 }

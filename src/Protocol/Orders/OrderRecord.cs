@@ -39,6 +39,8 @@ public sealed record OrderRecord
             .Where(entry => entry.Index.Value > after.Value && ClusterState.IncidentOf(entry) == incident)
             .Select(static entry => IncidentNote.Of(entry, ((EntryPayload.Ordered)entry.Payload).Order));
 
+    /// <summary>Applies an <see cref="EntryPayload.Ordered"/> or <see cref="EntryPayload.OrderDone"/> entry. An order that changes nothing
+    /// is finished at once. So is one about an incident or a known issue, because its decision is the whole change.</summary>
     internal OrderRecord Apply(Entry entry) =>
         entry.Payload is EntryPayload.Ordered ordered
             ? this with

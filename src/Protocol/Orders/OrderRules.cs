@@ -22,6 +22,7 @@ internal static class OrderRules
         EntryPayload.Ordered? Refusal(OrderRefusal code, Func<NodeId, bool> applies) =>
             Of(applies) is { Nodes.Count: > 0 } refused ? new(refused, code) : null;
 
+        // The order names one quarantine or condition. That one has ended, but another that matches has been set since.
         bool IsReplaced(NodeId node) =>
             order.Only != default
             && !Changes(state, order, node)

@@ -39,7 +39,8 @@ internal sealed class OrderRunner(
         return "";
     }
 
-    /// <summary>Appends what the unfinished order still needs, as far as the log has room.</summary>
+    /// <summary>Appends what the unfinished order still needs. Entries for many nodes pause while the log has a backlog or the master hands
+    /// over (<c>conditions.IsBusy</c>), and a later call continues.</summary>
     public void Continue()
     {
         if (State.Orders.Unfinished is not { Payload: EntryPayload.Ordered { Order: var order } } entry)
@@ -52,6 +53,7 @@ internal sealed class OrderRunner(
             OrderKind.Label => TryLabel(order, entry.Index),
             OrderKind.Remove => TryRemove(order, entry.Index),
             OrderKind.Approve => TryApprove(order),
+            // Applying the decision has already made the revocation.
             OrderKind.RevokeHolder or OrderKind.RevokeSerial => true,
             _ => TryChangeConditions(order, entry.Index),
         };
@@ -95,7 +97,7 @@ internal sealed class OrderRunner(
                 (Node: node, Before: State.Agents.LabelsOf(node), After: order.Relabel(State.Agents.LabelsOf(node)))
             )
             .Where(static one => one.After != one.Before && one.After.Count <= NodeLabel.CountMax)
-            // The hash code of a label set covers only its ends, so its text is the key.
+            // The hash code of a label set covers only its length and its first and last label, so group by its text to avoid collisions.
             .GroupBy(static one => one.After.ToString())
             .All(same =>
                 !conditions.IsBusy

@@ -3,6 +3,7 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>Writes the first entry of an embedded Raft cluster, on its own or by an operator's order.</summary>
+/// <remarks>The control nodes are those in the topology's <c>control</c> list. That entry makes them the first voters.</remarks>
 internal sealed class ClusterBootstrap(BackendContext context, RaftMachine raft, Prng prng)
 {
     private readonly NodeId self = context.Self;
@@ -33,7 +34,8 @@ internal sealed class ClusterBootstrap(BackendContext context, RaftMachine raft,
             && step.Now - link.BootstrapAnnouncedAt >= context.Options.HeartbeatEvery
         )
         {
-            // Limit the rate, because a peer that was paused answers many hellos at once. If this message is lost, it asks again.
+            // Send the first entry to a peer that has no cluster yet. Limit the rate, because a peer that was paused answers many hellos at
+            // once. If this message is lost, the peer's next hello makes us send it again.
             link.BootstrapAnnouncedAt = step.Now;
             raft.AnnounceBootstrap(hello.Node);
         }
@@ -75,6 +77,8 @@ internal sealed class ClusterBootstrap(BackendContext context, RaftMachine raft,
         Found(empty, ordered);
     }
 
+    /// <summary>Founds the cluster: writes its first entry and sends it to the peers. A missing control node is listed without a disk
+    /// id.</summary>
     private void Found(Dictionary<NodeId, DiskId> empty, Input.BootstrapOrdered? order)
     {
         EquatableArray<Voter> voters =

@@ -176,7 +176,8 @@ internal sealed class EmbeddedBackend : Backend, IRaftHost
         raft.Wake(isHeartbeat);
     }
 
-    // Even an empty disk may have been declared lost: the first entry can name it as a voter without ever having reached it.
+    // Check even a peer that has no cluster yet. The first entry can name its disk as a voter without ever having reached it, so a recovery
+    // may have declared that disk lost.
     public override string? RefusalOf(Message.Hello hello) =>
         raft.WhyRetired ?? raft.WhyApart(hello.Recoveries, new Voter(hello.Node, hello.Disk));
 

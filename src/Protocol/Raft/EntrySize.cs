@@ -7,8 +7,8 @@ public static class EntrySize
     /// <summary>The limit for all entries of one message: a link's 4 MiB, less room for the message's other fields.</summary>
     public const int BatchBytesMax = (4 * 1024 * 1024) - 4096;
 
-    // The allowance for any entry. It covers numbers, ids, two free texts, or a few bytes for each member. A batch with the maximum number
-    // of such entries still fits in a message.
+    // The allowance that every entry gets for its fields of bounded size, such as numbers, ids, two free texts, or a few bytes for each
+    // member. A batch with the maximum number of such plain entries still fits in a message.
     private const int PlainBytes = 4000;
 
     // The allowance for one list item: a name or digest, and a few numbers.
@@ -16,7 +16,8 @@ public static class EntrySize
     private const int NumberBytes = 10;
     private const int CharacterBytes = 3;
 
-    /// <summary>The entries are no larger than 32 plain ones, so sending an extra copy of them does not delay a rail.</summary>
+    /// <summary>The entries are no larger than 32 plain ones, so a new leader can send them on every rail without delaying other
+    /// traffic.</summary>
     public static bool AreSmall(EquatableArray<Entry> entries) =>
         entries.Sum(static entry => (long)BytesAtMost(entry.Payload)) <= 32 * PlainBytes;
 

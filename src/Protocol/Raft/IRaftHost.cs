@@ -8,7 +8,8 @@ internal interface IRaftHost
     /// <summary>This node's disk takes no writes.</summary>
     bool IsDiskStalled { get; }
 
-    /// <summary>Extra time before an unheard master is replaced. With much of a site down, an election would only add to the load.</summary>
+    /// <summary>Extra time before an unheard master is replaced. It is zero unless so many nodes have open incidents that an election would
+    /// only add to the servers' load.</summary>
     TimeSpan MasterGrace { get; }
 
     /// <summary>A report known here that the node's current boot is ending, such as a panic; null: none.</summary>
@@ -17,10 +18,10 @@ internal interface IRaftHost
     /// <summary>Whether the report says that the node's current boot is ending.</summary>
     bool IsAbout(Report report, NodeId node);
 
-    /// <summary>A frame has come from the node within the silence timeout.</summary>
+    /// <summary>A frame has come from the node within the heartbeat timeout.</summary>
     bool IsHeard(NodeId node);
 
-    /// <summary>Heard within the silence timeout, by a frame that was delayed for less than an election timeout.</summary>
+    /// <summary>Heard within the heartbeat timeout, by a frame that was delayed for less than an election timeout.</summary>
     /// <remarks>A congested master is replaced only if a majority is heard this promptly. Otherwise no other master would do better.</remarks>
     bool IsHeardInTime(NodeId node);
 

@@ -60,15 +60,16 @@ internal sealed class Progress
     /// <summary>A peer that does not answer gets only empty beats.</summary>
     public bool IsAnswering(Instant now, TimeSpan within) => RepliedAt is { } at && now - at <= within;
 
-    /// <summary>The send time of the newest request that the peer's current process has answered in this term; null: none.</summary>
+    /// <summary>The send time of the newest request that the peer's current process has answered in this term; null if there is none. It
+    /// shows that the peer is live, and that it still followed this leader after that time, as Raft's ReadIndex needs.</summary>
     public Instant? AnsweredBeatOf { get; set; }
 
     /// <summary>The peer's disk was rolled back: it reported less than it had acknowledged. It no longer counts for a majority
     /// (B5).</summary>
     public bool WentBack { get; set; }
 
-    /// <summary>The last index of the last snapshot sent. Until the peer has fsynced it, the peer may validly report less than
-    /// before.</summary>
+    /// <summary>The last index of the last snapshot sent. Until the peer has fsynced it, the peer may validly report less than before: if
+    /// the snapshot replaces its log, it counts nothing as durable meanwhile.</summary>
     private LogIndex Refilling { get; set; }
 
     /// <summary>The peer has fsynced the last snapshot that it was sent, if any.</summary>
@@ -110,8 +111,8 @@ internal sealed class Progress
     {
         (Refused, IsStuck) = (null, false);
 
-        // A peer that is still writing a snapshot accepts the entries after it, but reports a low index. It needs no second snapshot, so
-        // extend the timeout.
+        // A peer that has the snapshot in memory accepts the requests that follow it, but reports a low index until its fsync. It needs no
+        // second snapshot, so each such reply sets the timeout to SnapshotWithin from now.
         (SnapshotUntil, snapshotsSent) = IsFilled ? (default, 0) : (now + SnapshotWithin, snapshotsSent);
     }
 

@@ -2,7 +2,8 @@ using System.Runtime.InteropServices;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>The log in memory: a snapshot, the entries after it, and the control group as of the newest entry (G1).</summary>
+/// <summary>The log in memory: a snapshot, the entries after it, and the voters, which are called the control group. A change of the voters
+/// applies as soon as it is appended (G1).</summary>
 /// <remarks>Indexes ascend but need not be consecutive: see <see cref="Entry.Skipped"/>. Count entries with <see cref="CountBetween"/>.</remarks>
 internal sealed class RaftLog
 {
@@ -46,7 +47,7 @@ internal sealed class RaftLog
     /// <summary>The voter sets that the log and the snapshot still contain, oldest first.</summary>
     public IReadOnlyList<(LogIndex From, EquatableArray<Voter> Voters)> Groups => groups;
 
-    /// <summary>The recoveries that were appended, oldest first.</summary>
+    /// <summary>The quorum recoveries that were appended, oldest first.</summary>
     public EquatableArray<RecoveryMark> Recoveries { get; private set; }
 
     /// <summary>The number of the newest recovery; 0: there was none.</summary>
@@ -62,7 +63,8 @@ internal sealed class RaftLog
     /// <summary>How many entries in memory are after one index and up to another.</summary>
     public int CountBetween(LogIndex after, LogIndex last) => Math.Max(0, CountUpTo(last) - CountUpTo(after));
 
-    /// <summary>How many entries follow an index, including those that the snapshot has replaced.</summary>
+    /// <summary>How many entries follow an index. For the part that the snapshot has replaced it is an upper bound, because skipped indexes
+    /// count there too.</summary>
     public long CountAfter(LogIndex index) =>
         Math.Max(0, SnapshotIndex.Value - index.Value) + entries.Count - CountUpTo(index);
 
