@@ -63,9 +63,11 @@ public closed record DiagnosticEvent
     public sealed record TopologyUnreadable(long Version, string Problem) : DiagnosticEvent;
 
     /// <summary>A source on this node has received a report.</summary>
+    /// <param name="LeftMs">How much of its window remains; null if it has none.</param>
     public sealed record ReportRaised(EventReport Report, long? LeftMs) : DiagnosticEvent;
 
-    /// <summary>The kernel's repeat of a record was ignored (D3).</summary>
+    /// <summary>A sysSentry record that is identical to one just acked was ignored, because a second ack could release a later event
+    /// (D3).</summary>
     public sealed record CopySwallowed(ReportId Report) : DiagnosticEvent;
 
     /// <summary>The master has received a report from a witness.</summary>
@@ -100,7 +102,7 @@ public closed record DiagnosticEvent
 
     public sealed record StorageResumed : DiagnosticEvent;
 
-    /// <summary>Why this node cannot use the external store; null: it can again.</summary>
+    /// <summary>Why this node cannot use the external store (etcd); null: it can again.</summary>
     public sealed record StoreProblem(string? Problem) : DiagnosticEvent;
 
     /// <summary>This process did not run for a while.</summary>
@@ -121,7 +123,7 @@ public closed record DiagnosticEvent
     /// <summary>How this node sees another has changed.</summary>
     public sealed record HealthChanged(NodeId Node, NodeHealth Health) : DiagnosticEvent;
 
-    /// <summary>More handlers are connected than a presence message can name. The rest are not called.</summary>
+    /// <summary>More handlers are connected than this node's periodic message to the master can name. The rest are not called.</summary>
     public sealed record HandlersUnannounced(int Announced, int Others) : DiagnosticEvent;
 
     /// <summary>An ack, alarm or handler start waited too long to be carried out, so the I/O layer handed it back to be decided again.</summary>

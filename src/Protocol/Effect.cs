@@ -2,14 +2,15 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>When and in which term the core decided on an externally visible action. The I/O layer returns a stale one by
-/// <see cref="Input.Returned"/>.</summary>
+/// <summary>When and in which term the core decided on an externally visible action. If the action is too old by the time it would be
+/// carried out, as after a pause of the process, the I/O layer hands it back by <see cref="Input.Returned"/>.</summary>
 public readonly record struct Decision(Term Term, Instant At);
 
 /// <summary>What the core asks the I/O layer to do. Effects are carried out in order.</summary>
 public closed record Effect
 {
-    /// <summary>Send a frame, which may be lost. Its instants become durations only when the transport encodes it.</summary>
+    /// <summary>Send a frame, which may be lost. Its instants mean nothing on another machine, so the transport turns them into durations
+    /// when it encodes the frame.</summary>
     public sealed record Send(LinkId Link, Frame Frame) : Effect;
 
     /// <summary>Dial a second connection on this link at once, beside the one that may be dead.</summary>
@@ -30,7 +31,7 @@ public closed record Effect
     /// <summary>Write to disk and fsync, after all earlier ones; answered by <see cref="Input.Persisted"/>.</summary>
     public sealed record Persist(Ticket Ticket, DiskWrite Write) : Effect;
 
-    /// <summary>Send to the external store; answered by <see cref="Input.FromStore"/>.</summary>
+    /// <summary>Send to the external store (etcd); answered by <see cref="Input.FromStore"/>.</summary>
     public sealed record ToStore(StoreRequest Request) : Effect;
 
     /// <summary>Call <paramref name="Run"/> on another thread; answered by <see cref="Input.JobDone"/>, also if it throws.</summary>
@@ -39,10 +40,11 @@ public closed record Effect
     /// <summary>These entries are committed; the ledger notes it, and all watchers may show them.</summary>
     public sealed record Committed(EquatableArray<Entry> Entries, LogIndex CommitIndex) : Effect;
 
-    /// <summary>The state was replaced by a snapshot; what follows the log must start again from it.</summary>
+    /// <summary>The state was replaced by a snapshot. Readers of the committed entries, such as the archive, must continue from
+    /// it.</summary>
     public sealed record Restored(Snapshot Snapshot) : Effect;
 
-    /// <summary>Write the ack to the device, or answer the API caller.</summary>
+    /// <summary>Ack a report, which releases the kernel or the API caller that waits for it.</summary>
     /// <param name="Device">Null if the report came from an API caller.</param>
     public sealed record Release(
         ReportId Report,
@@ -67,7 +69,8 @@ public closed record Effect
     /// <summary>Log the alarm. The master does this once per incident, after the commit.</summary>
     public sealed record Alarm(IncidentId Incident, NodeId Victim, EventKind Kind, Decision Decision) : Effect;
 
-    /// <summary>A proposal has ended. It is committed if the refusal is empty.</summary>
+    /// <summary>A request has ended, and has succeeded if the refusal is empty. For a proposal, success means committed. Other requests
+    /// ask for a bootstrap, a recovery or a proof of death.</summary>
     public sealed record Granted(ulong Nonce, string Refusal, RefusalCode Code = RefusalCode.Final) : Effect;
 
     /// <summary>An event for logs, metrics and tests. The protocol does not depend on it.</summary>
@@ -78,8 +81,8 @@ public closed record Effect
 /// <param name="HardState">Term and vote.</param>
 /// <param name="TruncateFrom">Drop log entries from here on, before appending.</param>
 /// <param name="Append">Entries to append, in order.</param>
-/// <param name="Snapshot">Replace the log up to its last index by this. With <paramref name="Append"/>: a snapshot that ends
-/// before the first appended entry goes before it, else after.</param>
+/// <param name="Snapshot">Replaces the log up to the snapshot's last index. It is written before <paramref name="Append"/> if it ends
+/// before the first appended entry, as one from the master does, and otherwise afterwards.</param>
 /// <param name="OutboxPut">Reports to keep until a master has answered them.</param>
 /// <param name="OutboxDrop">Reports that no longer need to be kept.</param>
 public sealed record DiskWrite(

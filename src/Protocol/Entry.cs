@@ -9,7 +9,8 @@ public sealed record Entry(LogIndex Index, Term Term, EntryPayload Payload)
     /// from before release 0.6.0.</summary>
     public long? UnixMs { get; init; }
 
-    /// <summary>How many indexes the log leaves out before this entry. Only the first entry after <see cref="LostHistory"/> skips any.</summary>
+    /// <summary>How many indexes the log leaves out before this entry. Only the first entry after <see cref="LostHistory"/> skips any, so
+    /// that the indexes of the lost entries, which were also incident ids, are not used again.</summary>
     public long Skipped { get; init; }
 
     /// <summary>The index of the entry before this one.</summary>
@@ -37,13 +38,14 @@ public closed record EntryPayload
     public sealed record NoOp : EntryPayload;
 
     /// <summary>The first entry of a cluster: its id and first control group (B2, B3).</summary>
-    /// <param name="Voters">All seed voters. One without a disk id was missing at bootstrap: it counts towards the group's size but cannot
-    /// vote, until it is removed.</param>
+    /// <param name="Voters">The first voters, as the topology names them. One without a disk id was missing at bootstrap: it counts towards
+    /// the group's size but cannot vote, until it is removed.</param>
     /// <param name="Audit">The operator who bootstrapped without the missing voters; null for an automatic bootstrap.</param>
     public sealed record Bootstrapped(ClusterId Cluster, EquatableArray<Voter> Voters, AuditDetails? Audit = null)
         : EntryPayload
     {
-        /// <summary>The operator has given up a lost ledger. From feature level 10.</summary>
+        /// <summary>The operator has given up a lost ledger, with <c>rasctl cluster init --start-empty</c>. From feature level
+        /// 10.</summary>
         public bool StartsEmpty { get; init; }
 
         public IEnumerable<NodeId> Missing() =>
@@ -72,10 +74,11 @@ public closed record EntryPayload
         EquatableArray<HandlerDeclaration> Handlers
     ) : EntryPayload
     {
-        /// <summary>The boot is over, so this entry also closes the incident (F6).</summary>
+        /// <summary>The node's next boot found that this one had ended unnoticed, so this entry also closes the incident (F6).</summary>
         public bool IsFoundAtBoot { get; init; }
 
-        /// <summary>Its handlers and recovery wait until a <see cref="HoldDecided"/> or a report lets them start (H6).</summary>
+        /// <summary>Its handlers and other automatic actions wait until a <see cref="HoldDecided"/> or a report lets them start
+        /// (H6).</summary>
         public bool AwaitsHoldDecision { get; init; }
 
         /// <summary>The condition that it sets, if its kind is <see cref="EventKind.Condition"/>.</summary>
@@ -88,7 +91,7 @@ public closed record EntryPayload
         public bool IsLegacyOrder { get; init; }
     }
 
-    /// <summary>The handlers and recovery of these incidents are held, or may start (H6).</summary>
+    /// <summary>The handlers and other automatic actions of these incidents are held, or may start (H6).</summary>
     /// <remarks>They are held if too many nodes become unresponsive at once, because a failed switch makes live nodes look dead.</remarks>
     /// <param name="Audit">The operator who released them; null: the master decided.</param>
     public sealed record HoldDecided(EquatableArray<IncidentId> Incidents, bool IsHeld, AuditDetails? Audit)
@@ -112,7 +115,7 @@ public closed record EntryPayload
     ) : EntryPayload;
 
     /// <summary>What a witness did with the answer to one report. Only this entry can mark an incident as acked.</summary>
-    /// <param name="LeftMs">What was left of the window at the release, by the witness's clock; null: no window.</param>
+    /// <param name="LeftMs">What was left of the window when the witness tried to ack, by its own clock; null: no window.</param>
     public sealed record Released(
         IncidentId Incident,
         ReportId Report,
@@ -322,14 +325,15 @@ public closed record EntryPayload
     /// <param name="AtUnixMs">The time of the request. Sessions that had expired by then are forgotten.</param>
     public sealed record SessionEnded(string Session, string Holder, long UntilUnixMs, long AtUnixMs) : EntryPayload
     {
-        /// <summary>Counts these entries, also across snapshots; zero in a request.</summary>
+        /// <summary>How many sessions have ever been ended, including this one; zero in a request. A snapshot drops expired sessions, so a
+        /// replay could not count them.</summary>
         public int Number { get; init; }
     }
 
     /// <summary>What a node runs in a boot; it replaces an earlier description.</summary>
     public sealed record BootDescribed(NodeId Node, BootId Boot, BootDetails Details, long UptimeMs) : EntryPayload;
 
-    /// <summary>A node's BMC or console was tested.</summary>
+    /// <summary>A node's BMC or console was tested, and <paramref name="Proof"/> is the result.</summary>
     /// <param name="Replaces">The entry of the current proof, or zero. The master checks it, so a late copy cannot undo a change.</param>
     public sealed record AccessChecked(NodeId Node, AccessProof Proof, LogIndex Replaces) : EntryPayload;
 
@@ -361,7 +365,8 @@ public closed record EntryPayload
         /// <summary>What that token allows.</summary>
         public AgentTerms Terms { get; init; }
 
-        /// <summary>An operator lets this refused machine in at its next attempt.</summary>
+        /// <summary>An operator has approved this refused machine, so it is let in at its next attempt. Only the master may set
+        /// this.</summary>
         public bool IsApproved { get; init; }
     }
 
@@ -404,7 +409,8 @@ public closed record EntryPayload
         /// <summary>Most nodes of one entry.</summary>
         public const int NodesPerEntryMax = 4096;
 
-        /// <summary>The request is automatic, so the master leaves out the names of removed agents instead of adding them again.</summary>
+        /// <summary>The request comes from an automatic import, so the master leaves out the names of removed agents instead of adding them
+        /// again.</summary>
         public bool KeepsRemovals { get; init; }
 
         /// <summary>In the order of <see cref="Nodes"/>.</summary>
@@ -425,7 +431,8 @@ public closed record EntryPayload
         : EntryPayload;
 
     /// <summary>Only a request. The master appends <see cref="Ordered"/>.</summary>
-    /// <param name="After">The commit index at which it was made.</param>
+    /// <param name="After">The commit index at which it was made. The master refuses a request so old that it may have decided it already
+    /// and forgotten that.</param>
     public sealed record OrderRequested(Order Order, LogIndex After) : EntryPayload;
 
     /// <summary>The master's decision on an order. Once it is committed, this master or a later one carries it out.</summary>

@@ -1,6 +1,7 @@
 namespace ClusterRas.Protocol;
 
 /// <summary>What happened to a node. The values are our own; the Sentry project maps sysSentry's to them.</summary>
+/// <remarks>The alarm numbers are sysSentry's alarm ids (docs/reference/sysSentry.md).</remarks>
 public enum EventKind
 {
     /// <summary>Not set; refused everywhere.</summary>

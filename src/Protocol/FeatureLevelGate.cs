@@ -77,7 +77,7 @@ internal sealed class FeatureLevelGate(
 
     private int CommonLevel(ClusterState appended)
     {
-        // No node has joined a new cluster yet, so an absent one has no older release to return with.
+        // No node has ever joined, so the cluster is new rather than in an upgrade. A node that has never been heard does not hold it back.
         if (appended is { FeatureLevel: FeatureLevels.Initial, NodeBoots.Count: 0 })
         {
             return Status().Nodes.Min(node => node.Level ?? peers.LevelOf(node.Node) ?? self.SupportedFeatureLevel);

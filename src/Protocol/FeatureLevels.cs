@@ -1,7 +1,8 @@
 namespace ClusterRas.Protocol;
 
 /// <summary>Cluster feature levels. A format is written only once the cluster has committed the level that introduces it.</summary>
-/// <remarks>A gate compares with the constant of its feature, never with <see cref="LastRelease"/> or <see cref="Supported"/>, which move at each release.</remarks>
+/// <remarks>Code that asks whether it may use a format compares the level with the constant of that feature, never with
+/// <see cref="LastRelease"/> or <see cref="Supported"/>, which move at each release.</remarks>
 public static class FeatureLevels
 {
     /// <summary>The level of a log in which none has been raised.</summary>
@@ -11,7 +12,8 @@ public static class FeatureLevels
     /// <remarks>Every peer supports it, but a ledger on disk may predate it, so the rules for stored data still compare with it.</remarks>
     public const int Archive = 9;
 
-    /// <summary>Every peer supports this level, so its formats need no gate, and the master raises older data to it at once.</summary>
+    /// <summary>The level of the previous release. Peers below it are refused, so its formats can be used without a check, and the master
+    /// raises an older log to it at once.</summary>
     public const int LastRelease = 9;
 
     /// <summary>The release that introduced <see cref="LastRelease"/>, for messages.</summary>

@@ -6,7 +6,7 @@ namespace ClusterRas.Protocol;
 /// <param name="Name">Unique; a DNS label.</param>
 /// <param name="Kinds">Which events it reacts to.</param>
 /// <param name="Deadline">How long one call may take.</param>
-/// <param name="Required">The ack waits for this handler, at most until AckBy.</param>
+/// <param name="Required">The ack waits for this handler, at most until shortly before the victim's window ends.</param>
 /// <param name="Idempotent">A later master may start it again, with the incident id as key.</param>
 /// <param name="NeedsSilence">The handler starts only once the victim's heartbeats have stopped too, because a report may be forged
 /// (protocol.md 11).</param>
@@ -25,8 +25,8 @@ public sealed record HandlerDeclaration(
 
 /// <summary>One start of one handler. The incident id is the idempotency key.</summary>
 /// <param name="Report">The incident's first report, or null if the node became unresponsive without one.</param>
-/// <param name="Term">The master's term, which external systems can use as a fencing token. Zero if the node made the call itself, for a
-/// synchronous OOM.</param>
+/// <param name="Term">The master's term, which external systems can use as a fencing token. Zero if the node made the call itself, for an
+/// OOM in which a local task waits for memory.</param>
 public sealed record HandlerCall(
     IncidentId Incident,
     string Handler,

@@ -52,11 +52,12 @@ public readonly record struct DiskId(UInt128 Value)
 /// <summary>128 random bits made at a cluster's first start. Zero: knows no cluster yet.</summary>
 public readonly record struct ClusterId(UInt128 Value)
 {
+    // Setting bit 1 keeps the id from being zero when bit 0 is cleared.
     internal static ClusterId New(UInt128 random, bool isOrdered) =>
         new(isOrdered ? (random | 2) & ~UInt128.One : random | 1);
 
-    /// <summary>The lowest bit is clear if an operator bootstrapped the cluster although voters were missing. Two such bootstraps can
-    /// compete (B3), and a node that is connected to both must tell them apart.</summary>
+    /// <summary>The lowest bit is clear if an operator ordered the bootstrap, as when voters were missing. Two such bootstraps can
+    /// compete (B3), so this id then becomes part of the <see cref="Lineage"/>, which keeps their Raft traffic apart.</summary>
     public bool IsOrdered => !IsNone && (Value & 1) == 0;
 
     /// <summary>True for a disk that has not joined any cluster.</summary>
@@ -78,7 +79,8 @@ public readonly record struct BootIdentity(BootId Id, int Counter)
     /// <summary>We assume that no node boots more often than this without being registered in between.</summary>
     private const int BootsUnseenMax = 8;
 
-    /// <summary>This is the given boot, or has no boot id and the same counter.</summary>
+    /// <summary>This is the given boot, or has no boot id and the same counter. Unlike in <see cref="IsOnlyCounterOf"/>, two counters of 0
+    /// match.</summary>
     internal bool Means(BootIdentity boot) => this == boot || (Id == default && Counter == boot.Counter);
 
     /// <summary>This has no boot id, and its counter is known and equals that of the given boot (F2).</summary>
@@ -95,7 +97,7 @@ public readonly record struct BootIdentity(BootId Id, int Counter)
         );
 
     /// <summary>Whether the same machine could plausibly have this counter: it is within a few boots of ours, or looks like a restart from
-    /// 1 (F2).</summary>
+    /// 1. Any other counter in a report is ignored, because another program may have set the timeout that carries it (F2).</summary>
     internal bool IsNear(int bootCounter) => IsOfOneCount(bootCounter) || IsAfterCounterReset(bootCounter);
 
     private int BootsTo(int bootCounter) => (bootCounter - Counter + CounterMax) % CounterMax;

@@ -2,7 +2,8 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Decides whether a node has failed too often (docs/guides/conditions.md).</summary>
+/// <summary>Decides whether a node has failed too often, or has had the same critical fault in too many successive boots
+/// (docs/guides/conditions.md).</summary>
 internal static class QuarantineRule
 {
     private const long HourMs = 3_600_000;
@@ -45,7 +46,8 @@ internal static class QuarantineRule
     }
 
     /// <summary>A failure that counts towards quarantine: it is confirmed, and no administrator was working on the node.</summary>
-    /// <remarks>The statistics count a panic during maintenance as a failure. Here maintenance excuses that too, so it is checked separately.</remarks>
+    /// <remarks>Maintenance excuses every failure here, but <see cref="Incident.IsFailure"/> would still count a panic, so maintenance is
+    /// checked separately.</remarks>
     private static bool IsStrike(ClusterState state, Incident incident) =>
         incident.IsFailure(inMaintenance: false) && IsConfirmed(incident) && !WasInMaintenance(state, incident);
 
@@ -64,7 +66,7 @@ internal static class QuarantineRule
 
     /// <summary>
     /// Whether the incident opened during maintenance. A maintenance that was ended early is no longer among the notification rules, so
-    /// the audit log is searched too.
+    /// the recent audit entries that the core keeps are searched too.
     /// </summary>
     private static bool WasInMaintenance(ClusterState state, Incident incident)
     {

@@ -36,7 +36,7 @@ internal static class RepeatedFaults
     }
 
     // A gap in the boot counter means that a boot without the fault came between. A new disk restarts the counter at 1, so a counter
-    // that went down shows no gap, and the run continues.
+    // that went down shows no gap, and the run continues. That includes a counter that has wrapped from 999.
     private static bool HasBootBetween(BootIdentity earlier, BootIdentity later) =>
         earlier.Counter > 0 && later.Counter > earlier.Counter + 1;
 }

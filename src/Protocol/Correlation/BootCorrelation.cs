@@ -13,7 +13,8 @@ internal static class BootCorrelation
         var (id, counter) = (report.Event.VictimBoot, report.Event.BootCounter);
         if (id == default && !report.Event.Kind.IsFatal())
         {
-            // A node reports its own non-fatal events. One that it kept through a reboot has a boot id, and is handled below.
+            // A node reports its own non-fatal events while it runs, so this is about its current boot. A report that it kept through a
+            // reboot has a boot id, and is handled below.
             return victim.Boots?.Current ?? default;
         }
 
@@ -39,6 +40,7 @@ internal static class BootCorrelation
     /// <param name="livedAt">When the announced boot was last heard.</param>
     public static Report WithAnnouncedBoot(Report report, NodeBoots boots, BootIdentity announced, Instant? livedAt)
     {
+        // AgeIsAtLeast means that the witness has rebooted since it got the report, which may therefore be of any age.
         if (report.AgeIsAtLeast || announced == boots.Current || livedAt is null)
         {
             return report;
@@ -63,8 +65,9 @@ internal static class BootCorrelation
 
     /// <summary>Whether the report has a boot id, or a boot counter that is plausible for this node (F2).</summary>
     /// <remarks>
-    /// The counter travels as the last three digits of the kernel's timeout. If another program has set the timeout to 35500 ms, every boot
-    /// seems to be boot 500. So a counter is believed only if it is near that of a known boot, or low enough to come from a new disk.
+    /// A sysSentry record has no field for the counter, so rasd puts it into the kernel's timeout: 35017 ms means 35 s and boot 17. If
+    /// another program has set the timeout to 35500 ms, every boot seems to be boot 500. So a counter is believed only if it is near that
+    /// of a known boot, or low enough to come from a new disk.
     /// </remarks>
     public static bool NamesBoot(EventReport report, NodeBoots boots) =>
         report.VictimBoot != default
@@ -86,7 +89,7 @@ internal static class BootCorrelation
     /// <summary>Whether a boot was heard so long after the report that it cannot have ended with the reported event.</summary>
     public static bool HasLivedSince(Report report, Instant? livedAt) => livedAt > report.RaisedAt + Correlation.Slack;
 
-    // F1. An id that the log does not have is that of a boot that has not registered.
+    // A boot id that the log does not have is that of a boot that has not registered (F1).
     private static BootIdentity ById(BootIdentity reported, NodeBoots boots)
     {
         if (reported.Id == boots.Current.Id)

@@ -6,7 +6,8 @@ namespace ClusterRas.Protocol;
 /// <remarks>The master writes the decision into the log entry, so no node has to repeat it when it applies the entry.</remarks>
 internal static class Correlation
 {
-    /// <summary>The error allowed in a report's time. A node that announces its reboot also keeps sending heartbeats for a moment.</summary>
+    /// <summary>The error allowed in a report's time. It also covers the heartbeats that a node still sends just after it has reported its
+    /// reboot.</summary>
     public static readonly TimeSpan Slack = TimeSpan.FromSeconds(2);
 
     /// <param name="state">The state with every appended entry, committed or not.</param>
@@ -54,8 +55,8 @@ internal static class Correlation
         return report.VictimCna is { } cna ? nodes.FindNode(cna)?.Id : null;
     }
 
-    // A full incident stores no more reports, but it does store what became of their answers. That identifies a resent report even if
-    // its witness has rebooted since and no longer knows the report's age.
+    // An incident that has Incident.EvidenceMax reports stores no more, but it still records the outcome of each ack with the id of its
+    // report. That identifies a resent report even if its witness has rebooted since and no longer knows the report's age.
     private static Incident? FullIncidentThatAnswered(ClusterState state, NodeId victim, EventReport report) =>
         report.Kind.IsFatal()
             ? state

@@ -9,7 +9,8 @@ namespace ClusterRas.Protocol;
 /// </remarks>
 internal static class IncidentCorrelation
 {
-    /// <summary>How late a kernel may resend over UVB: it waits 1.2 s for each of up to 32 dead peers.</summary>
+    /// <summary>How late a kernel may repeat its report over UVB, one of sysSentry's transports: each call to a dead peer takes 1.2 s to
+    /// time out, and there can be 32 peers.</summary>
     private static readonly TimeSpan UvbSlack = TimeSpan.FromSeconds(40);
 
     /// <param name="boot">The result of <see cref="BootCorrelation.BootOf"/>.</param>
@@ -88,8 +89,8 @@ internal static class IncidentCorrelation
             return new CorrelationDecision.Into(last);
         }
 
-        // An earlier incident may still be open, because a reboot takes longer to be contradicted than a panic reported after it.
-        // A report that names this boot joins that incident (S6).
+        // The boot may have survived its last incident while an earlier one is still open: a false reboot report is contradicted after two
+        // windows and 60 s, but a false panic only 10 s after its window. A report that names this boot joins the open incident (S6).
         var earlier = IsArmed(report.Event)
             ? victim.LastFatalIncident(boot, known => IsCandidate(known) && !IsSurvived(known, livedAt))
             : null;
@@ -180,6 +181,7 @@ internal static class IncidentCorrelation
             until += UvbSlack;
         }
 
+        // The report may be older than measured by up to Doubt, so use its earliest possible time.
         return report.RaisedAt - report.Doubt <= until;
     }
 }

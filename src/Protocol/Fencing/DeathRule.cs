@@ -25,12 +25,15 @@ internal static class DeathRule
     /// <summary>Names the attachment that withdraws the proof permanently.</summary>
     public const string Withdrawn = "withdrawn";
 
-    // A panic stops the other CPUs before it reports, so this only covers errors in dating frames.
+    // How long after its panic report a boot may still seem to have sent a frame. A panic stops the other CPUs before it reports, so this
+    // only covers errors in dating frames.
     private static readonly TimeSpan LastFrameWithin = TimeSpan.FromMilliseconds(500);
 
-    // A crash kernel that can report has a network, and peers redial every second or two.
+    // How soon after the crash kernel's report the node's address must begin to refuse connections, for that to be the crash kernel. A
+    // crash kernel that can report has a network, and peers redial every second or two.
     private static readonly TimeSpan CrashKernelAnswersWithin = TimeSpan.FromSeconds(10);
 
+    /// <summary>The kernel module and the crash kernel sign their reports. Others, such as sysSentry's, can be forged.</summary>
     public static bool IsSignedPanic(EventReport report) =>
         report is { Kind: EventKind.Panic, Id.Origin: ReportOrigin.KernelModule or ReportOrigin.CrashKernel };
 

@@ -25,8 +25,8 @@ internal sealed class DeathVerifier(
     private readonly LifeSignWatch watch = new(liveness, step);
     private readonly List<Question> questions = [];
 
-    // Publish handles only some of the failed agents each time. That is safe, because the watch keeps each sign, and a question reads
-    // the watch directly.
+    // Publish handles a limited number of failed agents each time, so that a step stays short in a large outage. That is safe, because the
+    // watch keeps each sign, and a question reads the watch directly.
     private readonly AgentTurns publishTurns = new();
     private ulong number = process;
     private bool hasNewObservation;
@@ -151,6 +151,7 @@ internal sealed class DeathVerifier(
                 )
             )
             {
+                // Number 0 marks a reply that the master did not ask for.
                 step.Send(other, new Message.SignsReply(0, incident.Id, signs));
             }
         }

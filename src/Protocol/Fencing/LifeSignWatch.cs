@@ -9,8 +9,8 @@ namespace ClusterRas.Protocol;
 /// <remarks>It does not depend on the log: a node can crash and reboot before its incident is committed here.</remarks>
 internal sealed class LifeSignWatch(ILiveness liveness, StepContext step)
 {
-    // A write to etcd is seen later than a heartbeat sent at the same time. Backdate it, or it would look like life after that
-    // heartbeat.
+    // A node can also show that it runs by writing a signal to etcd. That is seen later than a heartbeat sent at the same time, so backdate
+    // it, or it would look like life after that heartbeat.
     private static readonly TimeSpan StoreDelay = TimeSpan.FromSeconds(2);
 
     // Since when each address has refused connections, which means that a kernel runs there without rasd.
@@ -68,7 +68,8 @@ internal sealed class LifeSignWatch(ILiveness liveness, StepContext step)
         }
     }
 
-    /// <summary>Treats the result of probing an agent like the result of dialling a peer.</summary>
+    /// <summary>Treats the result of probing an agent like the result of dialling a peer. An accepted probe counts like a peer's rejection,
+    /// because both show that a program runs there.</summary>
     public void Note(NodeId agent, AgentState? state) =>
         OnClosed(
             ProbeOf(agent),
@@ -134,6 +135,8 @@ internal sealed class LifeSignWatch(ILiveness liveness, StepContext step)
 
     private static Instant? Earlier(Instant? one, Instant? other) => one is null || other < one ? other : one;
 
+    // A crash kernel keeps refusing connections for as long as it runs. If the refusals stop, or a program answers, the node may have
+    // rebooted.
     private void OnClosed(LinkId link, LinkLoss loss)
     {
         var wasRefused = refusedSince.Remove(link, out var since) && !(HeardAt(link.Peer) > since);

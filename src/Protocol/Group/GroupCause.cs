@@ -15,10 +15,12 @@ public enum GroupCause
     /// <summary>The voter's disk was replaced or rolled back (B4, B5).</summary>
     DiskLost = 3,
 
-    /// <summary>The voter was drained, removed from the topology, or exchanged for a control node (G5, G8).</summary>
+    /// <summary>The voter was drained or removed from the topology, or gave its vote to a node of a changed topology's control list (G5,
+    /// G8).</summary>
     Stopped = 4,
 
-    /// <summary>The previous change did not commit, so the former group was restored (G2).</summary>
+    /// <summary>The previous change did not commit within an election timeout, so the master appended the former group again
+    /// (G2).</summary>
     Undone = 5,
 
     /// <summary>It is configured not to vote, or its storage is volatile (G9).</summary>

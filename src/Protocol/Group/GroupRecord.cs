@@ -12,7 +12,7 @@ public sealed record GroupRecord
 
     public static readonly GroupRecord Empty = new();
 
-    /// <summary>The newest change; null: the group is still the first one.</summary>
+    /// <summary>The newest change of voters or recovery; null: the group is still the first one.</summary>
     public Entry? Newest { get; init; }
 
     /// <summary>All recoveries. None may be dropped, because they list the disks that must stay excluded.</summary>
@@ -26,10 +26,11 @@ public sealed record GroupRecord
     public ImmutableSortedDictionary<NodeId, (BootIdentity Boot, LogIndex Index)> Stops { get; init; } =
         ImmutableSortedDictionary<NodeId, (BootIdentity, LogIndex)>.Empty;
 
-    /// <summary>What <see cref="Newest"/> says; null: the group is still the first one.</summary>
+    /// <summary>The change in <see cref="Newest"/>; null if there is none, or if that entry is a recovery.</summary>
     public EntryPayload.GroupChanged? Change => Newest?.Payload as EntryPayload.GroupChanged;
 
-    /// <summary>The recent losses of each node, oldest first: the same backup may be put back more than once.</summary>
+    /// <summary>The recent lost disks of each node, oldest first. The last one is not enough: restoring an old copy of the data directory
+    /// brings an earlier disk id back.</summary>
     private EquatableArray<(Voter Voter, LogIndex Index)> Losses { get; init; }
 
     /// <summary>The entries that a snapshot must keep.</summary>
@@ -44,7 +45,8 @@ public sealed record GroupRecord
     /// <summary>This is the disk that the node lost most recently. It no longer votes or counts for a majority.</summary>
     public bool IsLost(Voter voter) => DisksLost.TryGetValue(voter.Node, out var lost) && lost.Disk == voter.Disk;
 
-    /// <summary>This disk id must not become a voter again, even if the node has lost another since (S1).</summary>
+    /// <summary>This disk id must not become a voter again, even if the node has lost another since (S1). Only the last
+    /// <see cref="LossesPerNodeMax"/> losses of a node are remembered.</summary>
     public bool WasEverLost(Voter voter)
     {
         foreach (var loss in Losses.AsSpan())

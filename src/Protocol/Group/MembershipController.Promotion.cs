@@ -14,8 +14,8 @@ internal sealed partial class MembershipController
     /// (G4).</summary>
     private readonly Queue<(Instant At, LogIndex Index)> marks = new();
 
-    /// <summary>The target size of the group: five, else the largest odd number of live nodes, or two if two are left (G6). Nodes that are
-    /// leaving do not count.</summary>
+    /// <summary>The target size of the group: the largest odd number up to five that the live nodes can fill, or two if exactly two are
+    /// live (G6). Nodes that are leaving do not count.</summary>
     private int VotersWanted
     {
         get
@@ -38,6 +38,9 @@ internal sealed partial class MembershipController
     private void TryPromote()
     {
         var isFull = StayingVoters - raft.Voters.Count(AwaitsReplacement) >= VotersWanted && !NeedsExtraVoter;
+
+        // If this master is one of two voters and its disk is lost, the other may elect itself alone. Adding a third voter could then give
+        // one term two leaders.
         if (raft.IsLostOfTwo || (isFull && !MayExchange))
         {
             return;
@@ -59,8 +62,8 @@ internal sealed partial class MembershipController
 
     /// <summary>The first step of an exchange (G8): a control node may be added to a complete, healthy group that has a voter outside the
     /// control list. <see cref="IsToYield"/> then removes that voter.</summary>
-    /// <remarks>The first topology's list only seeds the group. The list becomes a preference once a topology change has been
-    /// applied.</remarks>
+    /// <remarks>The first topology's control list only picks the first voters. The list becomes a preference once a topology change has
+    /// been applied.</remarks>
     private bool MayExchange =>
         activeTopology.Version > 0
         && StayingVoters == VotersWanted
@@ -127,6 +130,7 @@ internal sealed partial class MembershipController
     /// sample.</summary>
     private void NoteCommitIndex()
     {
+        // This runs once per beat, so drop samples one beat early. The oldest then stays within the timeout until the next call.
         while (marks.TryPeek(out var oldest) && step.Now - oldest.At > options.ElectionTimeoutMin - options.BeatEvery)
         {
             marks.Dequeue();

@@ -3,7 +3,8 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>Runs on the master, and decides which voters to remove and which followers to promote (protocol.md 6 and B4).</summary>
-/// <remarks>It makes one change at a time. This file has the removals, and MembershipController.Promotion.cs the promotions.</remarks>
+/// <remarks>It makes one change at a time. This file has the removals, and MembershipController.Promotion.cs the promotions. A beat is the
+/// leader's Raft heartbeat, and a voter is live if it has answered one of the last three.</remarks>
 internal sealed partial class MembershipController(
     NodeId self,
     ActiveTopology activeTopology,
@@ -14,7 +15,7 @@ internal sealed partial class MembershipController(
     IPeerView peers
 )
 {
-    /// <summary>Nodes send a presence message every two seconds.</summary>
+    /// <summary>How long an announced disk is believed. Nodes repeat it in a presence message to the master every two seconds.</summary>
     private static readonly TimeSpan PresenceLasts = TimeSpan.FromSeconds(4);
 
     /// <summary>The time between handover attempts. Each blocks proposals for a minimum election timeout, so they need time in
@@ -32,11 +33,13 @@ internal sealed partial class MembershipController(
     private Instant nextReview;
     private Instant nextHandOver;
 
-    /// <summary>The earliest time to prepare another handover, which keeps entries that can wait out of the log.</summary>
+    /// <summary>The earliest time to prepare another handover. While one is prepared, entries that are not urgent stay out of the log so
+    /// that a successor can catch up, and that must not last indefinitely.</summary>
     private Instant nextAwait;
     private NonVoters nonVoters;
 
-    /// <summary>As of the last review, the node's vote preference keeps it out of the group (G9).</summary>
+    /// <summary>As of the last review, the node's <see cref="VotePreference"/> keeps it out of the group (G9). This is not true of every
+    /// node without a vote.</summary>
     public bool IsNonVoter(NodeId node) => nonVoters.Removes(peers.PreferenceOf(node));
 
     /// <summary>Records the disk that a node says it has. Only the node itself can report that its disk was replaced (B4).</summary>
@@ -113,6 +116,7 @@ internal sealed partial class MembershipController(
         DeclareRolledBackNonVoters();
         if (raft.OpenChange is { } open)
         {
+            // Only one change may be uncommitted. If it has not committed within an election timeout, append the former group again (G2).
             if (raft.IsChangeOverdue)
             {
                 Change(raft.CommittedVoters, open.Changed, GroupCause.Undone, null);
@@ -121,6 +125,7 @@ internal sealed partial class MembershipController(
             return;
         }
 
+        // A change is fsynced here before it is sent, so on a slow disk it would delay all later entries.
         if (raft.IsTransferring || !raft.IsDiskPrompt)
         {
             return;
@@ -161,7 +166,8 @@ internal sealed partial class MembershipController(
         return false;
     }
 
-    /// <summary>This master has to leave the group, so another node must lead first.</summary>
+    /// <summary>This master has to leave the group, or its disk was retired or declared lost (<c>IsOut</c>), so another node must lead
+    /// first.</summary>
     private bool IsToHandOver => IsLeaving(self) || raft.IsOut || (VoterOf(self) is { } voter && IsToYield(voter));
 
     private bool TryRemove(Voter voter)
@@ -184,6 +190,7 @@ internal sealed partial class MembershipController(
                 return Remove(voter, GroupCause.Died, incident.Id);
             }
 
+            // The report alone removes nobody, since it may be false. A voter that has left the topology has to go in any case.
             return activeTopology.Has(voter.Node) ? Wait(voter.Node, reason) : TryStop(voter);
         }
 
@@ -197,8 +204,8 @@ internal sealed partial class MembershipController(
     }
 
     /// <summary>One of three voters is down. It is kept until a replacement has been added, or it returns with its disk (G3 d).</summary>
-    /// <remarks>Two voters would tolerate no failure either, and after a shutdown of all three they could not start without the last
-    /// one.</remarks>
+    /// <remarks>Two voters would tolerate no failure either, and after a shutdown of all three they could not start without the last one. A
+    /// fallback voter is not kept, because its data is in memory and it cannot return with it.</remarks>
     private bool AwaitsReplacement(Voter voter) =>
         raft.Voters.Count == VotersMin
         && !IsLeaving(voter.Node)
@@ -206,7 +213,8 @@ internal sealed partial class MembershipController(
         && ReportedFailureOf(voter.Node) is not null
         && WhyNotSilent(voter.Node) is null;
 
-    /// <summary>The node is drained, removed from the topology or a non-voter, so it should end up without a vote.</summary>
+    /// <summary>The node is drained, removed from the topology or excluded by its vote preference, so it should end up without a
+    /// vote.</summary>
     private bool IsLeaving(NodeId node) =>
         states.Committed.Group.IsStopping(node) || !activeTopology.Has(node) || IsNonVoter(node);
 
@@ -255,8 +263,8 @@ internal sealed partial class MembershipController(
         raft.Voters.Count(other => other != voter && (other.Node == self || IsCaughtUp(other.Node)))
         >= ((raft.Voters.Count - 1) / 2) + 1;
 
-    /// <summary>Non-voters get beats only with the heartbeats, so a new master needs two heartbeat intervals to learn which could be
-    /// promoted.</summary>
+    /// <summary>Nodes without a vote get beats only with the heartbeats, so a new master needs two heartbeat intervals to learn which could
+    /// be promoted.</summary>
     private bool KnowsFollowers => step.Now - readySince >= options.HeartbeatEvery * 2;
 
     private bool Remove(Voter voter, GroupCause cause, IncidentId? incident) =>
@@ -351,8 +359,8 @@ internal sealed partial class MembershipController(
         }
     }
 
-    /// <summary>Declares the rolled-back disks of non-voters lost, so that they take a new disk id. Otherwise such a node could not replace
-    /// a failed voter for the rest of this term.</summary>
+    /// <summary>Declares the rolled-back disks of nodes without a vote lost, so that they take a new disk id. Otherwise such a node could
+    /// not replace a failed voter for the rest of this term.</summary>
     private void DeclareRolledBackNonVoters()
     {
         if (raft.OpenChange is not null)

@@ -35,6 +35,8 @@ internal sealed class VoterTopologyRules(ActiveTopology activeTopology, RaftMach
     private string? WhyNoVoterMayLeave(Topology next)
     {
         var leaving = group.Voters.Where(voter => next.FindNode(voter.Node) is null).ToArray();
+
+        // These are already out of the current topology, but have not lost their votes yet.
         var late = leaving.Where(voter => !activeTopology.Has(voter.Node)).ToArray();
         if (late.Length == leaving.Length)
         {

@@ -13,7 +13,8 @@ internal readonly record struct HandlerRegistry(
         ImmutableSortedDictionary.Create<string, (HandlerDeclaration, LogIndex)>(StringComparer.Ordinal)
     );
 
-    /// <summary>The entries that migrate data from before release 0.5.0, which replaced its two scheduler handlers by the controller.</summary>
+    /// <summary>The entries that drop the <c>slurm</c> and <c>kubernetes</c> handlers from a log of before release 0.5.0. The controller in
+    /// src/Schedulers does their work, so they never connect again.</summary>
     /// <remarks>Every ack would wait for them in vain. A site's own handler of the same name is declared again when it connects.</remarks>
     public static IEnumerable<EntryPayload> Migration(ClusterState state) =>
         state
@@ -22,6 +23,7 @@ internal readonly record struct HandlerRegistry(
             )
             .Select(static name => new EntryPayload.HandlerDropped(name));
 
+    /// <summary>The entries that a snapshot must keep.</summary>
     public IEnumerable<LogIndex> Retained => ByName.Values.Select(static handler => handler.Index);
 
     public HandlerRegistry Apply(Entry entry) =>

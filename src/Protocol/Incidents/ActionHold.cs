@@ -26,7 +26,7 @@ public readonly record struct ActionHold(HoldState State, LogIndex? LiftedAt = n
             .Where(static incident => incident.IsHeld)
             .OrderBy(static incident => incident.Id);
 
-    /// <summary>A hold that has been lifted never returns.</summary>
+    /// <summary>Ends the hold, if any, for good: <see cref="Apply"/> ignores an incident without a hold.</summary>
     internal ActionHold Lifted(LogIndex at) => State == HoldState.None ? this : new(HoldState.None, at);
 
     /// <summary>Applies a hold decision, and adds its entry to those that a snapshot keeps with the incident.</summary>

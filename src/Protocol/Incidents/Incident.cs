@@ -97,6 +97,8 @@ public sealed partial record Incident
     public bool IsFoundAtBoot { get; init; }
 
     /// <summary>The boot ended unobserved while the servers were shut down, so it is presumed to have shut down too (F7).</summary>
+    /// <remarks>The log shows this only by the text of the master's report. An agent's copy of the incident has no reports, so it sets the
+    /// property.</remarks>
     public bool IsPresumedShutdown
     {
         get => field || (Reports is [{ Report: var only }] && EventDetail.TextOf(only) == Shutdowns.PresumedText);
@@ -115,7 +117,7 @@ public sealed partial record Incident
     /// <summary>The entry that closed it; null: open.</summary>
     public LogIndex? ClosedAt { get; init; }
 
-    /// <summary>When the event happened, or the node was declared silent. For display only; null: not recorded.</summary>
+    /// <summary>When the event happened, or the node was declared silent, by the wall clock; null: not recorded.</summary>
     public long? OpenedUnixMs { get; init; }
 
     /// <summary>When it was closed. For display only; null: open, or not recorded.</summary>
@@ -206,7 +208,7 @@ public sealed partial record Incident
         && IsOutage()
         && Attachments.Any(static record => record.Attachment.Type == AttachmentTypes.Panic);
 
-    /// <summary>The node's next boot has found that rasd was never stopped.</summary>
+    /// <summary>The node's next boot has found that rasd was never stopped, so a presumed shutdown was not an orderly one.</summary>
     private bool HasUncleanEnd =>
         Attachments.Any(static record =>
             record.Attachment is { Type: AttachmentTypes.Boot, Name: UncleanEnd.Evidence }

@@ -43,6 +43,7 @@ internal static class IncidentChanges
             return Close(incident, CloseReason.Noted, "", entry.Index);
         }
 
+        // The node's next boot asked for this incident (F6). Its kind is silent, but nobody saw the heartbeats stop.
         if (opened.IsFoundAtBoot)
         {
             return Close(incident, CloseReason.Rebooted, "", entry.Index) with
