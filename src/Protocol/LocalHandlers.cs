@@ -3,6 +3,7 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>The handlers that are connected to this node: announces them to the master, starts their calls and returns their answers.</summary>
+/// <param name="nonce">The random number that identifies this rasd process.</param>
 internal sealed class LocalHandlers(
     BackendContext context,
     ulong nonce,
@@ -86,7 +87,7 @@ internal sealed class LocalHandlers(
 
         if (calls.AnswerTo(call) is { } answer)
         {
-            // Answer the sender, not the known master. If the master's beats are delayed, we may know of no master at all.
+            // Answer the sender, not the known master. If the leader's AppendEntries are delayed, we may know of no master at all.
             step.Send(from, answer, Spread.All);
         }
         else if (!IsOverruled(call) && !isCatchingUp && !MayHaveExpired(call, doubt) && calls.Begin(call))
@@ -103,8 +104,9 @@ internal sealed class LocalHandlers(
         }
     }
 
-    /// <summary>Whether the call may have spent its whole deadline in transit. Delay is measured against the fastest frame on a link, so it
-    /// is uncertain while every frame has been slow.</summary>
+    /// <summary>Whether the call may have spent its whole deadline in transit.</summary>
+    /// <remarks>Delay is measured against a link's fastest frame, which may itself have been slow. So the measurement can be short by
+    /// <paramref name="doubt"/>, the link's shortest round trip. That is ignored on a link of normal speed.</remarks>
     private bool MayHaveExpired(HandlerCall call, TimeSpan doubt) =>
         doubt > options.LinkAckWithin && doubt > call.Deadline;
 

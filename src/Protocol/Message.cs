@@ -26,7 +26,7 @@ public closed record Message
         /// that the sender has run since then. Null if it answers none, or the sender does not say.</summary>
         public Instant? AnswersSentAt { get; init; }
 
-        /// <summary>Every recovery that the sender knows of, oldest first.</summary>
+        /// <summary>Every quorum recovery that the sender knows of, oldest first.</summary>
         public EquatableArray<RecoveryMark> Recoveries { get; init; }
 
         /// <summary>The digests of the other topologies in the sender's log. A peer that runs with one of them may connect (M4).</summary>
@@ -99,7 +99,7 @@ public closed record Message
     public sealed record LivenessReply(ulong Number, BootIdentity Boot) : Message;
 
     /// <summary>Asks the master whether an incident proves its node dead.</summary>
-    /// <param name="MaxAgeMs">The node must have been heard this recently.</param>
+    /// <param name="MaxAgeMs">The node's last heartbeat must be no older than this, or it may have rebooted unnoticed.</param>
     public sealed record DeathQuery(ulong Nonce, IncidentId Incident, long MaxAgeMs) : Message;
 
     /// <summary>Answers <see cref="DeathQuery"/>; no objection means yes.</summary>
@@ -109,7 +109,9 @@ public closed record Message
     /// node.</summary>
     public sealed record SignsQuery(ulong Number, IncidentId Incident, NodeId Node) : Message
     {
-        /// <summary>The entry of an agent's current boot, which the receiver needs to answer. Default: it needs none.</summary>
+        /// <summary>
+        /// For an agent, the entry that registered its current boot. The receiver answers only once it has committed that.
+        /// </summary>
         public LogIndex JoinedAt { get; init; }
     }
 
@@ -125,7 +127,7 @@ public closed record Message
     public sealed record Relayed(NodeId Origin, NodeId Destination, ulong Sequence, int HopsLeft, Message Inner)
         : Message
     {
-        /// <summary>The recoveries that the origin knows of. The frame's own lineage is that of the relay.</summary>
+        /// <summary>A hash of the quorum recoveries that the origin knows of. The frame's own lineage is that of the relay.</summary>
         public Lineage Lineage { get; init; }
     }
 
@@ -152,6 +154,7 @@ public closed record Message
     ) : Message;
 
     /// <summary>A witness tells the master whether its ack succeeded. It repeats this until it sees the outcome in the log.</summary>
+    /// <param name="LeftMs">How much of the window was left at the ack, by the witness's clock; null if there is no window.</param>
     public sealed record Releasing(
         IncidentId Incident,
         ReportId Report,
@@ -171,7 +174,7 @@ public closed record Message
         public TimeSpan Held { get; init; }
     }
 
-    /// <summary>A server tells the master which agents it misses.</summary>
+    /// <summary>A server tells the master from which agents it gets no heartbeats.</summary>
     public sealed record AgentsObserved(AgentObservation Seen) : Message
     {
         /// <summary>By the sender's clock. The codec adds the time since then to <see cref="Held"/>.</summary>
@@ -195,7 +198,7 @@ public closed record Message
     /// <summary>The master's answer to a proposal. An empty refusal means that the committed state satisfies it.</summary>
     public sealed record Granting(ulong Nonce, string Refusal, RefusalCode Code = RefusalCode.Final) : Message
     {
-        /// <summary>The master's commit index, in answer to a <see cref="EntryPayload.NoOp"/>; otherwise zero.</summary>
+        /// <summary>The master's commit index, in answer to a read barrier (<see cref="EntryPayload.NoOp"/>); otherwise zero.</summary>
         public LogIndex Commit { get; init; }
 
         /// <summary>The term in which the master decided.</summary>
@@ -215,6 +218,7 @@ public closed record Message
     }
 
     /// <summary>Raft's pre-vote, which changes no state at the receiver.</summary>
+    /// <param name="Disk">The sender's disk id, as in the other Raft messages. A voter is a node with a particular disk (B2).</param>
     /// <param name="Because">A failure report about the leader's current boot, which allows a fast failover (protocol.md 5), or
     /// null.</param>
     public sealed record PreVote(Term Term, DiskId Disk, LogIndex LastIndex, Term LastTerm, Report? Because) : Message;
@@ -235,7 +239,7 @@ public closed record Message
     /// <summary>Answers <see cref="RequestVote"/>. It is sent only after the vote is on disk.</summary>
     public sealed record RequestVoteReply(Term Term, DiskId Disk, bool Granted) : Message;
 
-    /// <summary>Raft's AppendEntries; without entries it is the leader's beat.</summary>
+    /// <summary>Raft's AppendEntries. Without entries it is the leader's "beat", which is separate from <see cref="Heartbeat"/>.</summary>
     /// <param name="Probe">Number of this request in its term; comes back in the reply.</param>
     public sealed record AppendEntries(
         Term Term,
@@ -250,7 +254,8 @@ public closed record Message
         /// <summary>The delay in transit so far. Each receiver adds its own hop, unless that took less than one beat.</summary>
         public TimeSpan Held { get; init; }
 
-        /// <summary>The time of the entry at <see cref="PreviousIndex"/>, which tells it from another with the same index and term; null: unknown.</summary>
+        /// <summary>The time of the entry at <see cref="PreviousIndex"/>; null if unknown. A voter whose disk was rolled back can give one
+        /// term a second leader, and then only the time tells two entries with the same index and term apart (B9).</summary>
         public long? PreviousUnixMs { get; init; }
     }
 
@@ -287,6 +292,8 @@ public sealed record Frame(ulong Sequence, ulong AckHighest, ulong AckBits, Mess
     /// <summary>The sender's process. Sequence numbers and times are valid only within it.</summary>
     public ProcessMark Process { get; init; }
 
-    /// <summary>The recoveries that the sender knows of.</summary>
+    /// <summary>
+    /// A hash of the quorum recoveries that the sender knows of. No consensus messages pass between different lineages (R4).
+    /// </summary>
     public Lineage Lineage { get; init; }
 }

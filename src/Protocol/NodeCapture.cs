@@ -9,7 +9,7 @@ public enum CaptureMethod
     /// <summary>The kernel prints it on netconsole.</summary>
     Netconsole = 2,
 
-    /// <summary>The crash kernel reports it.</summary>
+    /// <summary>The notifier, a program that runs in kdump's crash kernel, reports it.</summary>
     Notifier = 3,
 
     /// <summary>The kernel module or sysSentry's drivers report it.</summary>
@@ -54,7 +54,9 @@ public readonly record struct NodeCapture(PanicReportingState Module, CapturePat
     /// <summary>The node's panic would be captured, but not by the kernel module.</summary>
     public bool IsOnFallback => Method is CaptureMethod.Notifier or CaptureMethod.Netconsole;
 
-    /// <summary>Someone should look at it. Doing without the module is a site's choice; a loaded module that fails is not.</summary>
+    /// <summary>Whether an operator should look at the node.</summary>
+    /// <remarks>A site may do without the module if a fallback works, or if it has disabled the module and set up no fallback. A loaded
+    /// and enabled module that is not fully armed always counts.</remarks>
     public bool IsImpaired =>
         Module switch
         {

@@ -3,6 +3,7 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>Registers each member's boot in the log when the member announces it, and ignores announcements that arrive too late.</summary>
+/// <remarks>A member announces its boot in a periodic <see cref="Message.Presence"/>. The "Joined" entry registers it.</remarks>
 internal sealed class BootRegistrar(
     INodeDirectory nodes,
     ILiveness liveness,
@@ -118,9 +119,9 @@ internal sealed class BootRegistrar(
         && announced != boots?.Previous
         && step.Now - liveness.LivedAt(incident.Victim, announced) <= liveness.LongestSilence(incident.Victim);
 
-    // A boot that registers adopts the open incidents that have its counter (F2). That is wrong if boot 2 died unregistered, the disk was
-    // replaced, and the new disk's boot 2 now joins: its own crash would join the old incident and raise no alarm. So on a new disk, first
-    // close any such incident that the joining boot has outlived.
+    // A boot that registers takes over the open incidents that name only its counter (F2). That is wrong if boot 2 died unregistered, the
+    // disk was replaced, and the new disk's boot 2 now joins: its own crash would join the old incident and raise no alarm. So on a new
+    // disk, first close any such incident if the joining boot was running after DeadBy, the last time at which the failed boot could run.
     private void Register(EntryPayload.Joined joined, Instant reportedAt)
     {
         var hasNewDisk = Appended.NodeBoots.TryGetValue(joined.Node, out var boots) && boots.Disk != joined.Disk;

@@ -2,8 +2,9 @@ namespace ClusterRas.Protocol;
 
 /// <summary>The handler declarations that this process has confirmed, so that it can declare them again if they are dropped (H1).</summary>
 /// <remarks>
-/// A node confirms a declaration from its own copy of the state, or no handler could connect while there is no master. That copy may not
-/// yet show that the handler was dropped while the node was down. A master that cannot hear the node may also drop it at any time.
+/// A handler is declared once the log has it, and connected while it can be called on a node. Before it connects, the node confirms
+/// its declaration. The node uses its own copy of the state for that, or no handler could connect while there is no master. That copy may
+/// not yet show that the handler was dropped while the node was down. A master that cannot hear the node may also drop it at any time.
 /// </remarks>
 internal sealed class DeclaredHere
 {

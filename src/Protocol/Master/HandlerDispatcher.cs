@@ -2,7 +2,11 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Starts handlers for committed incidents and gathers their answers (H1 to H5). Only the ready master uses it.</summary>
+/// <summary>Starts handlers for committed incidents and gathers their answers (rules H1 to H5 in docs/internals/protocol.md).</summary>
+/// <remarks>
+/// Only a ready master uses it, which is one that has committed an entry in its own term. A handler is "called" from the log entry that
+/// allows it to start: the incident's opening, its escalation to the handler's kind, or the end of a hold. The start may come much later.
+/// </remarks>
 internal sealed class HandlerDispatcher(
     ProtocolOptions options,
     StepContext step,
@@ -85,16 +89,18 @@ internal sealed class HandlerDispatcher(
         Advance(incident, term);
     }
 
-    /// <summary>An earlier master may have started the handler, and there is no reason to start it again.</summary>
-    /// <remarks>"Cut short" is such a reason: the handler is idempotent, has no result, and may still have been running when that master
-    /// failed.</remarks>
+    /// <summary>Whether an earlier master may have started the handler, and there is no reason to start it again.</summary>
+    /// <remarks>A handler that needs the victim's silence cannot have started before the log recorded that. An idempotent handler without a
+    /// result is started again if that master's failure may have cut it short.</remarks>
     private bool MayHaveBegun(Incident incident, HandlerDeclaration handler, LogIndex firstOfTerm) =>
         incident.CalledAt(handler) is { } calledAt
         && calledAt.CompareTo(firstOfTerm) < 0
         && (incident.FellSilent || !handler.NeedsSilence)
         && !context.IsCutShort(incident, handler);
 
-    /// <summary>Every required handler that has not answered is queued too far back to start in time, so an ack gains nothing by waiting.</summary>
+    /// <summary>
+    /// Whether every required handler without an answer is queued too far back to start in time, so the ack need not wait.
+    /// </summary>
     public bool IsOutOfReach(IncidentId incident, Instant by) =>
         runs.GetValueOrDefault(incident)?.All.FindAll(static run => run is { Result: null, Declaration.Required: true })
             is { Count: > 0 } awaited
@@ -253,7 +259,8 @@ internal sealed class HandlerDispatcher(
     private static bool IsWaitedFor(Incident incident, HandlerRun run) =>
         incident.CalledAt(run.Declaration) is not null && (run.Declaration.Required || !incident.RequiresHandlers);
 
-    /// <returns>True: it has not started, and needs only a slot and a node.</returns>
+    /// <summary>Handles the run's timeouts and resends, and checks whether it may start.</summary>
+    /// <returns>True if it has not started, and needs only a slot and a node.</returns>
     private bool AdvanceToStart(Incident incident, HandlerRun run)
     {
         var name = run.Declaration.Name;
@@ -295,9 +302,9 @@ internal sealed class HandlerDispatcher(
 
         if (run.Declaration.NeedsSilence && !context.IsSilent(incident))
         {
-            // Wait for the silence even past AckBy: the witness is then answered without this handler, but the dead node must still be
-            // fenced. Wait at least two heartbeat timeouts, or a handler with a short deadline would expire before silence can be detected
-            // (H4).
+            // This handler starts only once the victim's heartbeats have stopped. Keep waiting after the ack is due: the witness is then
+            // answered without this handler, but the dead node must still be fenced. Only a handler that the verdict waits for times out.
+            // It gets at least two heartbeat timeouts, or a short deadline would expire before silence can be detected (H4).
             run.SilenceKnownBy = Instant.Max(
                 run.SilenceKnownBy,
                 calledAt + (liveness.LongestSilence(incident.Victim) * 2)
@@ -330,7 +337,7 @@ internal sealed class HandlerDispatcher(
             run.Due = soughtAt + options.HandlerPresentWithin;
             if (places.FindAway(name) is not null)
             {
-                // The handler's rasd is restarting. Its second to connect begins when rasd is back.
+                // The rasd that had the handler may be restarting. The time allowed for the handler to connect starts once it is back.
                 run.SoughtAt = null;
                 run.Due = step.Now + options.HandlerPresentWithin;
             }

@@ -12,6 +12,7 @@ internal sealed class HandlerPlaces(
     StateVersions states
 )
 {
+    // A node sends its presence every 2 s, so this is three intervals.
     private static readonly TimeSpan PresenceLasts = TimeSpan.FromSeconds(6);
 
     private readonly SortedDictionary<NodeId, (ulong Process, EquatableArray<string> Names, Instant At)> present = [];
@@ -50,7 +51,8 @@ internal sealed class HandlerPlaces(
             replaced.IsNew(there.Process);
         }
 
-        // Ignore a message that a newer one has overtaken. Routes differ slightly in delay, so a gap of under one beat proves no order.
+        // Ignore a message that a newer one has overtaken. Routes differ slightly in delay, so send times that are closer than the interval
+        // of Raft's heartbeats (BeatEvery) prove no order.
         if (there.Process == process && step.Now - held + options.BeatEvery < reportedAt.GetValueOrDefault(node))
         {
             return;
@@ -61,7 +63,7 @@ internal sealed class HandlerPlaces(
     }
 
     /// <summary>Forgets the handlers of a node that was declared unresponsive, until its next presence message.</summary>
-    /// <returns>False if nothing is known about the node, or if it is already back.</returns>
+    /// <returns>False if nothing is known about the node, or if it has just sent a presence message and so is back.</returns>
     public bool Forget(NodeId node)
     {
         if (!present.TryGetValue(node, out var there) || step.Now - there.At <= options.SilentAfter)

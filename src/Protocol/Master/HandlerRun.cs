@@ -7,7 +7,9 @@ internal sealed class HandlerRun(HandlerDeclaration declaration)
 {
     public HandlerDeclaration Declaration => declaration;
 
-    /// <summary>When it became due to start, not counting any wait for silence; null until the incident has a kind that it handles.</summary>
+    /// <summary>
+    /// When this master first saw that the log allows it to start; null before that. A wait for silence counts from here.
+    /// </summary>
     public Instant? CalledAt { get; set; }
 
     /// <summary>By when the victim's silence can be detected. It only grows, so a peer with slow heartbeats is given its full timeout.</summary>
@@ -16,7 +18,7 @@ internal sealed class HandlerRun(HandlerDeclaration declaration)
     /// <summary>When the search for a node with this handler began; null before that. The handler has about a second to connect (H1).</summary>
     public Instant? SoughtAt { get; set; }
 
-    /// <summary>The queue in which it waits for a slot; null: none. Its deadline has not begun.</summary>
+    /// <summary>The queue in which it waits for a slot, or null. Its deadline does not run while it waits.</summary>
     public HandlerQueue? Queue { get; set; }
 
     /// <summary>It was queued because too many calls of this handler were running. Its deadline is then not shortened to the time at which

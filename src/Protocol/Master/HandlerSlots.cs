@@ -2,12 +2,13 @@ namespace ClusterRas.Protocol;
 
 /// <summary>Limits how many calls of each handler run at once in the cluster, and queues the others, oldest incident first.</summary>
 /// <remarks>A call competes only with calls that are at least as urgent, so a failure never waits for a lesser event.</remarks>
-/// <param name="callsMax">The limit for urgent calls. Events that are only recorded get a quarter of it.</param>
-/// <param name="isAckingStorm">Optional handlers then run one call at a time, which leaves the processors to the acks.</param>
+/// <param name="callsMax">The limit for each handler. Events that the node survives, such as memory errors, get a quarter of it.</param>
+/// <param name="isAckingStorm">Whether many failures are waiting for their acks. Optional handlers then run one call at a time, which
+/// leaves the processors to the acks.</param>
 internal sealed class HandlerSlots(Func<int> callsMax, Func<bool> isAckingStorm)
 {
     /// <summary>
-    /// The ack for a call up to this position is never sent early, because a short queue gives no reliable estimate of its speed.
+    /// <see cref="IsOutOfReach"/> is false up to this position in a queue, because a short queue gives no reliable estimate of its speed.
     /// </summary>
     private const int EstimateFromPlace = 100;
 

@@ -68,11 +68,14 @@ internal sealed class HandoverCoordinator(
     {
         (appended, running, hasLeft, failed) = (null, proposal, false, null);
         giveUpAt = step.Now + options.ElectionTimeoutMin;
+
+        // For one election timeout, entries that can wait stay out of the log, so that the successor can catch up.
         raft.AwaitSuccessor();
         Wake();
     }
 
-    /// <summary>Transfers leadership as soon as the successor has the whole log, and gives up after an election timeout.</summary>
+    /// <summary>Transfers leadership as soon as the successor has the whole log.</summary>
+    /// <remarks>The successor gets one election timeout to catch up, and another to win its election.</remarks>
     public void Wake()
     {
         if (running is not { } proposal)
@@ -100,6 +103,7 @@ internal sealed class HandoverCoordinator(
     public void Clear() => (appended, running, failed) = (null, null, null);
 
     /// <summary>Why that voter cannot take over, or why none can if no voter is named; null if the handover is possible.</summary>
+    /// <param name="isBegun">Before the handover begins, a voter needs only the committed entries. Afterwards it needs all of them.</param>
     private string? WhyNot(NodeId? to, bool isBegun)
     {
         if (to == self)

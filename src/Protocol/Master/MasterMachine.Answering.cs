@@ -4,7 +4,8 @@ namespace ClusterRas.Protocol;
 
 internal sealed partial class MasterMachine
 {
-    // Voters with full disks keep the leader in office but store nothing, perhaps for days, so the uncommitted log needs a limit (S12).
+    // Voters with full disks still answer the leader but store nothing, perhaps for days, so the uncommitted log needs a limit (S12).
+    // Beyond it, the events that a node survives and that nobody waits for stay in the pool.
     private const int UncommittedMax = 4_096;
 
     /// <summary>The log refused a report. Retry it ourselves, because its witness may be dead by the time the log has room.</summary>
@@ -13,7 +14,7 @@ internal sealed partial class MasterMachine
     /// <summary>A non-fatal report that no kernel waits for was kept out of the log; see <see cref="IsDeferring"/>.</summary>
     private bool isCorrelationDeferred;
 
-    /// <summary>A successor or the voters must catch up with the log, so it should not grow by reports that can wait.</summary>
+    /// <summary>A handover is being prepared or too much is uncommitted, so the log should not grow by reports that can wait.</summary>
     private bool IsDeferring => raft.AwaitsSuccessor || raft.UncommittedCount >= UncommittedMax;
 
     /// <summary>Appends the pooled reports that the log lacks, oldest first, until the log refuses one.</summary>
@@ -111,7 +112,8 @@ internal sealed partial class MasterMachine
             bootRegistrar.PresentAt
         );
 
-    /// <summary>For a synchronous OOM, leaves out the handlers on the witness, which has already called them itself (protocol.md 9).</summary>
+    /// <summary>The handlers for a report. In a synchronous OOM, where a task waits for memory, the witness has already called its own
+    /// handlers, so those are left out (protocol.md 9).</summary>
     private EquatableArray<HandlerDeclaration> HandlersFor(EventReport report) =>
         report is { WindowMs: not null, Detail: EventDetail.OutOfMemory { Sync: true } }
             ? new([
@@ -143,8 +145,8 @@ internal sealed partial class MasterMachine
             : new([.. handlers.OrderByDescending(handler => handler.Required).Take(HandlerDeclaration.CountMax)]);
     }
 
-    // Leaves out the xalarm handlers that no other healthy node offers, since the ack would wait for them. A new master keeps them,
-    // because it does not know yet which nodes offer a handler.
+    // The handlers that stand for sysSentry's xalarm clients may be tentative (see XalarmHandlers). Leave those out unless a healthy node
+    // other than the victim offers them, since the ack would wait for them. A new master keeps them: it does not know yet who offers what.
     private EquatableArray<HandlerDeclaration> Offered(NodeId victim, IEnumerable<HandlerDeclaration> handlers) =>
         XalarmHandlers.Resolve(handlers, name =>
             step.Now < leadsSince + options.HandlerPresentWithin
@@ -215,6 +217,7 @@ internal sealed partial class MasterMachine
         }
         else
         {
+            // Keep the report until the verdict or until its ack is due. In a storm, ack at once if the handlers cannot start by then.
             unanswered.Park(held, incident.Id, step.Now);
             if (report.Event.Kind.IsFatal() && dispatcher.IsOutOfReach(incident.Id, held.AckBy))
             {

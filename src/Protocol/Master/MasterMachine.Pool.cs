@@ -52,14 +52,16 @@ internal sealed partial class MasterMachine
             return true;
         }
 
-        // The boot that the node has announced may not be in the log yet.
+        // The boot that the node has announced may not be in the log yet. A report that names either it or the registered boot counts.
+        // An announcement of the previous boot is outdated.
         var announced = liveness.AnnouncedBoot(node) is { } boot && boot != boots.Previous ? boot : boots.Current;
         if (report.Event.VictimBoot != default)
         {
             return report.Event.VictimBoot == boots.Current.Id || report.Event.VictimBoot == announced.Id;
         }
 
-        // If the counter is missing, or two boots share it after a disk was replaced, the time decides, as in BootCorrelation.
+        // If the counter is missing, or two boots share it after a disk was replaced, the time decides, as in BootCorrelation. PresentAt is
+        // when the current boot was last known to be running.
         return BootCorrelation.NamesBoot(report.Event, boots) && !boots.ShareBootCounter(report.Event.BootCounter)
             ? report.Event.BootCounter == boots.Current.Counter || report.Event.BootCounter == announced.Counter
             : !BootCorrelation.IsAboutPreviousBoot(report, boots, bootRegistrar.PresentAt(node, boots.Current));

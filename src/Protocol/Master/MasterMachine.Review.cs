@@ -31,7 +31,7 @@ internal sealed partial class MasterMachine
         CorrelateRefused();
         foreach (var node in liveness.Suspects().Where(node => !node.IsAgent || MayHaveFallenSilent(node)))
         {
-            // A site's worth of silences must leave room in the log for panics. The next review continues.
+            // Thousands of agents can go silent at once, and their entries must leave room in the log for panics. The next review goes on.
             if (node.IsAgent && raft.UncommittedCount >= options.UnpersistedMax / 2)
             {
                 break;
@@ -43,7 +43,8 @@ internal sealed partial class MasterMachine
             }
         }
 
-        // With much of a site down, the work below would take the time that acks need.
+        // With much of a site down, reviewing every open incident would take the time that acks need. Members, which sort first, are
+        // reviewed every time. Agents then take turns at a longer interval, which also applies to the decision on holds below.
         var isSiteDue = Appended.Open.Count <= AgentTurns.PerRound || step.Now >= nextSiteReview;
         nextSiteReview = isSiteDue ? step.Now + AgentTiming.ObserveEvery : nextSiteReview;
         var victims = Appended
@@ -102,7 +103,7 @@ internal sealed partial class MasterMachine
     /// <summary>If the node is silent, records that in its open incident, or opens one.</summary>
     private void ReviewNode(NodeId node, NodeBoots boots)
     {
-        // Observations of an agent are about its committed boot, and a later one may be appended.
+        // The servers' observations are about the agent's committed boot. They say nothing about a later boot that is only appended.
         if (
             liveness.Silence(node) != SilenceVerdict.Silent
             || (node.IsAgent && liveness.AnnouncedBoot(node) != boots.Current)
@@ -230,7 +231,9 @@ internal sealed partial class MasterMachine
         && step.Now - lived
             <= liveness.LongestSilence(incident.Victim) + handler.Deadline + (options.ElectionTimeoutMax * 2);
 
-    /// <summary>Closes the incident if its victim is heard now, and that shows that it has rebooted or did not fail.</summary>
+    /// <summary>
+    /// Closes the incident, which may also be a power-off, if its victim is heard now and so has rebooted or did not fail.
+    /// </summary>
     private void ReviewFatalIncident(Incident incident)
     {
         if (

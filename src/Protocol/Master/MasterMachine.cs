@@ -5,7 +5,8 @@ namespace ClusterRas.Protocol;
 /// <summary>Turns reports into incidents, runs their handlers and answers the witnesses (protocol.md 2, 3, 8).</summary>
 /// <remarks>
 /// It runs on followers too, where it only keeps the reports in case this node is elected. The master decides what to append from the
-/// appended state, but answers witnesses and starts handlers only from the committed state.
+/// appended state, but answers witnesses and starts handlers only from the committed state. It is "ready" once it has committed an entry
+/// in its own term. AckBy is when an ack is due: the end of the report's window, less a margin for delivery.
 /// </remarks>
 internal sealed partial class MasterMachine : IHandlerContext
 {
@@ -34,7 +35,7 @@ internal sealed partial class MasterMachine : IHandlerContext
     // The incidents about this node for which it has handed leadership over.
     private readonly HashSet<IncidentId> transferred = [];
 
-    // The incidents that were too full to store a report.
+    // The incidents that already had their maximum of reports when another arrived. Such a report is answered but not stored.
     private readonly HashSet<IncidentId> beyondLimit = [];
     private Instant leadsSince;
 
@@ -72,7 +73,7 @@ internal sealed partial class MasterMachine : IHandlerContext
         orders = new OrderRunner(states, activeTopology, raft, conditions, host.PresenceOf);
     }
 
-    /// <summary>Null: this process does not follow an orderly shutdown of its machine.</summary>
+    /// <summary>Set only if this machine's previous boot ended in an orderly shutdown.</summary>
     public SiteShutdown? Shutdown { get; set; }
 
     private ClusterState State => states.Committed;
@@ -82,7 +83,9 @@ internal sealed partial class MasterMachine : IHandlerContext
     /// <summary>The handlers that have calls waiting for a slot, and how many.</summary>
     public EquatableArray<(string Handler, int Calls)> QueuedCalls => dispatcher.Slots.Queued;
 
-    /// <summary>The required handlers that no node has offered lately. Only the master knows, and a new one not at once.</summary>
+    /// <summary>
+    /// The required handlers that no node has offered lately. Empty on a follower; a new master may not have heard of all yet.
+    /// </summary>
     public EquatableArray<string> MissingHandlers =>
         raft.IsReady
             ? new([
@@ -316,7 +319,7 @@ internal sealed partial class MasterMachine : IHandlerContext
                     // The report may have been parked before its handler calls were queued. Check again whether they can start in time.
                     AnswerEach(unanswered.ParkedFor(new IncidentId(entry.Index)));
                     break;
-                // No handler runs on an agent, so its entries concern one incident. Thousands may come in a row.
+                // No handler runs on an agent, so only this one incident needs waking. Thousands of these entries may come in a row.
                 case EntryPayload.Reported reported
                     when FindCommitted(reported.Incident) is { Victim.IsAgent: true } incident:
                     AnswerOnce();
@@ -464,7 +467,8 @@ internal sealed partial class MasterMachine : IHandlerContext
         return raft.Propose(opened with { Handlers = HandlersFor(opened.Kind) });
     }
 
-    /// <returns>False if a shutdown of the servers does not explain why the node is gone (F7).</returns>
+    /// <summary>Records a missing agent as shut down, and not as failed, if it went down while the servers were off (F7).</summary>
+    /// <returns>False if that does not explain why the node is gone.</returns>
     private bool TryOpenShutdown(NodeId node)
     {
         if (Shutdown?.EndOf(Appended, node) is not { } opened)
@@ -536,7 +540,7 @@ internal sealed partial class MasterMachine : IHandlerContext
         {
             dispatcher.Begin(incident, raft.Term, id.Index);
 
-            // Sites page on the alarm's log line, and have not asked for conditions.
+            // Operators page on the alarm's log line, and conditions should not trigger those pages.
             if (opened.Condition is null)
             {
                 step.Emit(new Effect.Alarm(id, opened.Victim, opened.Kind, new Decision(raft.Term, step.Now)));
@@ -584,6 +588,7 @@ internal sealed partial class MasterMachine : IHandlerContext
                 verdict = Verdict.Failed;
             }
 
+            // For an OOM, each result is a number of freed pages, so they add up. For a power-off, any result but 0 is a veto.
             result = incident.Kind == EventKind.OutOfMemory ? result + answer.Result : Math.Max(result, answer.Result);
         }
 

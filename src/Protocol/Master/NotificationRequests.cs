@@ -24,6 +24,7 @@ internal sealed class NotificationRequests(IReplicatedLog raft, StateVersions st
     }
 
     /// <summary>Decides a request. If two nodes ask to send the same notification, the first in the log gets it.</summary>
+    /// <remarks>An empty reply does not mean that an entry was appended. The sender repeats the request until it is committed.</remarks>
     public MasterReply Decide(EntryPayload proposal)
     {
         switch (proposal)
@@ -54,12 +55,13 @@ internal sealed class NotificationRequests(IReplicatedLog raft, StateVersions st
                 var refusal = Take(notified);
                 return notified.Stage is NotificationStage.Sent or NotificationStage.Failed ? "" : refusal;
             case EntryPayload.ChannelDeclared declared:
-                // Never refused: the request must stay pending on its node, which may open the next incident.
+                // Never refuse it. If its node becomes master, DeclarePendingChannels must still find the request pending there.
                 DeclareChannel(declared);
                 return "";
             case EntryPayload.Muted muted:
                 return MuteRules.Decide(Appended, muted, Take);
             case EntryPayload.Unmuted unmuted:
+                // A mute's id is its log index. MuteRules would take one beyond the end of the log for a mute that has already ended.
                 return unmuted.Mute.CompareTo(raft.LastIndex) > 0
                     ? $"no mute {unmuted.Mute}"
                     : MuteRules.Decide(Appended, unmuted, Take);

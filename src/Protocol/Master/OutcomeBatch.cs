@@ -66,7 +66,8 @@ internal sealed class OutcomeBatch(StepContext step, IReplicatedLog raft, StateV
         NextWake = Instant.Never;
     }
 
-    // A witness that has restarted has forgotten that it acked, and reports Overtaken or Late. That adds nothing to a known outcome.
+    // A witness that has restarted has forgotten that it acked. It reports that it can no longer ack, because the device was reopened
+    // (Overtaken) or the window is over (Late). That adds nothing to a known outcome.
     private static bool IsRedundant(ReleaseOutcome known, ReleaseOutcome reported) =>
         known == reported || reported is ReleaseOutcome.Overtaken or ReleaseOutcome.Late;
 

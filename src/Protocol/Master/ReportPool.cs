@@ -4,7 +4,7 @@ namespace ClusterRas.Protocol;
 
 /// <summary>The reports that this node has received recently, up to a limit (S12).</summary>
 /// <remarks>Followers keep them too, so that a new master can append them without waiting for a witness that may be dead by then.</remarks>
-/// <param name="fullIncident">Finds the incident to which a report belongs, if that incident is too full to store it.</param>
+/// <param name="fullIncident">Finds the incident to which a report belongs, if that incident has too many reports to store it.</param>
 internal sealed class ReportPool(
     ActiveTopology activeTopology,
     INodeDirectory nodes,
@@ -35,7 +35,7 @@ internal sealed class ReportPool(
     /// <summary>The panic and reboot reports about a node, for any of its boots.</summary>
     public List<PooledReport> FailureReportsOn(NodeId node) => failureReports.GetValueOrDefault(node) ?? [];
 
-    /// <summary>The victim of a real panic or reboot report; null for any other report.</summary>
+    /// <summary>The victim of a panic or reboot report; null for a drill or any other kind.</summary>
     /// <remarks>A node that has just left the topology gets no incident (F5), but still counts here, because it may still lead or vote.</remarks>
     public NodeId? ReportedFailing(Report report) =>
         report.Event is { Kind: EventKind.Panic or EventKind.KernelReboot, IsDrill: false }

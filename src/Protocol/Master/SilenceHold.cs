@@ -22,11 +22,15 @@ internal static class SilenceHold
             ? configured
             : Math.Clamp(NodeCount(topology, state) / 10, 1, DefaultLimitMax);
 
-    /// <summary>The master's peers and agents are enough to exceed the limit, so a silence has to wait for the decision.</summary>
+    /// <summary>
+    /// Whether the nodes other than the master are enough to exceed the limit. If not, a silence need not wait for a decision.
+    /// </summary>
     public static bool IsPossible(Topology topology, ClusterState state) =>
         NodeCount(topology, state) - 1 > LimitOf(topology, state);
 
-    /// <summary>The entries to append now.</summary>
+    /// <summary>
+    /// The entries to append now. Above the limit, all pending incidents are held; otherwise the settled ones may proceed.
+    /// </summary>
     /// <param name="nodesMax">See <see cref="LimitOf"/>.</param>
     /// <param name="isSettled">The master has had the time to miss every node that went silent with this one.</param>
     public static IEnumerable<EntryPayload.HoldDecided> Decide(
@@ -57,8 +61,8 @@ internal static class SilenceHold
     private static int NodeCount(Topology topology, ClusterState state) =>
         topology.Nodes.Length + state.Agents.Active.Count;
 
-    // A failure that was reported, or whose hold an operator has lifted, says nothing about the network. Only an operator's decision is in
-    // the audit log.
+    // A silence counts towards the limit while it is pending or held, and otherwise for a minute from its start. In that minute it does not
+    // count if a report explains it or an operator has lifted its hold. An operator's entry is in the audit log, unlike the master's own.
     private static bool Counts(Incident incident, ClusterState state, Instant now) =>
         incident.Hold.State != HoldState.None
         || (

@@ -4,7 +4,7 @@ namespace ClusterRas.Protocol;
 
 /// <summary>Records the agents that went down while the servers were shut down. They had nobody to report to, so they have not failed (F7).</summary>
 /// <param name="self">This server.</param>
-/// <param name="stoppedAt">The end of its log when its machine was shut down in order.</param>
+/// <param name="stoppedAt">The end of this server's log when its machine was shut down cleanly.</param>
 internal sealed class SiteShutdown(NodeIdentity self, LogIndex stoppedAt, ILiveness liveness, StepContext step)
 {
     /// <summary>Even the largest site is probed within this time. A silence that is found later began while the servers were running.</summary>
@@ -15,7 +15,10 @@ internal sealed class SiteShutdown(NodeIdentity self, LogIndex stoppedAt, ILiven
     public void OnMasterKnown() => clusterUpAt ??= step.Now;
 
     /// <summary>The entry that records a missing agent as shut down; null if the servers' shutdown does not explain its absence.</summary>
-    /// <remarks>Its boot must have registered before the shutdown, not have been heard since, and have no incident for its end.</remarks>
+    /// <remarks>
+    /// Its boot must have registered before the shutdown, not have been heard since, and have no incident for its end. If the log has lost
+    /// entries since, as in a restore from a backup, the outage does not count as a shutdown.
+    /// </remarks>
     public EntryPayload.Opened? EndOf(ClusterState state, NodeId node)
     {
         if (
@@ -32,6 +35,7 @@ internal sealed class SiteShutdown(NodeIdentity self, LogIndex stoppedAt, ILiven
             return null;
         }
 
+        // The agent sent no report, so this server makes one, with the origin that reports from programs have.
         var id = ReportId.ForNonce(self.Node, self.Boot.Id, ReportOrigin.Said, EventKind.KernelReboot, boot.Id.Value);
         var text = new EventDetail.Text(Shutdowns.PresumedText);
         var report = new EventReport(id, null, null, node, boot.Id, boot.Counter, Waiter.Nobody, null, text);

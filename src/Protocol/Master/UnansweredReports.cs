@@ -1,13 +1,16 @@
 namespace ClusterRas.Protocol;
 
 /// <summary>The reports whose witnesses wait for an answer. Those that wait for handlers are parked, in deadline order.</summary>
-/// <remarks>Thousands of acks take seconds to send. So the more failures are parked, the earlier they fall due (H4).</remarks>
+/// <remarks>A report is due at its AckBy, shortly before its window ends. But thousands of acks take seconds to send, so the more failures
+/// are parked, the earlier they fall due (H4).</remarks>
 internal sealed class UnansweredReports
 {
     /// <summary>This many acks can be sent within the margin between AckBy and the window's end.</summary>
     private const int BacklogFrom = 100;
 
-    /// <summary>The interval at which a backlog is answered, so that acks and receipts overflow no socket.</summary>
+    /// <summary>
+    /// The interval at which a backlog is answered, so that the acks and the kernels' receipts for them overflow no socket.
+    /// </summary>
     private static readonly TimeSpan AnswerEvery = TimeSpan.FromMicroseconds(500);
 
     /// <summary>For each report of the backlog, the time that is left after the last answer: for a slow server, and for repeats.</summary>
@@ -20,7 +23,8 @@ internal sealed class UnansweredReports
     private readonly IncidentTurns turns = new();
     private readonly DeadlineHeap<PooledReport> failures;
 
-    // The parked reports that are not failures. These are never answered early, because that would veto a power-off.
+    // The parked reports that are not failures. These are never answered before AckBy, because an answer that lacks a required handler's
+    // consent vetoes a power-off.
     private readonly DeadlineHeap<PooledReport> others;
     private int parkedFailures;
     private int answeredEarly;
@@ -71,7 +75,8 @@ internal sealed class UnansweredReports
         (IsFailure(held) ? failures : others).Note(held);
     }
 
-    /// <summary>A parked failure is answered before it is due. Its kernel's log and receipts still add to the load.</summary>
+    /// <summary>Counts a failure that is answered at once because its handlers cannot start in time. It still counts towards the peak,
+    /// because its kernel's log and receipts add to the load.</summary>
     public void NoteAnsweredEarly() => answeredEarly++;
 
     /// <summary>The report waits for its commit again.</summary>

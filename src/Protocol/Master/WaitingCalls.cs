@@ -20,6 +20,7 @@ internal sealed class WaitingCalls(Instant since)
     public int PlaceOf(IncidentId incident) => runs.IndexOfKey(incident) + 1;
 
     /// <summary>How many calls would start by then, if the running ones ended now and the queue kept its speed.</summary>
+    /// <param name="running">The number of calls that are assumed to be running. The caller passes the limit.</param>
     public double StartsUntil(Instant then, Instant now, int running) =>
         now > since ? (starts + running) * ((then - now) / (now - since)) : double.PositiveInfinity;
 }
