@@ -22,6 +22,10 @@ internal sealed class PooledReport(Report report, Instant receivedAt)
     /// <summary>The commit index at which the log was last found to lack this failure; null if that was never checked.</summary>
     public LogIndex? LackedAt { get; set; }
 
+    /// <summary>The node under which the pool lists it as a failure; null: none.</summary>
+    /// <remarks>It is not looked up again, because an agent that joins or is removed meanwhile would change the result.</remarks>
+    public NodeId? IndexedVictim { get; set; }
+
     /// <summary>Where the answer goes: the witness, or each server that has forwarded an agent's report.</summary>
     public List<NodeId> AnswerTo { get; } = report.Id.Witness.IsAgent ? [] : [report.Id.Witness];
 

@@ -195,7 +195,8 @@ internal sealed class ReportPool(
 
     private void NoteFailureReport(PooledReport held)
     {
-        if (ReportedFailing(held.Report) is { } victim)
+        held.IndexedVictim = ReportedFailing(held.Report);
+        if (held.IndexedVictim is { } victim)
         {
             if (!failureReports.TryGetValue(victim, out var reports))
             {
@@ -212,7 +213,7 @@ internal sealed class ReportPool(
         oldestFirst.Remove(place);
         byId.Remove(held.Report.Id);
         unanswered.Remove(held);
-        if (ReportedFailing(held.Report) is { } victim && failureReports[victim] is var reports)
+        if (held.IndexedVictim is { } victim && failureReports[victim] is var reports)
         {
             reports.Remove(held);
             if (reports.Count == 0)
