@@ -589,7 +589,12 @@ internal sealed partial class MasterMachine : IHandlerContext
             }
 
             // For an OOM, each result is a number of freed pages, so they add up. For a power-off, any result but 0 is a veto.
-            result = incident.Kind == EventKind.OutOfMemory ? result + answer.Result : Math.Max(result, answer.Result);
+            result = incident.Kind switch
+            {
+                EventKind.OutOfMemory => result + answer.Result,
+                EventKind.PowerOff when !counts => result,
+                _ => Math.Max(result, answer.Result),
+            };
         }
 
         if (incident.Kind == EventKind.PowerOff && !isAnyRequired)

@@ -261,6 +261,22 @@ public class HandlerTests
     }
 
     [Fact]
+    public void PowerOff_IsNotVetoedByAnOptionalHandler_BesideARequiredOne()
+    {
+        var (cluster, witness) = With(true, Guard("guard", required: true), Guard("ticket", required: false));
+        AskToPowerOff(cluster, witness);
+        cluster.RunUntil(() => cluster.Of<Effect.StartHandler>(3).Count() == 2).ShouldBeTrue();
+        var incident = cluster.Of<Effect.StartHandler>(3).First().Call.Incident;
+
+        cluster.Give(3, new Input.HandlerAnswered(incident, new("ticket", HandlerOutcome.Done, 4711, "")));
+        cluster.Run(0.1);
+        cluster.Give(3, new Input.HandlerAnswered(incident, new("guard", HandlerOutcome.Done, 0, "")));
+
+        cluster.RunUntil(() => cluster.Of<Effect.Release>(witness).Any()).ShouldBeTrue();
+        cluster.Of<Effect.Release>(witness).Single().Result.ShouldBe(0UL);
+    }
+
+    [Fact]
     public void PowerOff_AnyNonZero_Vetoes()
     {
         var (cluster, witness) = With(true, Guard("guard", required: true));

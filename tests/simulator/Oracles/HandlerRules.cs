@@ -90,7 +90,7 @@ internal sealed class HandlerRules : IOracle
                 or
                 (EventKind.KernelReboot, EventKind.Panic);
 
-    // The pages that all have freed together; of anything else the worst that one has said. Who owes his consent to a power-off refuses it.
+    // Freed pages add up; otherwise the highest result counts. Only a required handler vetoes a power-off, also by failing.
     private static string? Miscounted(EntryPayload.Answered answered, Entry entry, Chronicle chronicle)
     {
         if (chronicle.Log.Find(answered.Incident) is not { Opened: { Kind: var kind, Handlers: var handlers } })
@@ -99,10 +99,15 @@ internal sealed class HandlerRules : IOracle
         }
 
         var reported = answered.Results.Select(result => result.Result).ToArray();
-        var result =
-            kind == EventKind.OutOfMemory ? reported.Aggregate(0UL, (sum, one) => sum + one)
-            : kind == EventKind.PowerOff && !handlers.Any(handler => handler.Required) ? 0UL
-            : reported.Append(0UL).Max();
+        var ofRequired = answered
+            .Results.Where(result => handlers.Any(handler => handler.Required && handler.Name == result.Handler))
+            .Select(result => result.Result);
+        var result = kind switch
+        {
+            EventKind.OutOfMemory => reported.Aggregate(0UL, (sum, one) => sum + one),
+            EventKind.PowerOff => ofRequired.Append(0UL).Max(),
+            _ => reported.Append(0UL).Max(),
+        };
         var isVeto = kind == EventKind.PowerOff && answered.Verdict == Verdict.Failed && result == 0;
         return answered.Result == result || (isVeto && answered.Result == 1)
             ? null
