@@ -1,4 +1,5 @@
 using System.Globalization;
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using V1 = ClusterRas.Wire.V1;
 
@@ -26,7 +27,7 @@ internal sealed class EarlierCluster(NodeOptions options, CurrentTopology curren
         }
 
         var why = $"{join.Name} was an agent of the earlier cluster {earlier}";
-        var loss = new EntryPayload.LedgerLost(new("rasd", why, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()));
+        var loss = new EntryPayload.LedgerLost(new("rasd", why, ClusterTime.UnixMs));
         var policy = CommitPolicy.Repeatable.Within(AgentCall.CommitWithin);
         if (await cluster.CommitAsync(loss, policy, stop) is { IsCommitted: false } failed)
         {

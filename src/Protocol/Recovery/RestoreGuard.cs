@@ -12,10 +12,9 @@ public sealed record RestoreFinding(bool IsRestored = false, string? Refusal = n
 /// <param name="Discard">The short id of another cluster whose data may be given up; empty: none.</param>
 public sealed record RestoreGuard(ClusterId Cluster, (Term Term, LogIndex Index) Last, string Discard)
 {
-    /// <summary>The entries that a restore appends: a recovery, and perhaps a feature level and a topology.</summary>
-    /// <remarks>This does not count the entries of <see cref="HandlerRegistry.Migration"/>, which only a backup from before release 0.5.0
-    /// can need.</remarks>
-    private const int RestoreEntriesMax = 3;
+    /// <summary>A restore appends at most a recovery, two entries of <see cref="HandlerRegistry.Migration"/>, a feature level and a
+    /// topology.</summary>
+    private const int RestoreEntriesMax = 5;
 
     private const string UseOwnLedger = "it needs no restore, so see rasctl health for what else is wrong";
 
