@@ -30,7 +30,7 @@ public closed record Input
     /// <summary>The instant asked for by <c>NextWake</c> has come.</summary>
     public sealed record Woke : Input;
 
-    /// <summary>The wall clock was read for the first time, or has been set. It dates entries and decides nothing.</summary>
+    /// <summary>The wall clock was read for the first time, or has been set. It dates entries, and no timeout depends on it.</summary>
     /// <param name="OffsetMs">Unix time minus the monotonic clock.</param>
     public sealed record WallClockSet(long OffsetMs) : Input;
 
