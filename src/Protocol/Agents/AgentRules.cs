@@ -46,6 +46,7 @@ public static class AgentRules
             ? agent.Node
             : null;
 
+    /// <summary>Appends a join. <c>AgentAdmission</c> has already checked it against the presence of previous holders.</summary>
     /// <returns>Why the master refuses the request; empty: it is appended.</returns>
     internal static MasterReply Decide(
         StateVersions states,
@@ -88,6 +89,7 @@ public static class AgentRules
 
     private static MasterReply Join(StateVersions states, IReplicatedLog log, EntryPayload.AgentJoinRequested request)
     {
+        // Find knows only agents that have joined. IdOf also knows those that the inventory declares, which already have an id.
         var known = states.Appended.Agents.Find(request.Name);
         var node = states.Appended.Agents.IdOf(request.Name) ?? states.Appended.Agents.NextId;
         var boots = states.Appended.NodeBoots.GetValueOrDefault(node);
@@ -99,6 +101,8 @@ public static class AgentRules
             return MasterReply.Outdated;
         }
 
+        // The terms are what the join token allows: dynamic addresses and expiry. Register the agent again if they or its addresses have
+        // changed, or to take back an address that another agent has taken since, which its own record still lists.
         var token = request.Holder is null ? request.Token : known!.Token;
         var terms = IdentityRules.TermsOf(request, known);
         var isRegistered =

@@ -15,7 +15,7 @@ public sealed record CrashGroup(int Count, EquatableArray<NodeId> Nodes, Equatab
     public string Model { get; init; } = "";
 
     /// <summary>
-    /// The crashes that share this incident's signature, including its own; null for a drill or an incident without a signature.
+    /// The crashes in the state that have this incident's signature; null for a drill or an incident without a signature.
     /// </summary>
     public static CrashGroup? Of(ClusterState state, Incident incident)
     {

@@ -87,7 +87,8 @@ public sealed partial record Workload(string Kind, string Id)
         };
 
     /// <summary>The owner of a cgroup of version 1 or 2; null: there is none.</summary>
-    /// <remarks>The outermost one counts, because users and containers can give any name to the cgroups inside their own.</remarks>
+    /// <remarks>The outermost job or pod counts, because it can give any name to the cgroups inside its own. It wins over a unit around it,
+    /// such as containerd.service. Without a job or pod, the outermost unit counts.</remarks>
     public static Workload? OfCgroup(string path)
     {
         // Users can create cgroups under user.slice, so one there that looks like a job's or a pod's is not believed.

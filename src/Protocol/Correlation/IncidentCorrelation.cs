@@ -6,6 +6,7 @@ namespace ClusterRas.Protocol;
 /// <remarks>
 /// A boot fails only once, so its fatal reports normally share one incident (S6). It needs another if it survived the first: a node is cut
 /// off by a switch, comes back, and panics a day later.
+/// A report's <c>AgeIsAtLeast</c> means that its witness has rebooted since, so the report may be any amount older than it seems.
 /// </remarks>
 internal static class IncidentCorrelation
 {
@@ -33,7 +34,7 @@ internal static class IncidentCorrelation
             return FatalIncidentOf(report, boot, victim, options);
         }
 
-        // The counter is near that of no known boot, and too high for a new disk, so ignore it (F2).
+        // The counter is more than 8 from those of the known boots, and too high for a new disk, which counts from 1. So ignore it (F2).
         // It may still be real: a witness kept a report on boot 840, and the victim has since booted twice from a new disk.
         // If such an old report would only join an incident anyway, prefer the incident of boot 840.
         var withoutCounter = report with { Event = report.Event with { BootCounter = 0 } };
@@ -52,7 +53,8 @@ internal static class IncidentCorrelation
 
     /// <summary>Whether the incident's boot is known to have kept running after it.</summary>
     /// <remarks>An operator may close a real failure or a false one. It counts as survived only if the boot is heard afterwards: either the
-    /// log says so (<c>IsOutlived</c>), or this node heard it more than the slack after the close (<c>DismissedAt</c>).</remarks>
+    /// log says so (<c>IsOutlived</c>), or this node heard it more than the slack after the close (<c>DismissedAt</c>).
+    /// <c>Cancelled</c> means that the victim withdrew its own report.</remarks>
     public static bool IsSurvived(Incident incident, Instant? livedAt) =>
         incident.Closed is CloseReason.Cancelled or CloseReason.Contradicted or CloseReason.HeardAgain
         || incident.IsOutlived
@@ -89,8 +91,9 @@ internal static class IncidentCorrelation
             return new CorrelationDecision.Into(last);
         }
 
-        // The boot may have survived its last incident while an earlier one is still open: a false reboot report is contradicted after two
-        // windows and 60 s, but a false panic only 10 s after its window. A report that names this boot joins the open incident (S6).
+        // A report without a counter opens a second incident if it comes after the first one's window. The boot may survive the second
+        // while the first is still open: a false reboot report is contradicted after two windows and 60 s, but a false panic only 10 s
+        // after its window. A report that names this boot then joins the open incident (S6).
         var earlier = IsArmed(report.Event)
             ? victim.LastFatalIncident(boot, known => IsCandidate(known) && !IsSurvived(known, livedAt))
             : null;
@@ -136,8 +139,11 @@ internal static class IncidentCorrelation
             return !BootCorrelation.IsAboutPreviousBoot(report, boots, livedAt);
         }
 
-        // The report's boot is unregistered too. It is a different boot if it was heard and follows the current one. The counter can show
-        // that order where the time cannot, because a process that has just started dates every registration to its own start.
+        // The report's boot is unregistered too. The two are different boots if the current one lies between them, which takes three facts:
+        // - The report's boot was heard, and follows the current one. The counter can show that order where the time cannot, because a
+        //   process that has just started dates every registration to its own start.
+        // - The incident was closed by the time that the current boot registered.
+        // - The current boot has not been heard since the report. Otherwise the report is an old one.
         var followsCurrent = livedAt is { } at && (at > boots.JoinedAt || boots.Current.IsBefore(boot));
         return followsCurrent
             && incident.ClosedAt?.Value <= boots.CurrentIndex.Value

@@ -6,7 +6,11 @@ namespace ClusterRas.Protocol;
 /// Remembers signs of life for <see cref="DeathRule"/>, such as a connection that was refused for a while. Link health keeps only the
 /// current state. A later heartbeat from the node cancels a sign, because it shows that the sign preceded the crash.
 /// </summary>
-/// <remarks>It does not depend on the log: a node can crash and reboot before its incident is committed here.</remarks>
+/// <remarks>
+/// Refused connections block the proof of death unless a crash kernel's report explains them. A sign that the node may have rebooted, or
+/// "moved on", withdraws the proof for good. This class does not depend on the log: a node can crash and reboot before its incident is
+/// committed here.
+/// </remarks>
 internal sealed class LifeSignWatch(ILiveness liveness, StepContext step)
 {
     // A node can also show that it runs by writing a signal to etcd. That is seen later than a heartbeat sent at the same time, so backdate
@@ -55,6 +59,7 @@ internal sealed class LifeSignWatch(ILiveness liveness, StepContext step)
     }
 
     /// <summary>Notes when a signed panic was raised. The time of its log entry would not do, because a node may read the log late.</summary>
+    /// <remarks>Only one boot is kept for each node, so a late report of another boot must not replace the announced one.</remarks>
     public void Note(Report report)
     {
         if (
@@ -116,7 +121,8 @@ internal sealed class LifeSignWatch(ILiveness liveness, StepContext step)
         }
 
         // A join request is a sign of life unless a heartbeat or the same boot's panic came after it. The second case matters when a
-        // boot panics so soon after joining that no heartbeat arrived in between.
+        // boot panics so soon after joining that no heartbeat arrived in between. If the request counts, its boot is returned in place of
+        // the one last heard, so that DeathRule sees whether another boot runs.
         var panic = Earlier(PanicAt(node, boot, ReportOrigin.KernelModule), crashKernel);
         var isClaimed =
             claims.TryGetValue(node, out var claim) && !(heard > claim.At) && !(claim.Boot == boot && panic > claim.At);

@@ -54,6 +54,7 @@ internal sealed partial class LinkTable
     /// <returns>False if no peer was asked to relay it.</returns>
     private bool SendThroughPeers(Instant now, NodeId to, Message message, int wanted, StepContext step)
     {
+        // A message is relayed over one hop only, and a heartbeat tests its own link. Ask and Reply choose the relays for liveness probes.
         var detour = relay.DetourTo(now, to);
         if (
             (wanted == 0 && detour is null)
@@ -167,7 +168,8 @@ internal sealed partial class LinkTable
     }
 
     /// <summary>Stops keeping a large snapshot for rerouting once it has arrived, or once the peer is in a later term.</summary>
-    /// <remarks>A follower rejects later requests until it has the snapshot, so accepting one proves that the snapshot arrived.</remarks>
+    /// <remarks>A follower rejects later requests until it has the snapshot, so accepting one proves that the snapshot arrived.
+    /// <c>Probe</c> is the leader's number for a request, which the reply repeats.</remarks>
     private void ForgetSnapshots(NodeId peer, Message.AppendEntriesReply reply)
     {
         foreach (var link in byPeer[peer])

@@ -104,17 +104,18 @@ internal sealed partial class LinkTable
         return latest;
     }
 
-    /// <summary>The latest <c>Link.LivedAt</c> of the node's rails.</summary>
+    /// <summary>When the node sent its latest frame on any rail. Unlike <c>HeardAt</c>, our own pauses do not move it.</summary>
     public Instant? LivedAt(NodeId node) => byPeer.GetValueOrDefault(node)?.Max(static link => link.LivedAt);
 
-    /// <summary>The latest <c>Link.SpokeAt</c> of the node's rails.</summary>
+    /// <summary>A conservative <c>LivedAt</c>, which ignores hellos and subtracts a round trip for unmeasured delay.</summary>
     public Instant? SpokeAt(NodeId node) => byPeer.GetValueOrDefault(node)?.Max(static link => link.SpokeAt);
 
     /// <summary>The shortest round trip to a node on any rail; null: none was measured.</summary>
     public TimeSpan? LeastRoundTrip(NodeId node) =>
         byPeer.GetValueOrDefault(node)?.Min(static link => link.Transit.LeastRoundTrip);
 
-    /// <summary>The node is this one, or was heard on some rail within its silence timeout.</summary>
+    /// <summary>The node is this one, or was heard on some rail within the silence timeout. During a timing change, the longer of its
+    /// timeout and ours applies.</summary>
     public bool IsHeard(Instant now, NodeId node) =>
         node == self || (HeardAt(node) is { } at && now - at <= TimingOf(node).SilentAfter);
 

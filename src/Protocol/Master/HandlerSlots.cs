@@ -1,7 +1,8 @@
 namespace ClusterRas.Protocol;
 
 /// <summary>Limits how many calls of each handler run at once in the cluster, and queues the others, oldest incident first.</summary>
-/// <remarks>A call competes only with calls that are at least as urgent, so a failure never waits for a lesser event.</remarks>
+/// <remarks>A call competes only with calls that are at least as urgent, so a failure never waits for a lesser event. The less urgent
+/// calls that already run come on top of the limit.</remarks>
 /// <param name="callsMax">The limit for each handler. Events that the node survives, such as memory errors, get a quarter of it.</param>
 /// <param name="isAckingStorm">Whether many failures are waiting for their acks. Optional handlers then run one call at a time, which
 /// leaves the processors to the acks.</param>

@@ -11,7 +11,8 @@ internal sealed class PooledReport(Report report, Instant receivedAt)
     public Instant ReceivedAt { get; } = receivedAt;
 
     /// <summary>
-    /// When it first arrived since its last answer. To answer "unknown victim", the master must have been confirmed since then (F5).
+    /// When it first arrived since its last answer. The master answers "unknown victim" only if a majority, or etcd, has confirmed its
+    /// leadership since then, because a deposed master may have a stale topology (F5).
     /// </summary>
     public Instant AskedAt { get; set; } = receivedAt;
 
@@ -20,6 +21,7 @@ internal sealed class PooledReport(Report report, Instant receivedAt)
     public bool IsForgotten { get; set; }
 
     /// <summary>The commit index at which the log was last found to lack this failure; null if that was never checked.</summary>
+    /// <remarks>It saves the pool from searching the incidents again before the next commit, which is costly in a storm.</remarks>
     public LogIndex? LackedAt { get; set; }
 
     /// <summary>The node under which the pool lists it as a failure; null: none.</summary>

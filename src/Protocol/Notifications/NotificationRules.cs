@@ -29,6 +29,8 @@ public sealed record NotificationRules
         ImmutableSortedDictionary<LogIndex, EntryPayload.Muted>.Empty;
 
     /// <summary>The channels by name, each with the entry after which it is notified of incidents.</summary>
+    /// <remarks>A channel's topics are the classes of messages that it takes, such as panics. A bookmark is a topic that selects no
+    /// messages and only remembers a position, such as where the channel stopped sending the audit log.</remarks>
     public ImmutableSortedDictionary<string, LogIndex> Channels { get; init; } =
         ImmutableSortedDictionary.Create<string, LogIndex>(StringComparer.Ordinal);
 

@@ -104,8 +104,8 @@ internal sealed partial class RaftMachine : ILogReplica
     /// <summary>The control group as of the newest entry.</summary>
     public EquatableArray<Voter> Voters => log.Voters;
 
-    /// <summary>This node may campaign: its disk is in the group, it is not <see cref="IsOut"/>, and its log has every known quorum
-    /// recovery.</summary>
+    /// <summary>This node may campaign: its disk is in the group and is neither lost nor retired (<see cref="IsOut"/>), and its log has
+    /// every known quorum recovery.</summary>
     public bool IsVoter => VoterOf(new Voter(self, disk)) >= 0 && !IsOut && log.Epoch >= Epoch;
 
     /// <summary>The snapshot's entries, and the later ones up to <paramref name="last"/>. A snapshot is the log without the entries that no
@@ -200,6 +200,7 @@ internal sealed partial class RaftMachine : ILogReplica
     /// <summary>Extends the deadlines by the time that this process was paused, since it could not receive anything then.</summary>
     public void OnPaused(TimeSpan pause)
     {
+        // After so long a pause the others may have elected a new leader; see MayBeReplaced.
         pausedUntil = pause >= options.ElectionTimeoutMin ? step.Now : pausedUntil;
         quorumDeadline += pause;
         electionDeadline += pause;
@@ -239,6 +240,7 @@ internal sealed partial class RaftMachine : ILogReplica
 
     public void OnMessage(NodeId from, Message message)
     {
+        // A disk is retired for good if a quorum recovery excluded it, or its committed entries contradict the leader's (R5, B9).
         if (RetiredBy != 0)
         {
             return;
@@ -295,6 +297,8 @@ internal sealed partial class RaftMachine : ILogReplica
     private void AdoptBootstrap(Entry bootstrapEntry, ClusterId id)
     {
         cluster = id;
+
+        // The lineage is a hash that must match for two nodes to exchange consensus messages (R4). It can depend on the cluster id.
         Lineage = Lineage.Of(cluster, Recoveries);
         if (bootstrapEntry.Term.CompareTo(term) > 0)
         {
@@ -393,6 +397,7 @@ internal sealed partial class RaftMachine : ILogReplica
         SetLeader(leader);
         if (changed)
         {
+            // How far our log matches the leader's, and the number of its last accepted request, are valid only for one leader.
             (verifiedIndex, lastProbeSeen) = (default, 0);
             step.Note(new DiagnosticEvent.RoleChanged(Role, term));
         }
@@ -406,6 +411,8 @@ internal sealed partial class RaftMachine : ILogReplica
 
     private void SetLeader(NodeId? leader)
     {
+        // Stop watching the candidate that we voted for (elect). A known leader also ends a fast failover, so forget its attempts
+        // (triesByReport) and the failure report that started it (because).
         triesByReport = leader is null ? triesByReport : 0;
         elect = null;
         if (Leader != leader)

@@ -9,7 +9,8 @@ namespace ClusterRas.Protocol;
 /// <param name="Term">The highest term that it has seen.</param>
 /// <param name="Voters">The voters as of its newest entry.</param>
 /// <param name="Master">The master that it has heard within twice the maximum election timeout; null: none. A master names itself, unless
-/// it is one of two voters and the other has not answered for that long.</param>
+/// it is one of two voters and the other has not answered for that long. Such a master may never step down, and must not block the
+/// recovery.</param>
 /// <param name="Hears">The other nodes that it hears on its links.</param>
 /// <param name="IsRetired">Its disk was retired or declared lost, so a recovery cannot continue from it.</param>
 public sealed record SurvivorState(

@@ -41,6 +41,8 @@ internal sealed class LocalReclaim(StepContext step, Instant startedAt, ulong pr
             if (Device is { } from && from.Source == at.Source && from.Epoch != at.Epoch)
             {
                 LostDevice = true;
+
+                // KeepsCopies: a kernel's driver leaves a copy behind an ack, which may have stayed unread while the device was closed.
                 AckedAt = at.KeepsCopies && AckedAt is not null ? now : AckedAt;
             }
         }
@@ -91,6 +93,7 @@ internal sealed class LocalReclaim(StepContext step, Instant startedAt, ulong pr
             return false;
         }
 
+        // The previous process may have acked this record. Ignore it for now: if the task still waits, the kernel repeats it (D3).
         if (older.IsWithheld(step.Now, raised.Report, raised.Device))
         {
             return true;
@@ -283,7 +286,7 @@ internal sealed class LocalReclaim(StepContext step, Instant startedAt, ulong pr
 
     /// <summary>
     /// A copy during or just after an ack is the one that the kernel leaves behind, and is ignored (D3). Any other copy means that the
-    /// task still waits, so it gets the stored answer again.
+    /// task still waits, so it gets the stored answer again. A local caller, which has no device, leaves no copy behind.
     /// </summary>
     private void OnCopy(Reclaim reclaim, DeviceRef? device)
     {
@@ -303,6 +306,7 @@ internal sealed class LocalReclaim(StepContext step, Instant startedAt, ulong pr
         }
     }
 
+    /// <remarks>The I/O layer drops the ack if a newer record has taken its msgid (D2).</remarks>
     private void Release(Reclaim reclaim)
     {
         if (reclaim.LostDevice)

@@ -38,6 +38,8 @@ internal sealed partial class ReporterMachine
     private readonly Dictionary<ReportId, ReportCase> cases = [];
     private readonly Queue<ReportCase> done = new();
     private readonly LastRead lastRead = new();
+
+    // Limits resends in a backlog. Reports of one priority are "crowded" if there are over 64, and are then held back to go out in turns.
     private readonly RepeatPace pace;
     private readonly OlderRecords older;
     private readonly DeadlineHeap<ReportCase> deadlines;
@@ -93,7 +95,8 @@ internal sealed partial class ReporterMachine
     {
         get
         {
-            // When many agents fail at once, scanning the whole outbox in every step costs too much, so limit the rate of scans.
+            // The outbox has an extra place for each agent. When thousands of them fail at once, scanning it in every step costs too much,
+            // so limit the rate of scans.
             if (open.Count > StormFrom && Route.AgentCount > 0)
             {
                 return Instant.Max(deadlines.Earliest, scannedAt + StormScanEvery);
@@ -173,7 +176,8 @@ internal sealed partial class ReporterMachine
 
     /// <summary>
     /// Reports from the device's earlier open file can no longer be acked (D1). The time for ignoring copies restarts, because the copy
-    /// that an ack left behind may have stayed unread while the device was closed (D3).
+    /// that an ack left behind may have stayed unread while the device was closed (D3). Only a kernel's driver leaves such a copy
+    /// (<c>KeepsCopies</c>).
     /// </summary>
     public void OnDeviceReopened(DeviceRef device)
     {
@@ -408,7 +412,8 @@ internal sealed partial class ReporterMachine
 
     /// <summary>
     /// Whether a local caller reported that a task waits for memory to be freed. <see cref="LocalReclaim"/> answers that instead of the
-    /// master (protocol.md 9).
+    /// master (protocol.md 9). It answers a device's record too, but that needs no check, since <see cref="Effect.Delivered"/> goes only
+    /// to callers and never to a device.
     /// </summary>
     private static bool IsAnsweredHere(EventReport report) =>
         report
