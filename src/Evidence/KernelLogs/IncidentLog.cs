@@ -1,3 +1,4 @@
+using System.Text;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Evidence.KernelLogs;
@@ -40,6 +41,12 @@ internal sealed class IncidentLog
     /// <summary>When it was first attached, which keeps its place in the timeline.</summary>
     public long? UnixMs { get; private set; }
 
+    /// <summary>The bytes of the stack trace and the text in the last update.</summary>
+    public (long Trace, long Text) Size { get; private set; }
+
+    /// <summary>Asks for another update although no line is new.</summary>
+    public void Repeat() => IsChanged = true;
+
     public void Add(string line, bool isBacklog)
     {
         after.Add(line, arrived: null);
@@ -77,9 +84,9 @@ internal sealed class IncidentLog
         (IsChanged, signature, updatedAt) = (false, crash.Signature, clock.GetTimestamp());
         UnixMs ??= clock.GetUtcNow().ToUnixTimeMilliseconds();
         updates++;
-        return (
-            before + (after.Dropped > 0 ? $"** {after.Dropped} lines omitted **\n" : "") + after.TextFrom(0),
-            crash.For(Incident)
-        );
+        var text = before + (after.Dropped > 0 ? $"** {after.Dropped} lines omitted **\n" : "") + after.TextFrom(0);
+        crash = crash.For(Incident);
+        Size = (Encoding.UTF8.GetByteCount(crash.Trace), Encoding.UTF8.GetByteCount(text));
+        return (text, crash);
     }
 }

@@ -1,4 +1,3 @@
-using System.Text;
 using ClusterRas.Evidence.Consoles;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
@@ -114,7 +113,12 @@ public sealed class LogFollower(
                 );
                 foreach (var followed in log.Incidents)
                 {
-                    if (followed.TakeUpdate(clock) is var (text, crash) && !HasBetter(followed.Incident, text, crash))
+                    if (WasReplacedByLess(followed))
+                    {
+                        followed.Repeat();
+                    }
+
+                    if (followed.TakeUpdate(clock) is var (text, crash) && !HasBetter(followed))
                     {
                         var count = text.AsSpan().Count('\n');
                         var isUnverified =
@@ -194,19 +198,22 @@ public sealed class LogFollower(
     }
 
     /// <summary>Another collector, or this one before a restart, has attached more.</summary>
-    private bool HasBetter(Incident incident, string text, CrashReport crash)
-    {
-        if (Find(type) is not { } log || (log.Collector == self && log.UnixMs >= startedUnixMs))
-        {
-            return false;
-        }
+    private bool HasBetter(IncidentLog followed) =>
+        Find(followed.Incident, type) is { } log
+        && (log.Collector != self || log.UnixMs < startedUnixMs)
+        && AttachedSize(followed.Incident).CompareTo(followed.Size) >= 0;
 
-        var ours = ((long)Encoding.UTF8.GetByteCount(crash.Trace), (long)Encoding.UTF8.GetByteCount(text));
-        return (Find(AttachmentTypes.StackTrace)?.Size ?? 0, log.Size).CompareTo(ours) >= 0;
+    /// <summary>Two collectors that attach at once cannot see each other's text, so one that missed some lines may have won.</summary>
+    private bool WasReplacedByLess(IncidentLog followed) =>
+        Find(followed.Incident, type) is { } log
+        && (log.Collector != self || (Find(followed.Incident, AttachmentTypes.StackTrace) ?? log).Collector != self)
+        && AttachedSize(followed.Incident).CompareTo(followed.Size) < 0;
 
-        Attachment? Find(string wanted) =>
-            incident.Attachments.FirstOrDefault(record => record.Attachment.Key == (wanted, source, ""))?.Attachment;
-    }
+    private (long Trace, long Text) AttachedSize(Incident incident) =>
+        (Find(incident, AttachmentTypes.StackTrace)?.Size ?? 0, Find(incident, type)?.Size ?? 0);
+
+    private Attachment? Find(Incident incident, string wanted) =>
+        incident.Attachments.FirstOrDefault(record => record.Attachment.Key == (wanted, source, ""))?.Attachment;
 
     private NodeLog LogOf(NodeId node) => nodes.TryGetValue(node, out var log) ? log : nodes[node] = new NodeLog();
 

@@ -89,6 +89,7 @@ internal static class KernelLogScenarios
     private static async Task<Outcome> SameSignatureAsync(Cluster cluster)
     {
         var guest = cluster.Guest;
+        await WaitKnownAsync(cluster);
         await WaitTargetsAsync(guest, 4);
 
         // The kernel escapes each of these bytes as four, so the message needs several fragments.
@@ -134,6 +135,7 @@ internal static class KernelLogScenarios
 
     private static async Task<Outcome> SecondRailAsync(Cluster cluster)
     {
+        await WaitKnownAsync(cluster);
         await WaitTargetsAsync(cluster.Guest, 4);
         await cluster.Guest.RunAsync("for f in /sys/kernel/config/netconsole/*-1/enabled; do echo 0 >$f; done");
         await WaitTargetsAsync(cluster.Guest, 6);
@@ -146,6 +148,7 @@ internal static class KernelLogScenarios
 
     private static async Task<Outcome> BasicAsync(Cluster cluster)
     {
+        await WaitKnownAsync(cluster);
         await cluster.Guest.RunAsync($"modprobe netconsole netconsole=@/eth0,@{Network.Address(1, 0)}/");
         var incident = await CrashAsync(cluster, Trigger.Sysrq.Command);
         await ExpectTraceAsync(cluster, incident, "netconsole", Trigger.Sysrq.Message);
@@ -175,6 +178,15 @@ internal static class KernelLogScenarios
 
     private static int TargetUpdates(Guest guest) =>
         guest.Log.Lines.Count(line => line.Contains("netconsole.sending", StringComparison.Ordinal));
+
+    /// <summary>A receiver begins a node's log anew when it learns of the node's boot.</summary>
+    private static async Task WaitKnownAsync(Cluster cluster)
+    {
+        foreach (var peer in (int[])[1, 2])
+        {
+            await cluster.Guest.WaitAsync(cluster.PeerLog(peer), $@"node\.joined: {Guest.Name} joined");
+        }
+    }
 
     private static Task WaitTargetsAsync(Guest guest, int count) =>
         Check.UntilAsync(

@@ -85,6 +85,32 @@ public sealed class LogFollowerTests
         sink.Writes.Count.ShouldBe(2);
     }
 
+    [Theory]
+    [InlineData("x", "first", 6)]
+    [InlineData("a longer reason than ours", "a longer reason than ours", 4)]
+    public async Task LogThatAnotherCollectorReplaces_IsAttachedAgain_IfItWasFuller(
+        string other,
+        string cause,
+        int writes
+    )
+    {
+        sink.Open();
+        await StepAsync(Panic + "first");
+        var theirs = sink.Writes[^1].Attachment with { Collector = new(2) };
+        await sink.AttachLogAsync(
+            sink.Last.Id,
+            theirs,
+            $"{Panic}{other}\n",
+            KernelLogClassifier.BuiltIn,
+            TestContext.Current.CancellationToken
+        );
+
+        await StepAsync();
+        await StepAsync();
+
+        (sink.Cause, sink.Writes.Count).ShouldBe((cause, writes));
+    }
+
     [Fact]
     public async Task AChattyConsole_IsBoundedInSizeAndUpdates_AndStillGivesItsPanic()
     {
