@@ -7,6 +7,7 @@ namespace ClusterRas.Storage.Tests.Crash;
 public sealed class LedgerRefusedCallTests(ITestOutputHelper output)
 {
     private const int WriteCount = 14;
+    private const int CallsMin = 4;
     private const int RunsMax = 15;
     private const int PointsOneIn = 15;
 
@@ -106,18 +107,26 @@ public sealed class LedgerRefusedCallTests(ITestOutputHelper output)
         Action<CrashWorkload> expect
     )
     {
-        var calls = 0;
-        Play(
-            seed,
-            batches,
-            call =>
-            {
-                calls += refuse(call) != DiskAnswer.Done ? 1 : 0;
-                return DiskAnswer.Done;
-            },
-            writesHalf,
-            _ => { }
-        );
+        // With some seeds the first writes all fit into the journal, and SQLite is not called. So lengthen the workload until it is.
+        var (writes, calls) = (0, 0);
+        while (calls < CallsMin)
+        {
+            (writes, calls) = (writes + WriteCount, 0);
+            writes.ShouldBeLessThan(10 * WriteCount, "the workload never reaches SQLite");
+            Play(
+                seed,
+                batches,
+                writes,
+                call =>
+                {
+                    calls += refuse(call) != DiskAnswer.Done ? 1 : 0;
+                    return DiskAnswer.Done;
+                },
+                writesHalf,
+                _ => { }
+            );
+        }
+
         var step = Math.Max(1, calls / RunsMax);
         var (runs, refusals) = (0, 0);
         for (var at = (int)(seed % (ulong)step); at < calls; at += step, runs++)
@@ -127,6 +136,7 @@ public sealed class LedgerRefusedCallTests(ITestOutputHelper output)
             Play(
                 seed,
                 batches,
+                writes,
                 call =>
                 {
                     var answer = refuse(call);
@@ -157,6 +167,7 @@ public sealed class LedgerRefusedCallTests(ITestOutputHelper output)
     private static void Play(
         ulong seed,
         bool batches,
+        int writes,
         Func<DiskCall, DiskAnswer> refuse,
         bool writesHalf,
         Action<CrashWorkload> expect
@@ -166,7 +177,7 @@ public sealed class LedgerRefusedCallTests(ITestOutputHelper output)
         workload.Live(1);
         workload.Refuse = refuse;
         workload.Disk.WritesHalf = writesHalf;
-        workload.Live(WriteCount);
+        workload.Live(writes);
         expect(workload);
         var check = new CrashCheck(seed, workload.DiskId, batches);
         check.Run(workload.Disk.Operations, PointsOneIn);
