@@ -100,10 +100,9 @@ public sealed class ScriptTests : IDisposable
             FAILED test: Crash.Tests: ended with exit code 134 and no report
             FAILED test --rest: exit code 1
             FAILED test --rest: no test project
-            FAILED native: exit code 127
-                native: 
-            """.TrimEnd()
+            """
         );
+        end.ShouldContain("\nFAILED native: exit code 127\n    native: ");
         end.ShouldContain("\nFAILED chaos: exit code 127\n");
         end.ShouldEndWith("No such file or directory\n4 passed, 30 failed, 0 skipped\n");
     }
