@@ -102,7 +102,9 @@ public sealed class ScriptTests : IDisposable
             FAILED test --rest: no test project
             """
         );
-        end.ShouldContain("\nFAILED native: exit code 127\n    native: ");
+        end.ShouldMatch(
+            @"no test project\nFAILED lint: exit code 1\n((FAILED|   ) lint: .*\n)+FAILED native: exit code 127\n    native: "
+        );
         end.ShouldContain("\nFAILED chaos: exit code 127\n");
         end.ShouldEndWith("No such file or directory\n4 passed, 30 failed, 0 skipped\n");
     }
