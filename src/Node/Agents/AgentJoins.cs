@@ -261,12 +261,13 @@ internal sealed class AgentJoins(
     private V1.AgentJoinReply? ReplyIfJoined(EntryPayload.AgentJoinRequested request)
     {
         var (state, servers) = (currentTopology.State, currentTopology.Topology);
-        return AgentRules.WhyNot(state, servers, request) is { } reason ? throw Refuse(request, reason)
-            : state.Agents.Find(request.Name) is { } agent
-            && agent.Addresses == request.Addresses
-            && state.NodeBoots.GetValueOrDefault(agent.Node) is { } boots
-            && boots.Current.Id == request.Boot
-                ? Reply(state, servers, agent, boots)
+        if (AgentRules.WhyNot(state, servers, request) is { } reason)
+        {
+            throw Refuse(request, reason);
+        }
+
+        return AgentRules.Holds(state, request) && state.Agents.Find(request.Name) is { } agent
+            ? Reply(state, servers, agent, state.NodeBoots[agent.Node])
             : null;
     }
 

@@ -29,11 +29,12 @@ public static class AgentRules
             : IdentityRules.Refusal(state, request, presenceOf);
 
     /// <summary>Whether this boot has already joined with this name and these addresses, so that the request needs no entry.</summary>
+    /// <remarks>An agent whose address another has taken since, as after a pause of its VM, needs an entry to take it back.</remarks>
     public static bool Holds(ClusterState state, EntryPayload.AgentJoinRequested join) =>
         state.Agents.Find(join.Name) is { } agent
         && agent.Node == (join.Holder ?? agent.Node)
         && agent.Addresses == join.Addresses
-        && agent.Addresses.Any(address => address.Host == join.Source)
+        && state.Agents.Has(agent.Node, join.Source)
         && state.NodeBoots.GetValueOrDefault(agent.Node)?.Current.Id == join.Boot;
 
     /// <summary>The agent whose current boot this join would end; null: none.</summary>

@@ -130,7 +130,7 @@ internal sealed class UnansweredReports
 
         if (++parkedFailures + answeredEarly is var count && count >= peak.Count)
         {
-            peak = (count, ackBy);
+            peak = (count, Instant.Max(peak.Until, ackBy));
         }
     }
 

@@ -33,6 +33,16 @@ internal sealed class LastRead
         }
     }
 
+    /// <summary>Forgets a report that was read but not kept, unless a known report has the same msgid.</summary>
+    public void Discard(DeviceRef device, ReportId reportId)
+    {
+        var key = (device.Source, reportId.High);
+        if (!cases.ContainsKey(key))
+        {
+            reports.Remove(key);
+        }
+    }
+
     /// <summary>Sets <see cref="ReportCase.ReadFrom"/>, unless the source is null.</summary>
     public void NoteSource(ReportCase known, int? source)
     {

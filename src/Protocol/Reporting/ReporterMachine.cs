@@ -160,6 +160,11 @@ internal sealed partial class ReporterMachine
 
         if (!TryMakeRoom(report))
         {
+            if (device is { } from)
+            {
+                lastRead.Discard(from, report.Id);
+            }
+
             step.Note(new DiagnosticEvent.OutboxShed(report.Id));
             return;
         }

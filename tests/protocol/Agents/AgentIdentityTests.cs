@@ -129,6 +129,21 @@ public class AgentIdentityTests
     }
 
     [Fact]
+    public void Agent_ThatLostItsAddress_TakesItBackInTheSameBoot()
+    {
+        var paused = site.Join("vm1", "10.9.0.1");
+        var other = site.Join("vm2", "10.9.0.2", boot: 2);
+        site.Ask(site.Request("vm2", "10.9.0.1", boot: 2) with { Holder = other }).ShouldBe("");
+        site.State.Agents.Has(paused, "10.9.0.1").ShouldBeFalse();
+        var boots = site.State.NodeBoots[paused];
+
+        site.Ask(site.Request("vm1", "10.9.0.1") with { Holder = paused }).ShouldBe("");
+
+        site.State.Agents.Has(paused, "10.9.0.1").ShouldBeTrue();
+        site.State.NodeBoots[paused].ShouldBe(boots);
+    }
+
+    [Fact]
     public void ClonedCredential_DoesNotTakeTheNameOfAStoppedAgent()
     {
         var node = site.Join("cn1", "10.9.0.1");

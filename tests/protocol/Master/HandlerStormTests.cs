@@ -66,6 +66,23 @@ public sealed class HandlerStormTests
     }
 
     [Fact]
+    public void ReportWithAShortWindow_DoesNotEndTheStormEarly()
+    {
+        var hasty = site.Join("hasty", "10.8.0.1", boot: Agents);
+        var late = site.Join("late", "10.8.0.2", boot: Agents + 1);
+        Storm(Fence);
+        Raise(hasty, EventKind.Panic, windowMs: 3_000);
+        site.Run(4.3);
+        Acks.Count.ShouldBe(Agents + 1);
+
+        var report = Raise(late, EventKind.Panic);
+        site.Run(6);
+
+        var ack = Acks.Single(ack => ack.Report == report.Id);
+        (report.AckBy - ack.Decision.At).TotalMilliseconds.ShouldBeInRange(490, 501);
+    }
+
+    [Fact]
     public void Acks_DoNotWait_ForCallsThatAreTooFarBackInTheQueue()
     {
         const int keptWaiting = Slots + 100;
@@ -187,10 +204,10 @@ public sealed class HandlerStormTests
         }
     }
 
-    private Report Raise(Fabric.NodeId agent, EventKind kind)
+    private Report Raise(Fabric.NodeId agent, EventKind kind, uint windowMs = 5_000)
     {
         var origin = kind == EventKind.Panic ? ReportOrigin.KernelModule : ReportOrigin.Said;
-        var report = site.Report(agent, new(Cluster.Master), kind, origin, windowMs: 5_000);
+        var report = site.Report(agent, new(Cluster.Master), kind, origin, windowMs: windowMs);
         Cluster.Give(Cluster.Master, new Input.Raised(report, null));
         return report;
     }

@@ -17,6 +17,20 @@ public class LastReadTests
         lastRead.HasAnotherThan(first).ShouldBe(isOvertaken);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void DiscardedReport_IsRememberedOnlyWhileAnotherHasItsMsgid(bool isOlderKnown)
+    {
+        var (lastRead, device) = (new LastRead(), new DeviceRef(1, 1));
+        var older = new ReportCase(1, Read(lastRead, device, startNs: 3).Report, device);
+        lastRead.NoteSource(older, isOlderKnown ? device.Source : null);
+
+        lastRead.Discard(device, Read(lastRead, device, startNs: 4).Report.Id);
+
+        lastRead.HasAnotherThan(older).ShouldBe(isOlderKnown);
+    }
+
     private static ReportCase Read(LastRead lastRead, DeviceRef device, ulong startNs)
     {
         var id = ReportId.ForDevice(new NodeId(1), new BootId(5), EventKind.Panic, 7, startNs);
