@@ -64,13 +64,19 @@ internal sealed class Stage : IAsyncDisposable
     {
         WaitingFor = what;
         return await new Wait(limit, Stop: Stop).TryAsync(async () =>
-            await ask()
-            ?? (
-                Machines.FirstOrDefault(m => m.HasFailed) is { } failed
-                    ? throw new FixtureFailedException($"rasd on {failed.Name} exited unexpectedly", failed)
-                    : null
-            )
-        ) ?? throw new FixtureFailedException($"{what}: timed out after {limit.TotalSeconds:0} s", concerned);
+        {
+            if (await ask() is { } answer)
+            {
+                return answer;
+            }
+
+            foreach (var machine in Machines)
+            {
+                machine.ThrowIfFailed();
+            }
+
+            return null;
+        }) ?? throw new FixtureFailedException($"{what}: timed out after {limit.TotalSeconds:0} s", concerned);
     }
 
     /// <summary>One question to many machines, each for itself; as many at a time as make sense here.</summary>

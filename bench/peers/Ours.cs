@@ -166,9 +166,9 @@ internal sealed partial class Ours(NamespaceFixture fixture, string home, string
             SettleWithin,
             async () =>
             {
-                if (machines.FirstOrDefault(m => m.HasFailed) is { } failed)
+                foreach (var machine in machines)
                 {
-                    throw new FixtureFailedException($"rasd of {failed.Name} has ended by itself", failed);
+                    machine.ThrowIfFailed();
                 }
 
                 var all = (await Task.WhenAll(sources.Select(d => d.AskAsync(stop)))).OfType<ObservedStatus>().ToList();

@@ -163,12 +163,9 @@ internal sealed class Fleet : IDisposable
     /// <summary>Throws if a rasd has ended by itself.</summary>
     public void CheckAlive()
     {
-        if (Machines.FirstOrDefault(m => m.HasFailed) is { } failed)
+        foreach (var machine in Machines)
         {
-            throw new FixtureFailedException(
-                $"rasd of {failed.Name} has ended by itself, with exit code {failed.ExitCode}",
-                failed
-            );
+            machine.ThrowIfFailed();
         }
     }
 

@@ -123,10 +123,11 @@ internal sealed class Lab(string home)
 
     public V1.Cluster.ClusterClient Client(Machine node) => clients[node];
 
-    public async Task<V1.Status> StatusAsync(Machine node) =>
-        node.HasFailed
-            ? throw new FixtureFailedException($"rasd on {node.Name} has exited:\n{string.Join('\n', node.LogTail())}")
-            : await clients[node].GetStatusAsync(new(), deadline: DateTime.UtcNow.AddSeconds(5));
+    public async Task<V1.Status> StatusAsync(Machine node)
+    {
+        node.ThrowIfFailed();
+        return await clients[node].GetStatusAsync(new(), deadline: DateTime.UtcNow.AddSeconds(5));
+    }
 
     public Task ProblemAsync(Machine node, string text) =>
         EventuallyAsync(async () => (await StatusAsync(node)).Etcd.Problem.ShouldContain(text));

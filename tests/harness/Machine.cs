@@ -44,12 +44,6 @@ public sealed class Machine : IDisposable
     /// <summary>True while rasd should be there.</summary>
     public bool IsMeantToRun => Volatile.Read(ref isMeantToRun);
 
-    /// <summary>Rasd is gone and nobody meant it to go.</summary>
-    public bool HasFailed => IsMeantToRun && process is { HasExited: true };
-
-    /// <summary>Of the last rasd; null: it runs, or none was started.</summary>
-    public int? ExitCode => process?.ExitCode;
-
     /// <summary>Rasd's whole log, all boots.</summary>
     public string LogPath => Path.Combine(folder, "rasd.log");
 
@@ -139,6 +133,20 @@ public sealed class Machine : IDisposable
 
     /// <summary>Cuts or mends both rails at the switch.</summary>
     public Task SetRailsAsync(bool isUp) => site.Fixture.SetRailsAsync(Number, isUp);
+
+    /// <exception cref="FixtureFailedException">Rasd has exited although nobody stopped it.</exception>
+    public void ThrowIfFailed()
+    {
+        if (IsMeantToRun && process is { ExitCode: { } exitCode } exited)
+        {
+            // The exit can be seen before the last lines are read, and those give the reason.
+            exited.Completion.Wait(TimeSpan.FromSeconds(10));
+            throw new FixtureFailedException(
+                $"rasd on {Name} exited unexpectedly with code {exitCode}: {exited.LastLine}",
+                this
+            );
+        }
+    }
 
     /// <summary>The last lines of rasd's log.</summary>
     public IReadOnlyList<string> LogTail() => process?.Tail ?? [];
