@@ -26,6 +26,9 @@ public sealed class LineLog : ILoggerProvider
 
     private static readonly TimeSpan TellHeldEvery = TimeSpan.FromSeconds(1);
 
+    // The last line gives the reason for an exit, and an overloaded machine can pause the writer for seconds.
+    private static readonly TimeSpan FlushWithin = TimeSpan.FromSeconds(5);
+
     private readonly Lock gate = new();
     private readonly Processes.Wakeup wakeup = new();
     private readonly LineRates rates = new();
@@ -77,7 +80,7 @@ public sealed class LineLog : ILoggerProvider
             wakeup.Set();
         }
 
-        writer.Join(TimeSpan.FromSeconds(1));
+        writer.Join(FlushWithin);
     }
 
     // Buffered. The writer thread flushes after each batch.
