@@ -7,7 +7,7 @@ usage() {
     cat <<'USAGE'
 usage: ./x build            build everything, Release, warnings are errors
        ./x test             unit tests and a short pass with real daemons
-       ./x test --all       also simulator, power cuts, transports, browser and NativeAOT daemons; --rest: CI's part of these
+       ./x test --all       also simulator, power cuts, transports, browser and NativeAOT daemons; --rest: CI's part of these, without the browser
        ./x test --long      long runs: the slowest daemon tests, 100 failovers, a console with 10,000 incidents
        ./x test PART...     all tests of the projects whose name contains a PART
        ./x package [...]    build deb, rpm and tar packages in artifacts/packages; --kernel: the signed module; repo: a signed repository (--help)
@@ -373,7 +373,8 @@ quick_daemon_tests=('*.PanicTests')
 in_scope() {
     case $scope:$1 in
         all:* | *.Daemon.Tests | rest:*.Storage.Tests | long:*.Browser.Tests | long:*.Simulator.Tests) ;;
-        *.Simulator.Tests | *.Codec.Tests | *.Transport.Tests | *.Browser.Tests) [ "$scope" = rest ] ;;
+        *.Browser.Tests) false ;;
+        *.Simulator.Tests | *.Codec.Tests | *.Transport.Tests) [ "$scope" = rest ] ;;
         *) [ "$scope" = quick ] ;;
     esac
 }

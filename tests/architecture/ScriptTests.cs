@@ -100,13 +100,15 @@ public sealed class ScriptTests : IDisposable
             FAILED test: Crash.Tests: ended with exit code 134 and no report
             FAILED test --rest: exit code 1
             FAILED test --rest: no test project
+            FAILED test browser: exit code 1
+            FAILED test browser: no test project with browser in its name
             """
         );
         end.ShouldMatch(
-            @"no test project\nFAILED lint: exit code 1\n((FAILED|   ) lint: .*\n)+FAILED native: exit code 127\n    native: "
+            @"in its name\nFAILED lint: exit code 1\n((FAILED|   ) lint: .*\n)+FAILED native: exit code 127\n    native: "
         );
         end.ShouldContain("\nFAILED chaos: exit code 127\n");
-        end.ShouldEndWith("No such file or directory\n4 passed, 30 failed, 0 skipped\n");
+        end.ShouldEndWith("No such file or directory\n4 passed, 29 failed, 0 skipped\n");
     }
 
     [Fact]

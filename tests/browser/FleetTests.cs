@@ -7,7 +7,7 @@ namespace ClusterRas.Browser.Tests;
 /// <summary>Two real clusters on one etcd, seen through the console and rasctl.</summary>
 public sealed class FleetTests(Browser browser) : PageFixture(browser)
 {
-    [Fact]
+    [Fact(Explicit = IsLong)]
     public async Task TheFleet_ShowsSharedCrashes_AnInvalidSummary_AStoppedCluster_AndAnEtcdOutage()
     {
         Assert.SkipUnless(EtcdCluster.IsInstalled, "etcd and etcdctl are not installed");

@@ -8,7 +8,7 @@ public abstract class PageFixture(Browser browser) : IClassFixture<Browser>, IDi
 {
     private RealCluster? cluster;
 
-    /// <summary>Put on tests that take a minute: they are run by <c>.ci/run</c>, or by hand with <c>--explicit on</c>.</summary>
+    /// <summary>Marks the slow tests, which <c>./x test --long</c> runs.</summary>
     protected const bool IsLong = true;
 
     public void Dispose()

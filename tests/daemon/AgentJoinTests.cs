@@ -268,6 +268,7 @@ public sealed class AgentJoinTests : IDisposable
     }
 
     [Fact]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task ACredential_SurvivesAKeyRotation_ButNotItsCluster()
     {
         await StartAsync(servers: 1);

@@ -15,6 +15,7 @@ public sealed class AgentReachTests : IDisposable
     public void Dispose() => cluster.Dispose();
 
     [Fact]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task AnAgent_WarnsOfItsToken_AnswersRasctl_AndFollowsANewCa()
     {
         using var logind = new FakeLogind(cluster.Folder);

@@ -22,6 +22,7 @@ public sealed class ArchiveTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task AfterKillsAndAReplacement_EveryServerHasEveryIncidentAndAction(bool onEtcd)
     {
         Assert.SkipWhen(onEtcd && !EtcdCluster.IsInstalled, "etcd is not installed");
@@ -155,6 +156,7 @@ public sealed class ArchiveTests : IDisposable
     }
 
     [Fact]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task DamagedRow_FailsABackupAndShowsInHealth_UntilAPeerRepairsIt()
     {
         await cluster.StartAsync();

@@ -39,6 +39,7 @@ public sealed class FullDiskTests : IDisposable
     }
 
     [Fact]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task MastersDisk_NearlyFull_ItHandsOverBeforeAWriteFails()
     {
         Assert.SkipWhen(SmallDisk.WhyNot is not null, SmallDisk.WhyNot ?? "");
@@ -126,6 +127,7 @@ public sealed class FullDiskTests : IDisposable
     }
 
     [Fact]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task IdleServer_ShowsThatItsInodesAreUsedUp_AndThatItsLedgerIsGone()
     {
         Assert.SkipWhen(SmallDisk.WhyNot is not null, SmallDisk.WhyNot ?? "");

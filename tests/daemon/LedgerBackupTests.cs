@@ -60,6 +60,7 @@ public sealed class LedgerBackupTests : IDisposable
     }
 
     [Fact]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task Backup_HoldsTheTextsInAPeersPack_AndCountsThoseThatAreLost()
     {
         await cluster.StartAsync();

@@ -129,6 +129,7 @@ public sealed class NotificationTests : IDisposable
     }
 
     [Fact]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task ChannelAddedLater_GetsTheFirstNewIncident_AndNoHistory()
     {
         await StartWithPendingPanicAsync(FirstBootCounter);
@@ -336,6 +337,7 @@ public sealed class NotificationTests : IDisposable
     }
 
     [Fact]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task ChannelThatTheMasterDoesNotHave_IsSaidInItsLog()
     {
         var path = Channels(Hook("plain", "plain"));

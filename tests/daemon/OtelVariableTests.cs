@@ -64,6 +64,7 @@ public sealed class OtelVariableTests : IDisposable
         "Not exporting metrics: OTEL_EXPORTER_OTLP_METRICS_ENDPOINT"
     )]
     [InlineData("EXPORTER_OTLP_METRICS_CERTIFICATE=/nonexistent/ca.pem", "cannot read /nonexistent/ca.pem")]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task MetricsOffOrBroken_LeaveTracesAndTheDaemonRunning(string variable, string logged)
     {
         await StartAsync([$"EXPORTER_OTLP_ENDPOINT={Url}", variable]);

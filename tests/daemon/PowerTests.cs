@@ -59,6 +59,7 @@ public sealed class PowerTests : IDisposable
     }
 
     [Fact]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task APanickedNode_IsCycledOnce_ButNotInMaintenanceQuarantineOrADryRun()
     {
         var (bmc, host) = (await StartBmcAsync("n3"), cluster[2]);

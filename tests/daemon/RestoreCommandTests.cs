@@ -24,6 +24,7 @@ public sealed class RestoreCommandTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task OtherDataIsRefused_AndARerunFinishesAnInterruptedRestore(bool onEtcd)
     {
         Assert.SkipWhen(onEtcd && !EtcdCluster.IsInstalled, "etcd is not installed");
@@ -89,6 +90,7 @@ public sealed class RestoreCommandTests : IDisposable
     }
 
     [Fact]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task AfterAnOfflineRestore_TheNewTopologyIsAppliedThroughTheRestoredServer()
     {
         await BackUpAsync();
@@ -162,6 +164,7 @@ public sealed class RestoreCommandTests : IDisposable
     }
 
     [Fact]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task IfEtcdSurvives_AnOfflineRestoreAddsTheTexts_AndLaterEntriesStay()
     {
         Assert.SkipUnless(EtcdCluster.IsInstalled, "etcd is not installed");

@@ -58,6 +58,7 @@ public sealed class StatsTests
     }
 
     [Fact]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task HistoryThatTheLogHasDropped_ReachesANewServer_AndSurvivesItsBackup()
     {
         using var cluster = new RealCluster(
@@ -102,6 +103,7 @@ public sealed class StatsTests
     }
 
     [Fact]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task ReplacedServer_CopiesTheHistory_OnEtcdAndOverTls()
     {
         Assert.SkipUnless(EtcdCluster.IsInstalled, "etcd is not installed");

@@ -102,6 +102,7 @@ public sealed class TlsTests : IDisposable
     }
 
     [Fact]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task AnExistingIntermediateCa_CanBeUsed_AndReplacedWithoutARestart()
     {
         const string script = """

@@ -12,6 +12,7 @@ public sealed class WrongClockTests : IDisposable
     [Theory]
     [InlineData(90, "90 s ahead")]
     [InlineData(-7200, "2 h behind")]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task WrongClock_IsReportedByEveryNode_AndItsOwnTimesCanBeReadByTheMasters(int seconds, string words)
     {
         Assert.SkipWhen(WrongClock.Absence is not null, WrongClock.Absence ?? "");

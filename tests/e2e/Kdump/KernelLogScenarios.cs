@@ -61,7 +61,6 @@ internal static class KernelLogScenarios
             Guest = Logging,
             Cluster = Receiving,
             EndsCluster = true,
-            Quick = true,
         },
         new(
             "netconsole-ipv6",

@@ -29,7 +29,6 @@ internal static class PanicSuite
             new("cut-oops", "oops with the IPv4 rail cut", c => CutAsync(c, Trigger.Oops, 0))
             {
                 Guest = new("6.1", "e1000", 2),
-                Quick = true,
             },
             new("cut-reboot", "reboot -f with the IPv4 rail cut", c => CutAsync(c, Trigger.Reboot, 0))
             {
@@ -54,7 +53,6 @@ internal static class PanicSuite
             new("timer-lock", "panic holding the timer lock, with an IOMMU", NicScenarios.TimerLockAsync)
             {
                 Guest = NicScenarios.WithIommu(new("6.1", "e1000")),
-                Quick = true,
             },
             new("iommu-pt", "panic holding a zone lock, with iommu=pt", NicScenarios.PassthroughAsync)
             {
@@ -64,7 +62,6 @@ internal static class PanicSuite
             new("rtnl-stuck", "reboot -f while a configuration waits for the RTNL lock", ArmingScenarios.RtnlStuckAsync)
             {
                 Guest = new() { KernelOptions = "console_msg_format=syslog" },
-                Quick = true,
             },
             new("nic-discards", "a NIC that drops frames when polled with no budget", c =>
                 NicScenarios.OnRail0Async(c, "modprobe e2e_fault discard=eth0")
@@ -166,7 +163,6 @@ internal static class PanicSuite
             {
                 Guest = SelfTestScenarios.TwoNics,
                 EndsCluster = true,
-                Quick = true,
             },
             new("arp-flux", "the peers move to that NIC after the self-test", SelfTestScenarios.ArpFluxAsync)
             {
@@ -221,7 +217,6 @@ internal static class PanicSuite
             new("handler-ipv6", "the same with cold NDP caches", c => WindowScenarios.HandlerAsync(c, 1))
             {
                 Cluster = WithHandler,
-                Quick = true,
             },
             new("e1000e", "a late ack is confirmed by a NIC that reclaims no frames", c =>
                 WindowScenarios.HandlerAsync(c, 0)
