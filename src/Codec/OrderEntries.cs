@@ -6,64 +6,27 @@ namespace ClusterRas.Codec;
 /// <summary>Operators' orders as generated messages and back.</summary>
 internal static class OrderEntries
 {
-    public static V1.Order Write(Order order, V1.Warrant audit) =>
-        new()
-        {
-            Id = order.Id,
-            Kind = (V1.OrderKind)order.Kind,
-            Nodes = { order.Nodes.Select(static node => (uint)node.Value) },
-            Warrant = audit,
-            Reason = order.Reason,
-            Type = order.Type,
-            Subject = order.Subject,
-            Only = (ulong)order.Only.Value,
-            SetLabels = { AgentEntries.Write(order.SetLabels) },
-            RemoveKeys = { order.RemoveKeys },
-            Forced = order.IsForced,
-            Joins = { order.Joins.Select(Write) },
-            Incident = (ulong)(order.Incident?.Index.Value ?? 0),
-            NoteCount = (uint)order.NoteCount,
-            Owner = order.Owner,
-            Issue = order.Issue is { } issue ? IssueMessages.Write(issue) : null,
-        };
+    public static V1.Order Write(Order order, V1.Warrant audit)
+    {
+        var wire = Details(order);
+        (wire.Id, wire.Warrant) = (order.Id, audit);
+        wire.Nodes.Add(order.Nodes.Select(static node => (uint)node.Value));
+        return wire;
+    }
 
     public static Order Read(V1.Order? message, AuditDetails audit, ref FieldCheck check)
     {
         var wire = message ?? new();
-        if (
-            wire.Kind == V1.OrderKind.Unspecified
-            || !Enum.IsDefined(wire.Kind)
-            || (
-                wire is { Kind: V1.OrderKind.RevokeSerial, Subject.Length: > 0 }
-                && !RevocationRecord.IsSerial(wire.Subject)
-            )
-            || (wire.Kind == V1.OrderKind.Quarantine && !Condition.OfQuarantine(wire.Reason).IsValid)
-        )
+        var order = Details(wire, audit, ref check);
+        if (order is null)
         {
             check.Refuse("an order is missing or out of range");
         }
 
-        var issue = wire.Issue is null ? null : IssueMessages.Read(wire.Issue);
-        if (issue?.Problem() is { } problem)
+        return (order ?? new Order.Release(audit)) with
         {
-            check.Refuse(problem);
-        }
-
-        var hasKeys = check.Fits(wire.RemoveKeys.Count, 2 * NodeLabel.CountMax, "label keys");
-        return new(wire.Id, (OrderKind)wire.Kind, AgentEntries.Nodes(wire.Nodes, ref check), audit)
-        {
-            Reason = check.Text(wire.Reason, "reason"),
-            Type = check.Text(wire.Type, "type"),
-            Subject = check.Text(wire.Subject, "subject"),
-            Only = check.Index(wire.Only, "order"),
-            SetLabels = AgentEntries.Labels(wire.SetLabels, ref check),
-            RemoveKeys = hasKeys ? [.. wire.RemoveKeys] : [],
-            IsForced = wire.Forced,
-            Joins = Joins(wire, ref check),
-            Incident = wire.Incident == 0 ? null : check.Incident(wire.Incident),
-            NoteCount = check.Count(wire.NoteCount, "note count"),
-            Owner = check.Text(wire.Owner, "owner"),
-            Issue = issue,
+            Id = wire.Id,
+            Nodes = AgentEntries.Nodes(wire.Nodes, ref check),
         };
     }
 
@@ -77,6 +40,119 @@ internal static class OrderEntries
         return (OrderRefusal)wire;
     }
 
+    private static V1.Order Details(Order order) =>
+        order switch
+        {
+            Order.Quarantine quarantine => new() { Kind = V1.OrderKind.Quarantine, Reason = quarantine.Reason },
+            Order.Release release => new() { Kind = V1.OrderKind.Release, Only = (ulong)release.Only.Value },
+            Order.Clear clear => new()
+            {
+                Kind = V1.OrderKind.Clear,
+                Type = clear.Type,
+                Subject = clear.Subject,
+                Only = (ulong)clear.Only.Value,
+            },
+            Order.Label label => new()
+            {
+                Kind = V1.OrderKind.Label,
+                SetLabels = { AgentEntries.Write(label.Added) },
+                RemoveKeys = { label.RemovedKeys },
+            },
+            Order.Remove remove => new() { Kind = V1.OrderKind.Remove, Forced = remove.IsForced },
+            Order.Approve approve => new()
+            {
+                Kind = V1.OrderKind.Approve,
+                Joins = { approve.Joins.Select(Write) },
+                Reason = approve.Obstacle,
+            },
+            Order.Revoke revoke => new()
+            {
+                Kind = revoke.IsSerial ? V1.OrderKind.RevokeSerial : V1.OrderKind.RevokeHolder,
+                Subject = revoke.Subject,
+            },
+            Order.Annotate note => new()
+            {
+                Kind = V1.OrderKind.Note + (int)note.Kind,
+                Incident = (ulong)(note.Incident?.Index.Value ?? 0),
+                NoteCount = (uint)note.NoteCount,
+                Owner = note.Owner,
+                Forced = note.IsForced,
+            },
+            Order.ChangeIssue change => new()
+            {
+                Kind = V1.OrderKind.MarkKnown + (int)change.Change,
+                Issue = change.Issue is { } issue ? IssueMessages.Write(issue) : null,
+                Only = (ulong)change.Only.Value,
+                Transitions = { change.Transitions.Select(static index => (ulong)index.Value) },
+            },
+        };
+
+    /// <returns>Null: it is not valid.</returns>
+    private static Order? Details(V1.Order wire, AuditDetails audit, ref FieldCheck check)
+    {
+        var (reason, subject) = (check.Text(wire.Reason, "reason"), check.Text(wire.Subject, "subject"));
+        var only = check.Index(wire.Only, "order");
+        return wire.Kind switch
+        {
+            V1.OrderKind.Quarantine when Condition.OfQuarantine(reason).IsValid => new Order.Quarantine(reason, audit),
+            V1.OrderKind.Release => new Order.Release(audit) { Only = only },
+            V1.OrderKind.Clear => new Order.Clear(check.Text(wire.Type, "type"), subject, audit) { Only = only },
+            V1.OrderKind.Label => new Order.Label(
+                AgentEntries.Labels(wire.SetLabels, ref check),
+                check.Fits(wire.RemoveKeys.Count, 2 * NodeLabel.CountMax, "label keys") ? [.. wire.RemoveKeys] : [],
+                audit
+            ),
+            V1.OrderKind.Remove => new Order.Remove(wire.Forced, audit),
+            V1.OrderKind.Approve => new Order.Approve(Joins(wire, ref check), audit) { Obstacle = reason },
+            V1.OrderKind.RevokeHolder => new Order.Revoke(IsSerial: false, subject, audit),
+            V1.OrderKind.RevokeSerial when subject.Length == 0 || RevocationRecord.IsSerial(subject) =>
+                new Order.Revoke(IsSerial: true, subject, audit),
+            >= V1.OrderKind.Note and <= V1.OrderKind.Untake => new Order.Annotate(
+                (NoteKind)(wire.Kind - V1.OrderKind.Note),
+                wire.Incident == 0 ? null : check.Incident(wire.Incident),
+                audit
+            )
+            {
+                NoteCount = check.Count(wire.NoteCount, "note count"),
+                Owner = check.Text(wire.Owner, "owner"),
+                IsForced = wire.Forced,
+            },
+            >= V1.OrderKind.MarkKnown and <= V1.OrderKind.ForgetIssue => new Order.ChangeIssue(
+                (IssueChange)(wire.Kind - V1.OrderKind.MarkKnown),
+                Issue(wire.Issue, ref check),
+                audit
+            )
+            {
+                Only = only,
+                Transitions = Transitions(wire, ref check),
+            },
+            _ => null,
+        };
+    }
+
+    private static IssueDetails? Issue(V1.IssueDetails? wire, ref FieldCheck check)
+    {
+        var issue = wire is null ? null : IssueMessages.Read(wire);
+        if (issue?.Problem() is { } problem)
+        {
+            check.Refuse(problem);
+        }
+
+        return issue;
+    }
+
+    private static EquatableArray<LogIndex> Transitions(V1.Order wire, ref FieldCheck check)
+    {
+        var fits = check.Fits(wire.Transitions.Count, KnownIssue.TransitionsMax, "transitions");
+        var indexes = new LogIndex[fits ? wire.Transitions.Count : 0];
+        for (var at = 0; at < indexes.Length; at++)
+        {
+            indexes[at] = check.Index(wire.Transitions[at], "transition");
+        }
+
+        return [.. indexes];
+    }
+
     private static V1.WaitingJoin Write(WaitingJoin join) =>
         new()
         {
@@ -88,7 +164,9 @@ internal static class OrderEntries
 
     private static EquatableArray<WaitingJoin> Joins(V1.Order wire, ref FieldCheck check)
     {
-        var joins = new WaitingJoin[check.Fits(wire.Joins.Count, Order.JoinsMax, "joins") ? wire.Joins.Count : 0];
+        var joins = new WaitingJoin[
+            check.Fits(wire.Joins.Count, Order.Approve.JoinsMax, "joins") ? wire.Joins.Count : 0
+        ];
         for (var at = 0; at < joins.Length; at++)
         {
             var join = wire.Joins[at];

@@ -43,6 +43,11 @@ internal static class PayloadReader
             return new EntryPayload.Unknown(EquatableArray.Create(bytes));
         }
 
+        if (payload is EntryPayload.Command command && wire.Ticket is { } ticket)
+        {
+            payload = command with { Ticket = CommandEntries.Read(ticket, ref check) };
+        }
+
         if (wire.UnixMs > CodecLimits.UnixMsMax)
         {
             check.Refuse($"unix_ms is {wire.UnixMs}");
@@ -185,6 +190,7 @@ internal static class PayloadReader
             {
                 Quarantined = AgentEntries.Nodes(wire.Ordered.Quarantined, ref check),
             },
+            V1.EntryPayload.PayloadOneofCase.CommandFinished => CommandEntries.Read(wire.CommandFinished, ref check),
             V1.EntryPayload.PayloadOneofCase.OrderDone => new EntryPayload.OrderDone(),
             V1.EntryPayload.PayloadOneofCase.ConditionRequested => ConditionEntries.Read(
                 wire.ConditionRequested,

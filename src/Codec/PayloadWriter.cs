@@ -8,7 +8,14 @@ namespace ClusterRas.Codec;
 /// <summary>Converts an entry's payload to its protobuf message.</summary>
 internal static class PayloadWriter
 {
-    public static V1.EntryPayload Write(EntryPayload payload) =>
+    public static V1.EntryPayload Write(EntryPayload payload)
+    {
+        var wire = Content(payload);
+        wire.Ticket = payload is EntryPayload.Command { Ticket: { } ticket } ? CommandEntries.Write(ticket) : null;
+        return wire;
+    }
+
+    private static V1.EntryPayload Content(EntryPayload payload) =>
         payload switch
         {
             EntryPayload.NoOp => new() { NoOp = new V1.NoOp() },
@@ -144,6 +151,7 @@ internal static class PayloadWriter
                     Quarantined = { ordered.Quarantined.Select(static node => (uint)node.Value) },
                 },
             },
+            EntryPayload.CommandFinished finished => new() { CommandFinished = CommandEntries.Write(finished) },
             EntryPayload.OrderDone => new() { OrderDone = new() },
             EntryPayload.ConditionRequested request => new() { ConditionRequested = ConditionEntries.Write(request) },
             EntryPayload.AccessChecked tested => new() { AccessChecked = AccessEntries.Write(tested) },

@@ -150,11 +150,13 @@ public sealed class ConsoleHost : IAsyncDisposable
             if (hosts().Contains($"{from.Host}:{from.Port.ToString(CultureInfo.InvariantCulture)}"))
             {
                 headers.AccessControlAllowOrigin = origin;
+                headers.AccessControlExposeHeaders = "Command-Result";
                 if (HttpMethods.IsOptions(context.Request.Method))
                 {
                     // A page that has failed over sends its ticket. Cookies and client certificates are not allowed.
                     headers.AccessControlAllowMethods = "POST, DELETE";
-                    headers.AccessControlAllowHeaders = "Authorization, Clusterras-As, Content-Type, Idempotency-Key";
+                    headers.AccessControlAllowHeaders =
+                        "Authorization, Clusterras-As, Command-Deadline, Content-Type, Idempotency-Key";
                     headers.AccessControlMaxAge = "600";
                     context.Response.StatusCode = StatusCodes.Status204NoContent;
                     return;

@@ -111,6 +111,7 @@ internal static class Rasctl
         root.Add(SentryCommands.Set(asking, surroundings));
         root.Add(SentryCommands.Get(asking, surroundings));
         root.Add(AuditCommand.Create(asking, surroundings));
+        root.Add(ResultCommand.Create(asking, surroundings));
         root.Add(IssuesCommands.Create(asking, surroundings));
         root.Add(
             new Command("topology", "Create, check and apply topology files.")

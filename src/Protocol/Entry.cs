@@ -32,6 +32,17 @@ public closed record EntryPayload
     /// <summary>The most nodes that one entry can name.</summary>
     public const int NodesMax = Limits.AgentCountMax + Limits.NodeCountMax;
 
+    /// <summary>An action that an operator can request, or the entry that the master makes of it.</summary>
+    public closed record Command : EntryPayload
+    {
+        /// <summary>Null if rasd acts by itself, or below feature level 10. The command then has no <see cref="CommandFinished"/>.</summary>
+        public CommandTicket? Ticket { get; init; }
+    }
+
+    /// <summary>The result of a command. From feature level 10.</summary>
+    /// <remarks>As a request, it is a server's own verdict, which the master records unless the command has a result.</remarks>
+    public sealed record CommandFinished(CommandTicket Ticket, CommandResult Result) : EntryPayload;
+
     /// <summary>A new master's first entry. As in Raft, committing it also commits the entries of earlier terms.</summary>
     /// <remarks>As a request it is a read barrier: it appends nothing, and completes once the caller has everything that the master had
     /// committed.</remarks>
@@ -94,8 +105,7 @@ public closed record EntryPayload
     /// <summary>The handlers and other automatic actions of these incidents are held, or may start (H6).</summary>
     /// <remarks>They are held if too many nodes become unresponsive at once, because a failed switch makes live nodes look dead.</remarks>
     /// <param name="Audit">The operator who released them; null: the master decided.</param>
-    public sealed record HoldDecided(EquatableArray<IncidentId> Incidents, bool IsHeld, AuditDetails? Audit)
-        : EntryPayload
+    public sealed record HoldDecided(EquatableArray<IncidentId> Incidents, bool IsHeld, AuditDetails? Audit) : Command
     {
         /// <summary>Most incidents of one entry.</summary>
         public const int IncidentsMax = 256;
@@ -137,7 +147,7 @@ public closed record EntryPayload
     ) : EntryPayload;
 
     /// <param name="By">The operator who closed the incident; empty if it closed automatically.</param>
-    public sealed record Closed(IncidentId Incident, CloseReason Reason, string By) : EntryPayload
+    public sealed record Closed(IncidentId Incident, CloseReason Reason, string By) : Command
     {
         /// <summary>The operator's reason, for the audit log.</summary>
         public string Why { get; init; } = "";
@@ -174,12 +184,12 @@ public closed record EntryPayload
 
     /// <summary>Drains a running node, so that it gives up its vote before someone stops it (G5). The drain ends when the node reboots.</summary>
     /// <param name="IsOff">Cancels the drain.</param>
-    public sealed record StopPlanned(NodeId Node, BootIdentity Boot, bool IsOff, AuditDetails Audit) : EntryPayload;
+    public sealed record StopPlanned(NodeId Node, BootIdentity Boot, bool IsOff, AuditDetails Audit) : Command;
 
     /// <summary>An operator, or a master that is stopping, asks to transfer the master role. The entry does not say whether that
     /// succeeded.</summary>
     /// <param name="To">The requested successor; null for any suitable voter.</param>
-    public sealed record HandoverAsked(NodeId? To, AuditDetails Audit) : EntryPayload;
+    public sealed record HandoverAsked(NodeId? To, AuditDetails Audit) : Command;
 
     /// <summary>Quorum recovery: a majority of voters is lost, and an operator lets one survivor continue alone with its own log.</summary>
     /// <remarks>This is the only membership change that needs no majority. For its risks, see docs/internals/adr/0012-recovery.md.</remarks>
@@ -205,7 +215,7 @@ public closed record EntryPayload
     public sealed record LedgerLost(AuditDetails? Audit) : EntryPayload;
 
     /// <summary>An admin gives up the ledger whose loss the servers have noticed. From feature level 10.</summary>
-    public sealed record LedgerLossAccepted(AuditDetails Audit) : EntryPayload;
+    public sealed record LedgerLossAccepted(AuditDetails Audit) : Command;
 
     /// <summary>Replaces the whole topology. It takes effect when it is committed (M1).</summary>
     /// <remarks>In a request, the version is 0, there are no former nodes, and the only ancestor is the topology that the caller
@@ -220,13 +230,13 @@ public closed record EntryPayload
         string Text,
         EquatableArray<FormerNode> Former,
         AuditDetails Audit
-    ) : EntryPayload;
+    ) : Command;
 
     /// <summary>Declares a handler, or replaces its declaration (H1).</summary>
     public sealed record HandlerDeclared(HandlerDeclaration Handler) : EntryPayload;
 
     /// <summary>Removes a handler's declaration.</summary>
-    public sealed record HandlerDropped(string Name) : EntryPayload
+    public sealed record HandlerDropped(string Name) : Command
     {
         /// <summary>The operator who dropped it, from feature level 9. With it, this is an audit entry.</summary>
         public AuditDetails? Audit { get; init; }
@@ -272,7 +282,7 @@ public closed record EntryPayload
         long UntilUnixMs,
         bool IsMaintenance,
         AuditDetails Audit
-    ) : EntryPayload
+    ) : Command
     {
         /// <summary>Further nodes, ascending and above <see cref="Node"/>.</summary>
         public EquatableArray<NodeId> MoreNodes { get; init; }
@@ -290,7 +300,7 @@ public closed record EntryPayload
 
     /// <summary>Ends a mute early.</summary>
     /// <param name="Mute">The index of the mute's entry.</param>
-    public sealed record Unmuted(LogIndex Mute, AuditDetails Audit) : EntryPayload
+    public sealed record Unmuted(LogIndex Mute, AuditDetails Audit) : Command
     {
         /// <summary>From feature level 9: the nodes for which it ends, ascending; empty: all. It continues for the others.</summary>
         public EquatableArray<NodeId> Nodes { get; init; }
@@ -381,7 +391,7 @@ public closed record EntryPayload
     /// <summary>These agents are no longer monitored, and their names are free.</summary>
     public sealed record AgentsRemoved(EquatableArray<NodeId> Nodes, AuditDetails Audit) : EntryPayload
     {
-        /// <summary>The master removed them because they expired. No operator did it, so it is not an audit entry.</summary>
+        /// <summary>A release before 0.6.0 removed them because they expired, and did not audit that.</summary>
         public bool IsExpiry { get; init; }
 
         /// <summary>The <see cref="Ordered"/> entry that this one carries out, which is audited in its place; zero if there is none.</summary>
@@ -433,12 +443,12 @@ public closed record EntryPayload
     /// <summary>Only a request. The master appends <see cref="Ordered"/>.</summary>
     /// <param name="After">The commit index at which it was made. The master refuses a request so old that it may have decided it already
     /// and forgotten that.</param>
-    public sealed record OrderRequested(Order Order, LogIndex After) : EntryPayload;
+    public sealed record OrderRequested(Order Order, LogIndex After) : Command;
 
     /// <summary>The master's decision on an order. Once it is committed, this master or a later one carries it out.</summary>
     /// <param name="Order">The order, reduced to the nodes, joins, incident or issue that it changes, or to those that caused the
     /// refusal.</param>
-    public sealed record Ordered(Order Order, OrderRefusal Refusal) : EntryPayload
+    public sealed record Ordered(Order Order, OrderRefusal Refusal) : Command
     {
         /// <summary>For a removal, the nodes whose quarantine it ends.</summary>
         public EquatableArray<NodeId> Quarantined { get; init; }
@@ -446,12 +456,14 @@ public closed record EntryPayload
         /// <summary>It is accepted and changes something, so it is the order's audit entry.</summary>
         public bool IsChange =>
             Refusal == OrderRefusal.None
-            && (
-                Order.Nodes.Count + Order.Joins.Count > 0
-                || Order.Revokes
-                || Order.Incident is not null
-                || Order.Issue is not null
-            );
+            && Order switch
+            {
+                Order.Quarantine or Order.EndConditions or Order.Label or Order.Remove => Order.Nodes.Count > 0,
+                Order.Approve approve => approve.Joins.Count > 0,
+                Order.Revoke revoke => revoke.Subject.Length > 0,
+                Order.Annotate note => note.Incident is not null,
+                Order.ChangeIssue change => change.Issue is not null,
+            };
     }
 
     /// <summary>Marks the latest order as carried out: all its entries precede this one.</summary>

@@ -22,6 +22,12 @@ public static class FeatureLevels
     /// <summary>The log skips ahead after a restore, a quorum recovery or an empty start: see <see cref="LostHistory"/>.</summary>
     public const int HistoryLoss = 10;
 
+    /// <summary>Commands have tickets and results: see <see cref="CommandRunner"/>.</summary>
+    public const int Commands = 10;
+
+    /// <summary>A known issue remembers its earlier fixes: see <see cref="KnownIssue.Transitions"/>.</summary>
+    public const int LastingRegressions = 10;
+
     /// <summary>The highest level that this build supports. A new cluster starts at it.</summary>
     public const int Supported = 10;
 }

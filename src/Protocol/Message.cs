@@ -191,7 +191,7 @@ public closed record Message
         public Term Term { get; init; }
 
         /// <summary>How many revocations the sender had committed when it authorized the caller. A master that knows more refuses an
-        /// operator's request, because the caller's credential may be among them.</summary>
+        /// operator's request, because the caller's credential may be among them. See <see cref="RevocationRecord.CountFor"/>.</summary>
         public int Revocations { get; init; }
     }
 

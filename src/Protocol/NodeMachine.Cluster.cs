@@ -7,6 +7,9 @@ public sealed partial class NodeMachine
     // The interval of the presence message, which tells the master this node's boot and its connected handlers.
     private static readonly TimeSpan PresenceEvery = TimeSpan.FromSeconds(2);
 
+    /// <summary>Whether a committed drain has taken effect, so that its node can be stopped.</summary>
+    public bool IsDrained(EntryPayload.StopPlanned drain) => raft.Leader is not null && backend.IsDrainDone(drain);
+
     long? ILogListener.EntryTime() => entryClock.UnixMs(step.Now);
 
     void ILogListener.OnAppended(Entry entry) => master.OnAppended(entry);
@@ -60,6 +63,7 @@ public sealed partial class NodeMachine
         step.EmitAfterWrite(new Effect.Committed(entries, raft.CommitIndex));
         TakeCommittedTopology();
         master.OnCommitted(entries);
+        judge.ContinueCommand();
         proposals.GrantCommitted();
         if (dropped.Count > 0)
         {

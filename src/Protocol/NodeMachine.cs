@@ -143,7 +143,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         features = new FeatureLevelGate(self, activeTopology, backend, peers);
         topologyChanger = new TopologyChanger(activeTopology, raft, states, backend.TopologyRules);
         handshake = new Handshake(context, nonce, backend, features, links) { LinkUp = OnLinkWorks };
-        judge = new ProposalJudge(context, backend, master, admission, topologyChanger);
+        judge = new ProposalJudge(context, backend, master, admission, topologyChanger, entryClock);
         proposals = new PendingProposals(context, nonce, backend, judge);
         handlers = new LocalHandlers(context, nonce, raft, master, proposals);
         reporter = new ReporterMachine(self.Node, self.Boot, stored, options, step, now)
@@ -403,6 +403,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         backend.CatchUp();
         reporter.Wake();
         master.Wake();
+        judge.ContinueCommand();
         compactor.Wake();
         backend.ReviewMembers();
         features.RaiseIfSupported(states.Appended);

@@ -54,7 +54,7 @@ internal sealed class PendingProposals(BackendContext context, ulong nonce, Back
             proposals[asked.Nonce] = new PendingProposal(asked.Proposal)
             {
                 OnlyIn = asked.OnlyIn,
-                Revocations = State.Revocations.Generation,
+                Revocations = State.Revocations.CountFor(asked.Proposal),
             }
         );
         if (proposals.TryGetValue(asked.Nonce, out var pending))
@@ -185,7 +185,7 @@ internal sealed class PendingProposals(BackendContext context, ulong nonce, Back
     {
         foreach (var (proposalNonce, pending) in proposals.ToArray())
         {
-            if (pending.Proposal == done)
+            if (pending.Proposal == done && done is not EntryPayload.Command { Ticket: not null })
             {
                 Grant(proposalNonce, "");
             }

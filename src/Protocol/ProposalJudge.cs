@@ -3,19 +3,37 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>Decides on proposals as master. On any node, it also tells whether the committed state already satisfies a proposal.</summary>
-internal sealed class ProposalJudge(
-    BackendContext context,
-    Backend backend,
-    MasterMachine master,
-    AgentAdmission admission,
-    TopologyChanger topologyChanger
-)
+internal sealed class ProposalJudge
 {
-    private readonly ActiveTopology activeTopology = context.ActiveTopology;
-    private readonly StateVersions states = context.States;
-    private readonly StepContext step = context.Step;
-    private readonly ILogReplica raft = backend.Log;
+    private readonly Backend backend;
+    private readonly MasterMachine master;
+    private readonly AgentAdmission admission;
+    private readonly TopologyChanger topologyChanger;
+    private readonly ActiveTopology activeTopology;
+    private readonly StateVersions states;
+    private readonly StepContext step;
+    private readonly ILogReplica raft;
+    private readonly CommandRunner commands;
     private readonly RefusedProposals refusedProposals = new();
+
+    public ProposalJudge(
+        BackendContext context,
+        Backend backend,
+        MasterMachine master,
+        AgentAdmission admission,
+        TopologyChanger topologyChanger,
+        EntryClock clock
+    )
+    {
+        (this.backend, this.master, this.admission, this.topologyChanger) = (
+            backend,
+            master,
+            admission,
+            topologyChanger
+        );
+        (activeTopology, states, step, raft) = (context.ActiveTopology, context.States, context.Step, backend.Log);
+        commands = new(states, raft, new LiveDirectory(activeTopology, states), () => clock.UnixMs(step.Now), Apply);
+    }
 
     private ClusterState State => states.Committed;
 
@@ -25,26 +43,27 @@ internal sealed class ProposalJudge(
     /// term, may call this.</summary>
     /// <param name="revocations">How many revocations the proposing node had committed when it authorized the caller. If it lacked one, it
     /// may have accepted a revoked token.</param>
-    public MasterReply Judge(NodeId from, EntryPayload proposal, int revocations) =>
-        Revocations.Outdates(proposal, revocations, states.Appended)
-            ? $"{activeTopology.Name(from)} had not yet received the latest revocations when it accepted the request; try again"
-            : proposal switch
-            {
-                EntryPayload.StopPlanned stop => backend.OnDrainRequest(stop),
-                EntryPayload.TopologyChanged changed => topologyChanger.OnProposal(changed),
-                EntryPayload.NoOp => "",
-                EntryPayload.LedgerLost or EntryPayload.LedgerLossAccepted => LostHistory.Decide(
-                    states.Appended,
-                    proposal,
-                    raft.Propose
-                ),
-                EntryPayload.AgentJoinRequested { IsApproved: true } => "only an order can approve a join",
-                EntryPayload.AgentJoinRequested join => admission.Refusal(join)
-                    ?? admission.RemoveFormerName(join)
-                    ?? master.OnProposal(join),
-                EntryPayload.JoinRefused refused => admission.OnRefused(refused),
-                _ => master.OnProposal(proposal),
-            };
+    public MasterReply Judge(NodeId from, EntryPayload proposal, int revocations)
+    {
+        if (Revocations.Outdates(proposal, revocations, states.Appended))
+        {
+            // With a ticket, its server can safely check the caller again and repeat the command.
+            return new(
+                $"{activeTopology.Name(from)} had not yet received the latest revocations when it accepted the request; try again",
+                proposal is EntryPayload.Command { Ticket: not null } ? RefusalCode.TryAgain : RefusalCode.Final
+            );
+        }
+
+        return proposal switch
+        {
+            EntryPayload.Command { Ticket: { } ticket } command => commands.Decide(command, ticket),
+            EntryPayload.CommandFinished result => commands.Record(result),
+            _ => Apply(proposal),
+        };
+    }
+
+    /// <inheritdoc cref="CommandRunner.Continue"/>
+    public void ContinueCommand() => commands.Continue();
 
     public void OnAsking(NodeId from, Message.Asking asking)
     {
@@ -75,6 +94,9 @@ internal sealed class ProposalJudge(
     public bool IsSatisfied(EntryPayload proposal) =>
         proposal switch
         {
+            EntryPayload.Command { Ticket: { } ticket } => State.Commands.Find(ticket.Id) is not null,
+            EntryPayload.CommandFinished result => State.Commands.Settles(result),
+
             // A read barrier. Only a master that cannot have been replaced is sure to have every committed entry.
             EntryPayload.NoOp => raft.IsReady && !raft.MayBeReplaced,
             EntryPayload.Closed closed => State.Incidents.TryGetValue(closed.Incident, out var incident)
@@ -124,10 +146,29 @@ internal sealed class ProposalJudge(
     /// tell that from its own state, which may be behind, so the master answers it.</summary>
     private static bool MayNeedNoEntry(EntryPayload proposal) =>
         proposal
-            is EntryPayload.StopPlanned { IsOff: true }
-                or EntryPayload.HandlerDropped
-                or EntryPayload.Muted
+            is EntryPayload.StopPlanned { IsOff: true, Ticket: null }
+                or EntryPayload.HandlerDropped { Ticket: null }
+                or EntryPayload.Muted { Ticket: null }
                 or EntryPayload.NoOp;
+
+    private MasterReply Apply(EntryPayload proposal) =>
+        proposal switch
+        {
+            EntryPayload.StopPlanned stop => backend.OnDrainRequest(stop),
+            EntryPayload.TopologyChanged changed => topologyChanger.OnProposal(changed),
+            EntryPayload.NoOp => "",
+            EntryPayload.LedgerLost or EntryPayload.LedgerLossAccepted => LostHistory.Decide(
+                states.Appended,
+                proposal,
+                raft.Propose
+            ),
+            EntryPayload.AgentJoinRequested { IsApproved: true } => "only an order can approve a join",
+            EntryPayload.AgentJoinRequested join => admission.Refusal(join)
+                ?? admission.RemoveFormerName(join)
+                ?? master.OnProposal(join),
+            EntryPayload.JoinRefused refused => admission.OnRefused(refused),
+            _ => master.OnProposal(proposal),
+        };
 
     /// <summary>On the master: the caller has this mute already, and no appended entry ends it.</summary>
     private bool IsRepeated(EntryPayload.Muted request) =>

@@ -31,29 +31,32 @@ public static class AuditNodes
 
     /// <summary>An order's action and detail, as the audit log names them.</summary>
     public static (string Action, string Detail) ActionOf(Order order) =>
-        order.Kind switch
+        order switch
         {
-            _ when order.IsTriage => TriageView.ActionOf(order),
-            OrderKind.Quarantine => ("quarantine", "start"),
-            OrderKind.Release => ("quarantine", "release"),
-            OrderKind.Label => ("label", LabelChanges(order)),
-            OrderKind.Remove => ("remove", ""),
-            OrderKind.RevokeHolder => ("revoke", $"the tokens of {order.Subject}"),
-            OrderKind.RevokeSerial => ("revoke", $"the token with serial {order.Subject}"),
-            OrderKind.Approve => (
-                "approve",
-                order.Joins is [var only]
-                    ? $"{only.Name} at {only.Source}"
-                    : HostList.Compress(order.Joins.Select(static join => join.Name), ShortLength)
+            Order.Annotate note => TriageView.ActionOf(note),
+            Order.ChangeIssue change => TriageView.ActionOf(change),
+            Order.Quarantine => ("quarantine", "start"),
+            Order.Release => ("quarantine", "release"),
+            Order.Clear clear => (
+                "clear",
+                $"{(clear.Type.Length > 0 ? clear.Type : "conditions")} {clear.Subject}".TrimEnd()
             ),
-            _ => ("clear", $"{(order.Type.Length > 0 ? order.Type : "conditions")} {order.Subject}".TrimEnd()),
+            Order.Label label => ("label", LabelChanges(label)),
+            Order.Remove => ("remove", ""),
+            Order.Revoke { IsSerial: true } revoke => ("revoke", $"the token with serial {revoke.Subject}"),
+            Order.Revoke revoke => ("revoke", $"the tokens of {revoke.Subject}"),
+            Order.Approve { Joins: [var only] } => ("approve", $"{only.Name} at {only.Source}"),
+            Order.Approve approve => (
+                "approve",
+                HostList.Compress(approve.Joins.Select(static join => join.Name), ShortLength)
+            ),
         };
 
     /// <summary>Such as "set a=1,b=2; unset c".</summary>
-    private static string LabelChanges(Order order)
+    private static string LabelChanges(Order.Label order)
     {
-        var (set, unset) = ($"set {string.Join(',', order.SetLabels)}", $"unset {string.Join(',', order.RemoveKeys)}");
-        return (order.SetLabels.Count, order.RemoveKeys.Count) switch
+        var (set, unset) = ($"set {string.Join(',', order.Added)}", $"unset {string.Join(',', order.RemovedKeys)}");
+        return (order.Added.Count, order.RemovedKeys.Count) switch
         {
             (_, 0) => set,
             (0, _) => unset,

@@ -49,7 +49,7 @@ public sealed class AuditRows(StatusView names, Func<long, Entry?> findAuditEntr
         {
             EntryPayload.Closed closed => [closed.Incident],
             EntryPayload.HoldDecided release => release.Incidents,
-            EntryPayload.Ordered { Order.Incident: { } id } => [id],
+            EntryPayload.Ordered { Order: Order.Annotate { Incident: { } id } } => [id],
             _ => [],
         };
         return ids.Select(id => findIncident(id.Index.Value)?.Victim).OfType<NodeId>().Distinct();

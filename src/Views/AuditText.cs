@@ -42,6 +42,7 @@ public static class AuditText
             ("clear", var condition) => $"cleared {condition} on {entry.NodeName}",
             ("approve", var joins) => $"approved the join of {joins}",
             ("power", var step) => $"requested a power {step} of {entry.NodeName}",
+            ("drill", var kind) => $"started a drill ({kind}) for {entry.NodeName}",
             ("sysrq", var key) => $"requested SysRq {key} on {entry.NodeName}",
             ("console", "attach") => $"requested the serial console of {entry.NodeName}",
             ("attach", var name) => $"uploaded {name} for {entry.NodeName}",

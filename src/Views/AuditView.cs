@@ -96,16 +96,16 @@ public static class AuditView
                 break;
             case EntryPayload.Ordered ordered:
                 (var action, shown.Detail) = AuditNodes.ActionOf(ordered.Order);
-                (shown.Kind, shown.Action) = ordered.Order.Kind switch
+                (shown.Kind, shown.Action) = ordered.Order switch
                 {
-                    _ when ordered.Order.IsTriage => (V1.ActKind.Triage, action),
-                    OrderKind.Label => (V1.ActKind.Label, ""),
-                    OrderKind.Remove => (V1.ActKind.Remove, ""),
-                    OrderKind.RevokeHolder or OrderKind.RevokeSerial => (V1.ActKind.Revoke, ""),
+                    Order.Annotate or Order.ChangeIssue => (V1.ActKind.Triage, action),
+                    Order.Label => (V1.ActKind.Label, ""),
+                    Order.Remove => (V1.ActKind.Remove, ""),
+                    Order.Revoke => (V1.ActKind.Revoke, ""),
                     _ => (V1.ActKind.NodeAction, action),
                 };
                 shown.NodeName = AuditNodes.Of(ordered, view.Name);
-                if (ordered.Order.Incident is { } incident)
+                if (ordered.Order is Order.Annotate { Incident: { } incident })
                 {
                     shown.Incident = (ulong)incident.Index.Value;
                 }

@@ -23,6 +23,13 @@ internal static class NameTables
             row.Text,
             row.Console
         )),
+        new(CommandState.Done, "done"),
+        new(CommandState.Unchanged, "unchanged"),
+        new(CommandState.Refused, "refused"),
+        new(CommandState.Never, "never"),
+        new(CommandState.Unknown, "unknown"),
+        new(CommandState.Incomplete, "incomplete"),
+        new(CommandState.Pending, "pending"),
         new(IncidentState.Open, "open"),
         new(IncidentState.Closed, "closed"),
         new(ReportDoor.Device, "device", "sysSentry device", "kernel device record"),

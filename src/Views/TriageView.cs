@@ -44,7 +44,7 @@ public static class TriageView
     public static string Standing(V1.KnownIssueView issue) =>
         (issue.State, issue.Details.Paging) switch
         {
-            (V1.IssueState.Regression, _) => $"regression: {issue.By} had marked it as fixed",
+            (V1.IssueState.Regression, _) => $"regression: it had been marked as fixed; last changed by {issue.By}",
             (V1.IssueState.Fixed, _) => $"marked as fixed by {issue.By}",
             (_, V1.IssuePaging.Normal) => $"marked by {issue.By}",
             (_, var paging) => $"marked by {issue.By}; pages are {EnumNames.Word(paging)}",
@@ -55,34 +55,46 @@ public static class TriageView
     {
         var kind = note.Kind switch
         {
-            V1.NoteKind.Take => OrderKind.Take,
-            V1.NoteKind.Untake => OrderKind.Untake,
-            _ => OrderKind.Note,
+            V1.NoteKind.Take => NoteKind.Take,
+            V1.NoteKind.Untake => NoteKind.Untake,
+            _ => NoteKind.Note,
         };
         return IncidentNote.Describe(kind, note.By, note.Text);
     }
 
     /// <summary>An order's action and detail, as the audit log names them.</summary>
-    public static (string Action, string Detail) ActionOf(Order order) =>
+    public static (string Action, string Detail) ActionOf(Order.Annotate order) =>
         order.Kind switch
         {
-            OrderKind.Note => ("note", ""),
-            OrderKind.Take => ("take", order.Owner.Length > 0 ? $"from {order.Owner}" : ""),
-            OrderKind.Untake => ("untake", $"from {order.Owner}"),
-            OrderKind.MarkKnown => ("mark_known", Describe(order.Issue)),
-            OrderKind.MarkFixed => ("mark_fixed", Describe(order.Issue)),
+            NoteKind.Note => ("note", ""),
+            NoteKind.Take => ("take", order.Owner.Length > 0 ? $"from {order.Owner}" : ""),
+            _ => ("untake", $"from {order.Owner}"),
+        };
+
+    /// <inheritdoc cref="ActionOf(Order.Annotate)"/>
+    public static (string Action, string Detail) ActionOf(Order.ChangeIssue order) =>
+        order.Change switch
+        {
+            IssueChange.MarkKnown => ("mark_known", Describe(order.Issue)),
+            IssueChange.MarkFixed => ("mark_fixed", Describe(order.Issue)),
             _ => ("forget_issue", Describe(order.Issue)),
         };
 
     /// <summary>For the daemon's log: what an operator did, without the subject and the reason.</summary>
-    public static string Sentence(Order order) =>
+    public static string Sentence(Order.Annotate order) =>
         order.Kind switch
         {
-            OrderKind.Note => $"added a note to incident {order.Incident}",
-            OrderKind.Take => $"took incident {order.Incident} {ActionOf(order).Detail}".TrimEnd(),
-            OrderKind.Untake => $"removed {order.Owner} as the owner of incident {order.Incident}",
-            OrderKind.MarkKnown => $"marked as known: {Describe(order.Issue)}",
-            OrderKind.MarkFixed => $"marked as fixed: {Describe(order.Issue)}",
+            NoteKind.Note => $"added a note to incident {order.Incident}",
+            NoteKind.Take => $"took incident {order.Incident} {ActionOf(order).Detail}".TrimEnd(),
+            _ => $"removed {order.Owner} as the owner of incident {order.Incident}",
+        };
+
+    /// <inheritdoc cref="Sentence(Order.Annotate)"/>
+    public static string Sentence(Order.ChangeIssue order) =>
+        order.Change switch
+        {
+            IssueChange.MarkKnown => $"marked as known: {Describe(order.Issue)}",
+            IssueChange.MarkFixed => $"marked as fixed: {Describe(order.Issue)}",
             _ => $"removed the known issue {Describe(order.Issue)}",
         };
 
@@ -97,8 +109,8 @@ public static class TriageView
             LogIndex = (ulong)note.Index.Value,
             Kind = note.Kind switch
             {
-                OrderKind.Take => V1.NoteKind.Take,
-                OrderKind.Untake => V1.NoteKind.Untake,
+                NoteKind.Take => V1.NoteKind.Take,
+                NoteKind.Untake => V1.NoteKind.Untake,
                 _ => V1.NoteKind.Note,
             },
             By = note.By,

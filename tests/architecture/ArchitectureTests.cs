@@ -152,10 +152,12 @@ public partial class ArchitectureTests
     [InlineData(typeof(DiagnosticEvent))]
     [InlineData(typeof(EntryPayload))]
     [InlineData(typeof(EventDetail))]
+    [InlineData(typeof(Order))]
+    [InlineData(typeof(CommandResult))]
     public void ClosedSet_HoldsSealedRecordsOnly(Type set)
     {
         set.GetConstructors().ShouldBeEmpty();
-        var kinds = set.Assembly.GetTypes().Where(type => type.BaseType == set).ToList();
+        var kinds = set.Assembly.GetTypes().Where(type => type.IsSubclassOf(set) && !type.IsAbstract).ToList();
         kinds.ShouldNotBeEmpty();
         kinds
             .Where(kind => kind.DeclaringType != set || !kind.IsSealed || kind.GetMethod("<Clone>$") is null)

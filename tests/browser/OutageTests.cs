@@ -35,23 +35,20 @@ public sealed class OutageTests(Browser browser) : PageFixture(browser)
 
         var serving = await FailsOverAsync(tab, nodes, first);
 
-        // The first request for a quarantine gets no answer, and has not reached the cluster yet.
+        // No request for the quarantine reaches the cluster.
         await page.EvaluateAsync($"location.hash = '#/nodes/{serving.Name}'");
-        await page.RouteAsync("**/api/v1/nodes/quarantine", route => route.AbortAsync(), new() { Times = 1 });
+        await page.RouteAsync("**/api/v1/nodes/quarantine", route => route.AbortAsync());
         await page.BeginAsync("Quarantine", "bad fan");
         nodes.Nodes.Where(node => node != serving).ToList().ForEach(node => node.Kill());
         await page.Locator("#banner", new() { HasText = "No master" }).WaitForAsync();
         await page.Form().ChooseAsync("Quarantine");
         await page.Form().GetByText("it may still take effect").WaitForAsync();
         await page.Form().ChooseAsync("Quarantine");
-        await page.Form().ChooseAsync("Hide");
-        await page.BeginAsync("Start maintenance", "firmware");
-        await page.Form().ChooseAsync("Start maintenance");
+        await page.Form().GetByText("The same action is still waiting").WaitForAsync();
         await page.Form().ChooseAsync("Hide");
 
         await EveryPageWarnsAsync(page, "No master");
-        await OutcomeAsync(page, "Start maintenance", $"Not done: {serving.Name} knows no master");
-        await OutcomeAsync(page, "Quarantine", "the earlier one may take effect");
+        await OutcomeAsync(page, "Quarantine", "it may still take effect");
         await tab.ShootAsync("no-quorum");
 
         serving.Kill();
@@ -62,13 +59,7 @@ public sealed class OutageTests(Browser browser) : PageFixture(browser)
         await nodes.StartAsync();
         await page.Locator("#banner").WaitForAsync(new() { State = WaitForSelectorState.Detached });
         (await page.TitleAsync()).ShouldNotContain("Unknown");
-        await OutcomeAsync(page, "Quarantine", "it may still carry it out later");
-        using var http = new HttpClient(files.Handler(null));
-        http.DefaultRequestHeaders.Authorization = new("Bearer", token);
-        using var body = new StringContent($$"""{"hosts": "{{serving.Name}}"}""", null, "application/json");
-        using var late = await http.PostAsync($"{Secure(serving)}api/v1/nodes/quarantine", body);
-        late.EnsureSuccessStatusCode();
-        await OutcomeAsync(page, "Quarantine", ": Done.");
+        await OutcomeAsync(page, "Quarantine", "Not done: no master accepted");
         tab.Errors.ShouldBeEmpty();
     }
 

@@ -37,7 +37,9 @@ public sealed class SamplesTests
 
     private static void Covers<T>(Type closedSet, T[] samples)
     {
-        var nested = closedSet.GetNestedTypes(BindingFlags.Public).Where(type => type.IsSubclassOf(closedSet));
+        var nested = closedSet
+            .GetNestedTypes(BindingFlags.Public)
+            .Where(type => type.IsSubclassOf(closedSet) && type.IsSealed);
         var sampled = samples.Select(sample => sample!.GetType()).ToHashSet();
 
         nested.Where(type => !sampled.Contains(type)).Select(type => type.Name).ShouldBeEmpty();

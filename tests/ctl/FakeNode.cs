@@ -35,6 +35,8 @@ internal sealed class FakeNode : IAsyncDisposable
 
     public Func<DrainRequest, DrainReply> OnDrain { get; set; } = _ => new DrainReply();
 
+    public System.Collections.Concurrent.ConcurrentQueue<Dictionary<string, string>> DrainHeaders { get; } = new();
+
     public Func<MuteRequest, MuteReply> OnMute { get; set; } = request => new MuteReply { Mute = request.Mute };
 
     public Func<DropHandlerRequest, DropHandlerReply> OnDropHandler { get; set; } = _ => new DropHandlerReply();

@@ -119,6 +119,7 @@ internal sealed class FakeService(FakeNode node) : Cluster.ClusterBase
     public override Task<DrainReply> Drain(DrainRequest request, ServerCallContext context)
     {
         node.Requests.Add(request);
+        node.DrainHeaders.Enqueue(context.RequestHeaders.ToDictionary(one => one.Key, one => one.Value));
         return Task.FromResult(node.OnDrain(request));
     }
 

@@ -35,9 +35,7 @@ public sealed class InventoryPlanTests
 
         var order = InventoryPlan.Labels(site.Status().Nodes, nodes, Anna).ShouldHaveSingleItem();
 
-        order.ShouldBe(
-            new(order.Id, OrderKind.Label, KnownSite.Agents(1, 1), Anna) { SetLabels = [new("rack", "r1")] }
-        );
+        order.ShouldBe(new Order.Label([new("rack", "r1")], [], Anna) { Nodes = KnownSite.Agents(1, 1) });
     }
 
     [Theory]

@@ -110,6 +110,6 @@ public sealed class NodesServiceTests
             },
             RemoveKeys = { parts.Where(part => part.Length == 1).Select(part => part[0]) },
         };
-        return NodeOrders.Labelling(request) with { Nodes = site.Status().Nodes.All(hosts) };
+        return NodeOrders.Labelling(request, new("ana", "", 1)) with { Nodes = site.Status().Nodes.All(hosts) };
     }
 }

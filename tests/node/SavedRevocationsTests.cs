@@ -18,8 +18,8 @@ public sealed class SavedRevocationsTests : IDisposable
     private static readonly ClusterState Revoking = Replay(
         ClusterState.Empty,
         new EntryPayload.Revoked(["4a"]),
-        Ordered(OrderKind.RevokeSerial, "4b", 400),
-        Ordered(OrderKind.RevokeHolder, "Bob van Dijk", 500),
+        Ordered(isSerial: true, "4b", 400),
+        Ordered(isSerial: false, "Bob van Dijk", 500),
         new EntryPayload.SessionEnded("5e", "Ana Lima", FarAhead, 600)
     );
 
@@ -41,7 +41,7 @@ public sealed class SavedRevocationsTests : IDisposable
 
         var enforced = RevocationSet.Empty;
         var after = new RevocationKeeper(Saved, set => enforced = set, NullLogger.Instance);
-        after.Follow(Replay(ClusterState.Empty, Ordered(OrderKind.RevokeHolder, "bob van dijk", 100)));
+        after.Follow(Replay(ClusterState.Empty, Ordered(isSerial: false, "bob van dijk", 100)));
 
         enforced.Refusal(Token(role, serial: "4a"), new(900)).ShouldBe("the token of eve is revoked");
         enforced.Refusal(Token(role, serial: "4b"), new(900)).ShouldBe("the token of eve is revoked");
@@ -78,7 +78,7 @@ public sealed class SavedRevocationsTests : IDisposable
     public void Requests_PutWhatIsMissingIntoTheLog_WithoutRevokingLaterTokens()
     {
         var saved = RevocationSet.Empty.With(Revoking, Now);
-        var restored = Replay(ClusterState.Empty, Ordered(OrderKind.RevokeHolder, "bob van dijk", 100));
+        var restored = Replay(ClusterState.Empty, Ordered(isSerial: false, "bob van dijk", 100));
 
         var requests = RevocationPublisher.Requests(
             saved.MissingFrom(restored.Revocations, Now),
@@ -265,8 +265,8 @@ public sealed class SavedRevocationsTests : IDisposable
     private static Credential Token(AccessRole role, string name = "eve", string serial = "4c") =>
         new("lab", role, name, serial, DateTimeOffset.MaxValue);
 
-    private static EntryPayload.Ordered Ordered(OrderKind kind, string subject, long unixMs) =>
-        new(new((ulong)unixMs, kind, [], new("anna", "", unixMs)) { Subject = subject }, OrderRefusal.None);
+    private static EntryPayload.Ordered Ordered(bool isSerial, string subject, long unixMs) =>
+        new(new Order.Revoke(isSerial, subject, new("anna", "", unixMs)) { Id = (ulong)unixMs }, OrderRefusal.None);
 
     private static ClusterState Replay(ClusterState start, params EntryPayload[] payloads) =>
         payloads

@@ -60,16 +60,24 @@ public sealed class Known(int nodeCount = 5)
     }
 
     /// <summary>Logs the accepted decision on a known issue.</summary>
-    public long Mark(string signature, IssuePaging paging, OrderKind kind = OrderKind.MarkKnown) =>
+    public long Mark(string signature, IssuePaging paging, IssueChange change = IssueChange.MarkKnown) =>
         Log(
             new EntryPayload.Ordered(
-                new(1, kind, [], new("ana", "", 1)) { Issue = new(signature, "OPS-7", "https://bugs.test/7", paging) },
+                new Order.ChangeIssue(change, new(signature, "OPS-7", "https://bugs.test/7", paging), new("ana", "", 1))
+                {
+                    Id = 1,
+                },
                 OrderRefusal.None
             )
         );
 
-    public long Note(IncidentId incident, OrderKind kind, string text = "") =>
-        Log(new EntryPayload.Ordered(new(1, kind, [], new("ana", text, 1)) { Incident = incident }, OrderRefusal.None));
+    public long Note(IncidentId incident, NoteKind kind, string text = "") =>
+        Log(
+            new EntryPayload.Ordered(
+                new Order.Annotate(kind, incident, new("ana", text, 1)) { Id = 1 },
+                OrderRefusal.None
+            )
+        );
 
     public long Join(int number, int bootCounter = 1) =>
         Log(new EntryPayload.Joined(Node(number), BootOf(number, bootCounter), new DiskId((UInt128)number)));

@@ -140,12 +140,9 @@ public static class Samples
         new EntryPayload.Revoked(["4abc", new string('f', 64)]),
         new EntryPayload.Revoked(["4abc"]) { Audit = new("rasd@n1", "listed in ca.crl", 5) },
         new EntryPayload.SessionEnded("0a1b", "anna", 9, 5) { Number = 3 },
+        new EntryPayload.Ordered(new Order.Revoke(false, "bob", new("anna", "left", 5)) { Id = 21 }, OrderRefusal.None),
         new EntryPayload.Ordered(
-            new(21, OrderKind.RevokeHolder, [], new("anna", "left", 5)) { Subject = "bob" },
-            OrderRefusal.None
-        ),
-        new EntryPayload.Ordered(
-            new(22, OrderKind.RevokeSerial, [], new("anna", "", 5)) { Subject = "4abc" },
+            new Order.Revoke(true, "4abc", new("anna", "", 5)) { Id = 22 },
             OrderRefusal.TooManyRevocations
         ),
         new EntryPayload.Notified(
@@ -270,39 +267,31 @@ public static class Samples
         new EntryPayload.ConditionChanged(new(new LogIndex(7)), Condition.OfQuarantine("why"), true, "anna"),
         new EntryPayload.ConditionRequested(new NodeId(0), Condition.OfQuarantine(""), false, new LogIndex(9)),
         new EntryPayload.OrderRequested(
-            new(7, OrderKind.Clear, [new(0), new(32)], new("anna", "", 5))
+            new Order.Clear("oops", "sda", new("anna", "", 5))
             {
-                Type = "oops",
-                Subject = "sda",
+                Id = 7,
+                Nodes = [new(0), new(32)],
                 Only = new(3),
             },
             new LogIndex(9)
         ),
         new EntryPayload.Ordered(
-            new(8, OrderKind.Quarantine, [new(32)], new("anna", "fans", 5)) { Reason = "by anna: fans" },
+            new Order.Quarantine("by anna: fans", new("anna", "fans", 5)) { Id = 8, Nodes = [new(32)] },
             OrderRefusal.None
         ),
         new EntryPayload.Ordered(
-            new(9, OrderKind.Label, [new(32)], new("anna", "", 5))
-            {
-                SetLabels = [new("rack", "r1")],
-                RemoveKeys = ["spare"],
-            },
+            new Order.Label([new("rack", "r1")], ["spare"], new("anna", "", 5)) { Id = 9, Nodes = [new(32)] },
             OrderRefusal.TooManyLabels
         ),
         new EntryPayload.Ordered(
-            new(10, OrderKind.Remove, [new(32)], new("anna", "", 5)) { IsForced = true },
+            new Order.Remove(true, new("anna", "", 5)) { Id = 10, Nodes = [new(32)] },
             OrderRefusal.None
         )
         {
             Quarantined = [new(32)],
         },
         new EntryPayload.Ordered(
-            new(11, OrderKind.Approve, [], new("anna", "", 5))
-            {
-                Joins = [new("cn1", "10.0.0.1", new(7))],
-                Reason = "it runs",
-            },
+            new Order.Approve([new("cn1", "10.0.0.1", new(7))], new("anna", "", 5)) { Id = 11, Obstacle = "it runs" },
             OrderRefusal.NotApprovable
         ),
         new EntryPayload.AgentsRemoved([new(32)], new("anna", "", 5)) { Order = new(9) },
@@ -310,18 +299,22 @@ public static class Samples
         new EntryPayload.Closed(Incident, CloseReason.Operator, "anna") { Request = ulong.MaxValue },
         new EntryPayload.OrderDone(),
         new EntryPayload.Ordered(
-            new(12, OrderKind.Take, [], new("anna", "mine", 5))
+            new Order.Annotate(NoteKind.Take, Incident, new("anna", "mine", 5))
             {
-                Incident = Incident,
+                Id = 12,
                 NoteCount = 3,
                 Owner = "bob",
             },
             OrderRefusal.Taken
         ),
         new EntryPayload.Ordered(
-            new(13, OrderKind.MarkFixed, [], new("anna", "", 5))
+            new Order.ChangeIssue(
+                IssueChange.MarkFixed,
+                new("0123456789abcdef", "OPS-1", "https://bugs.example/1", IssuePaging.Muted),
+                new("anna", "", 5)
+            )
             {
-                Issue = new("0123456789abcdef", "OPS-1", "https://bugs.example/1", IssuePaging.Muted),
+                Id = 13,
             },
             OrderRefusal.None
         ),
@@ -396,6 +389,25 @@ public static class Samples
         new EntryPayload.LedgerLost(null),
         new EntryPayload.LedgerLost(new AuditDetails("rasd", "cn1 was an agent of the earlier cluster 1a2b3c4d", 1)),
         new EntryPayload.LedgerLossAccepted(new AuditDetails("anna", "no backup", 1)),
+        new EntryPayload.Unmuted(new(4), new("anna", "", 5)) { Ticket = new(ulong.MaxValue, 2, 30_005) },
+        new EntryPayload.CommandFinished(new(1, 2, 3), new CommandResult.Done(new(4))),
+        new EntryPayload.CommandFinished(new(1, 2, 3), new CommandResult.Unchanged()),
+        new EntryPayload.CommandFinished(new(1, 2, 3), new CommandResult.Refused(RefusalKind.NotFound, "no n9")),
+        new EntryPayload.CommandFinished(new(1, 0, 3), new CommandResult.Never()),
+        new EntryPayload.CommandFinished(new(1, 2, 3), new CommandResult.Unknown("restored")),
+        new EntryPayload.CommandFinished(new(1, 2, 3), new CommandResult.Incomplete()),
+        new EntryPayload.Ordered(
+            new Order.ChangeIssue(
+                IssueChange.MarkKnown,
+                new("0123456789abcdef", "OPS-1", "", IssuePaging.Normal),
+                new("anna", "", 5)
+            )
+            {
+                Only = new(9),
+                Transitions = [new(9)],
+            },
+            OrderRefusal.None
+        ),
         new EntryPayload.TopologyChanged(
             2,
             [new string('a', 64), new string('0', 64)],

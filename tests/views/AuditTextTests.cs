@@ -25,7 +25,7 @@ public sealed class AuditTextTests
         known.Log(new EntryPayload.Unmuted(new(window), Bob));
         known.Log(new EntryPayload.Muted(null, [EventKind.OutOfMemory], 92_000, false, Bob));
         incident = site.Panic(4);
-        known.Note(new(new(incident)), OrderKind.Note, "smells of smoke");
+        known.Note(new(new(incident)), NoteKind.Note, "smells of smoke");
         known.Log(new EntryPayload.Closed(new(new(incident)), CloseReason.Operator, "bob"));
         known.Log(new EntryPayload.Audited("power", KnownSite.Agent(5), "cycle", Bob));
     }

@@ -6,7 +6,7 @@ import { state, v1 } from "./store.js";
 import { dateTime } from "./words.js";
 
 /**
- * `path` is below /api/v1, and attempts.js must know its audit entry. `ifEmpty` has the values of fields that are left blank.
+ * `path` is below /api/v1. `ifEmpty` has the values of fields that are left blank.
  * `refusals` replaces the API's message for an error such as "replaced".
  * @typedef {{ path: string, button: string, title: string, effect: string, values: Record<string, string | number | boolean | undefined>,
  *   fields?: () => import("preact").ComponentChildren, ifEmpty?: Record<string, string>, refusals?: Record<string, string> }} Action
@@ -60,7 +60,6 @@ const endMaintenance = (node, windows) => ({
   effect: "The window ends for all its nodes. Notifications and automatic recovery resume where no other window is left.",
   values: {},
   fields: () => [windowChoice(windows), reason()],
-  refusals: { not_found: "this window has already ended" },
 });
 
 /** @type {(node: string, windows: Mute[]) => Action} */

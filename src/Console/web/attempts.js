@@ -1,25 +1,27 @@
-// Sends operator actions, and follows each until its outcome is known, whatever page is open by then.
+// Sends operator actions as commands, and follows each by its id until the cluster has its result, whatever page is open by then.
 import { inFormTerms } from "./form.js";
-import { ApiError, changed, outage, post, read, state, v1 } from "./store.js";
+import { ApiError, changed, post, read, state, v1 } from "./store.js";
 
 /**
- * The members of the audit entry that an action leaves. `detail` is its beginning.
- * @typedef {{ act: string, node?: unknown, detail?: string, incident?: number, mute?: number, why?: string }} Entry
- */
-/**
- * "unknown" and "absent" (from the audit log) can still become "done". `after` is the commit index before it was sent.
- * `isUnanswered`: a server may still hold the request, so it never becomes "absent".
- * @typedef {{ title: string, entry: Entry, by: string, after: number, state: "waiting" | "done" | "failed" | "unknown" | "absent",
- *   text: string, wasUnknown?: boolean, isUnanswered?: boolean, misses?: number }} Attempt
+ * @typedef {{ title: string, path: string, values: Record<string, unknown>, labels: Record<string, string>, refusals?: Record<string, string> }} Wanted
+ * @typedef {Wanted & { id: string, deadline: string, by: string, state: "waiting" | "unknown" | "done" | "failed", text: string,
+ *   wasUnknown?: boolean }} Attempt
  */
 
-const storageKey = "attempts";
-const lookEveryMs = 1000;
-const unknownText = "No confirmation arrived, so it may still take effect. The outcome appears here once it is known.";
-const unansweredText = "Not done so far. The server that got it has not answered; if it only hangs, it may still carry it out later.";
+const storageKey = "commands";
+const lifetimeMs = 20_000;
+const followEveryMs = 1000;
+const unknownText = "No confirmation arrived, so it may still take effect. The outcome appears here once the cluster has a master.";
 
 /** @type {Set<Attempt>} */
 const attempts = new Set();
+/** @type {Set<Attempt>} Those for which a request is under way. */
+const asking = new Set();
+
+const clusterTime = () => Date.now() - state.skewMs;
+
+/** @param {Attempt} attempt */
+const isOpen = (attempt) => attempt.state === "waiting" || attempt.state === "unknown";
 
 /** Those of the user who is signed in, oldest first. */
 export const ownAttempts = () => [...attempts].filter((one) => one.by === state.session?.name);
@@ -32,140 +34,81 @@ export function dismiss(attempt) {
 
 /** @type {(attempt: Attempt, state: Attempt["state"], text: string) => void} */
 function settle(attempt, next, text) {
-  Object.assign(attempt, { state: next, text, misses: 0, wasUnknown: attempt.wasUnknown || next === "unknown" });
-  if (next !== "waiting") state.actionsDone += 1;
+  if (attempt.state === next) return;
+  Object.assign(attempt, { state: next, text, wasUnknown: attempt.wasUnknown || next === "unknown" });
+  state.actionsDone += 1;
   store();
 }
 
 function store() {
   changed();
   try {
-    sessionStorage.setItem(storageKey, JSON.stringify([...attempts].filter((one) => ["waiting", "unknown"].includes(one.state))));
+    sessionStorage.setItem(storageKey, JSON.stringify([...attempts].filter(isOpen)));
   } catch {
     // Without storage, a reload forgets them.
   }
 }
 
-/** @param {unknown} text */
-const squeezed = (text) => String(text).replace(/\s/g, "");
-
-/** @type {(path: string, values: Record<string, unknown>) => Entry} */
-function entryOf(path, { hosts: node, type, subject, off, text }) {
-  const [kind, id, verb] = path.split("/");
-  /** @type {Record<string, Entry>} */
-  const entries = {
-    "nodes/quarantine": { act: "quarantine", node, detail: "start" },
-    "nodes/release": { act: "quarantine", node, detail: "release" },
-    "conditions/clear": { act: "clear", node, detail: `${type} ${subject}`.trim() },
-    maintenance: { act: "maintenance", node },
-    "mutes/*/end": { act: "unmute", mute: Number(id), node },
-    "incidents/*/close": { act: "close", incident: Number(id) },
-    "incidents/*/notes": { act: "note", incident: Number(id), why: squeezed(text) },
-    "incidents/*/take": { act: off ? "untake" : "take", incident: Number(id) },
-    "issues/*/": { act: "mark_known", detail: id },
-    "issues/*/fixed": { act: "mark_fixed", detail: id },
-    "issues/*/remove": { act: "forget_issue", detail: id },
-  };
-  const entry = entries[path] ?? entries[`${kind}/*/${verb ?? ""}`];
-  if (!entry) throw new Error(`The audit entry of ${path} is not described.`);
-  return entry;
+/** @type {(attempt: Attempt, result: string, message: string) => void} */
+function show(attempt, result, message) {
+  const reason = inFormTerms(message, attempt.labels).replace(/\.$/, "");
+  if (result === "done") settle(attempt, "done", "Done.");
+  else if (result === "unchanged") settle(attempt, "failed", "Nothing changed, because this is so already.");
+  else if (result === "refused" || result === "never") settle(attempt, "failed", `Not done: ${reason}.`);
+  else if (result === "unknown" || result === "incomplete") settle(attempt, "failed", `Not known: ${reason}.`);
+  else settle(attempt, "unknown", unknownText);
 }
 
-/** @type {(act: Record<string, any>, attempt: Attempt) => boolean} */
-function isEntryOf(act, { entry: { detail, why, ...same }, by, after }) {
-  return (
-    act.log_index > after &&
-    act.by === by &&
-    Object.entries(same).every(([name, value]) => value === undefined || act[name] === value) &&
-    (!detail || String(act.detail).startsWith(detail)) &&
-    (!why || squeezed(act.why) === why)
-  );
-}
-
-/**
- * @param {number} after
- * @returns {Promise<{ acts: Record<string, any>[], isFinal: boolean }>} The entries since then, and whether a missing one is really missing.
- */
-async function auditSince(after) {
-  const acts = [];
-  for (let before = null; ; ) {
-    /** @type {{ acts: Record<string, any>[], more?: boolean, age_ms: number | null }} */
-    const page = await read(v1("audit", { before, count: 100 }));
-    acts.push(...page.acts);
-    before = page.acts.at(-1)?.log_index;
-    if (!page.more || !(before > after)) return { acts, isFinal: page.age_ms !== null && !outage() };
-  }
-}
-
-async function lookUp() {
-  const isOpen = (/** @type {Attempt} */ one) => ["unknown", "absent"].includes(one.state);
-  const open = ownAttempts().filter(isOpen);
-  if (open.length === 0) return;
-  const { acts, isFinal } = await auditSince(Math.min(...open.map((one) => one.after)));
-  for (const attempt of open.filter(isOpen)) {
-    // An entry can be on its way during one look.
-    attempt.misses = isFinal ? (attempt.misses ?? 0) + 1 : 0;
-    if (acts.some((act) => isEntryOf(act, attempt))) settle(attempt, "done", "Done.");
-    else if (attempt.state === "unknown" && attempt.misses >= 3) settleMissing(attempt);
+/** @param {Attempt} attempt Every request for it has the same id, so the cluster does it once. */
+async function send(attempt) {
+  try {
+    show(attempt, await post(attempt.path, attempt.values, attempt), "");
+  } catch (error) {
+    const { status, code, message, result } = /** @type {ApiError} */ (error);
+    // A request that a server or proxy rejects outright has no result. That is final only if no earlier one can have passed.
+    const isRefused = status >= 400 && status < 500 && !attempt.wasUnknown;
+    show(attempt, result || (isRefused ? "refused" : ""), attempt.refusals?.[code] ?? message);
   }
 }
 
 /** @param {Attempt} attempt */
-function settleMissing(attempt) {
-  if (!attempt.isUnanswered) settle(attempt, "absent", "Not done: the cluster has a master, and its audit log has no such entry.");
-  else if (attempt.text !== unansweredText) settle(attempt, "unknown", unansweredText);
+async function follow(attempt) {
+  asking.add(attempt);
+  try {
+    if (attempt.state === "waiting" || clusterTime() < Date.parse(attempt.deadline)) return await send(attempt);
+    const { result, message } = await read(v1(`commands/${attempt.id}`, { deadline: attempt.deadline }));
+    show(attempt, result, message);
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+  } finally {
+    asking.delete(attempt);
+  }
 }
 
 export function followAttempts() {
   try {
     for (const one of JSON.parse(sessionStorage.getItem(storageKey) ?? "[]")) {
-      attempts.add({ ...one, state: "unknown", text: unknownText, wasUnknown: true, isUnanswered: one.isUnanswered || one.state === "waiting" });
+      attempts.add({ ...one, state: "unknown", text: unknownText, wasUnknown: true });
     }
   } catch {
     // As in store().
   }
-  const again = () => setTimeout(() => lookUp().then(again, again), lookEveryMs);
-  again();
+  setInterval(() => ownAttempts().filter((one) => isOpen(one) && !asking.has(one)).forEach(follow), followEveryMs);
 }
 
 /**
- * @param {string} path
- * @param {Record<string, unknown>} values
- * @param {(error: ApiError) => string} explain
- * @returns {Promise<[state: Attempt["state"], text: string, isUnanswered?: boolean]>}
+ * @param {Wanted} request
+ * @returns {Attempt | null} Null: the same action still has no result, so this one was not sent.
  */
-async function request(path, values, explain) {
-  try {
-    const reply = await post(path, values);
-    return reply.changed === false || reply.count === 0 ? ["failed", "Nothing was changed, because this is so already."] : ["done", "Done."];
-  } catch (error) {
-    // The API says so if an action that failed with 503 cannot take effect later.
-    const isCertain = error instanceof ApiError && ((error.status >= 400 && error.status < 500) || error.message.endsWith("nothing was changed"));
-    if (isCertain) return ["failed", `Not done: ${explain(error).replace(/\.$/, "")}.`];
-    // A proxy's error has no code.
-    return ["unknown", unknownText, !(error instanceof ApiError && error.code)];
-  }
-}
+export function attempt(request) {
+  const identity = (/** @type {Wanted} */ one) => JSON.stringify([one.path, one.values]);
+  if (ownAttempts().some((one) => isOpen(one) && identity(one) === identity(request))) return null;
 
-/**
- * @param {{ title: string, path: string, values: Record<string, unknown>, labels: Record<string, string>, refusals?: Record<string, string> }} action
- * @returns {Attempt | null} Null: the same action is still waiting, so this one was not sent.
- */
-export function attempt({ title, path, values, labels, refusals }) {
-  const entry = entryOf(path, values);
-  const earlier = ownAttempts().find((one) => JSON.stringify(one.entry) === JSON.stringify(entry));
-  if (earlier?.state === "waiting") return null;
-  if (earlier) attempts.delete(earlier);
-
-  const unsettled = earlier?.state === "unknown" ? earlier : null;
+  const deadline = new Date(clusterTime() + lifetimeMs).toISOString();
   /** @type {Attempt} */
-  const sent = { title, entry, by: state.session?.name ?? "", after: unsettled?.after ?? state.overview.commitIndex, state: "waiting", text: "", isUnanswered: unsettled?.isUnanswered };
+  const sent = { ...request, id: crypto.randomUUID(), deadline, by: state.session?.name ?? "", state: "waiting", text: "Waiting for the cluster…" };
   attempts.add(sent);
-  settle(sent, "waiting", "Waiting for the cluster…");
-  request(path, values, (error) => refusals?.[error.code] ?? inFormTerms(error.message, labels)).then(([next, text, isUnanswered]) => {
-    sent.isUnanswered ||= isUnanswered;
-    if (unsettled && next === "failed") settle(sent, "unknown", "This try changed nothing, but the earlier one may take effect. The outcome appears here once it is known.");
-    else settle(sent, next, text);
-  });
+  store();
+  follow(sent);
   return sent;
 }

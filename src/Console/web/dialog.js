@@ -7,7 +7,7 @@ import { mark } from "./words.js";
 
 /** @typedef {{ action: import("./actions.js").Action, sent: import("./attempts.js").Attempt | null, problem: string }} Asked */
 
-const levels = { waiting: "Unknown", done: "Good", failed: "Bad", unknown: "Weak", absent: "Bad" };
+const levels = { waiting: "Unknown", done: "Good", failed: "Bad", unknown: "Weak" };
 
 /** @type {Asked | null} */
 let asked = null;

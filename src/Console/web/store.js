@@ -142,11 +142,13 @@ export class ApiError extends Error {
    * @param {string} message
    * @param {number} status 0: no answer arrived.
    * @param {string} [code] The API's word for it, such as "replaced".
+   * @param {string} [result] Of a command, such as "refused".
    */
-  constructor(message, status, code = "") {
+  constructor(message, status, code = "", result = "") {
     super(message);
     this.status = status;
     this.code = code;
+    this.result = result;
   }
 }
 
@@ -216,7 +218,7 @@ async function textOf(request) {
     const answer = await request;
     if (answer.ok) return await answer.text();
     const { error, message } = await refusalOf(answer);
-    throw new ApiError(message || `${hostOf(state.source)} returned HTTP ${answer.status}`, answer.status, error);
+    throw new ApiError(message || `${hostOf(state.source)} returned HTTP ${answer.status}`, answer.status, error, answer.headers.get("Command-Result") ?? "");
   } catch (error) {
     throw error instanceof ApiError ? error : new ApiError(`${hostOf(state.source)} does not answer`, 0);
   }
@@ -245,19 +247,20 @@ export function withQuery(path, query = {}) {
 export const v1 = (path, query) => withQuery(`v1/${path}`, query);
 
 /**
- * Sends an operator action to the serving server, once.
+ * Sends a command to the serving server, once.
  * @param {string} path Below /api/v1.
  * @param {Record<string, unknown>} values Those that are empty are left out.
- * @returns {Promise<any>} The reply.
+ * @param {{ id: string, deadline: string }} command
+ * @returns {Promise<string>} Its result: "done" or "unchanged".
  * @throws {ApiError}
  */
-export async function post(path, values) {
+export async function post(path, values, { id, deadline }) {
   const body = JSON.stringify(Object.fromEntries(Object.entries(values).filter(([, value]) => String(value ?? "").trim())));
-  // The browser resends the request if the connection ends before the reply.
-  const headers = { "Content-Type": "application/json", "Idempotency-Key": crypto.randomUUID() };
+  const headers = { "Content-Type": "application/json", "Idempotency-Key": id, "Command-Deadline": deadline };
   // The server gives up after 30 s.
-  const init = { method: "POST", headers, body, signal: within(35_000) };
-  return JSON.parse(await textOf(send(state.source, `v1/${path}`, init)));
+  const request = send(state.source, `v1/${path}`, { method: "POST", headers, body, signal: within(35_000) });
+  await textOf(request);
+  return (await request).headers.get("Command-Result") ?? "done";
 }
 
 async function checkSession() {

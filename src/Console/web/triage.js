@@ -63,7 +63,7 @@ function takeAction(id, owner) {
     button: owner ? "Take over" : "Take",
     title: `Take incident ${id}${owner ? ` from ${owner}` : ""}`,
     effect: "Your colleagues see that you are working on it. Pages and automatic recovery go on.",
-    values: { force: Boolean(owner) },
+    values: { from: owner },
   };
 }
 

@@ -44,6 +44,9 @@ internal sealed record AskPlan(
             Endpoints = [.. Endpoints.OrderBy(endpoint => endpoint.NodeName == node)],
         };
 
+    /// <summary>The person who uses the credentials, from --by or sudo; null: not named.</summary>
+    public string? OnBehalfOf { get; init; }
+
     /// <summary>Null: plaintext.</summary>
     public ClientCredentials? Credentials { get; init; }
 }

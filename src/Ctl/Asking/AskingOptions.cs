@@ -143,6 +143,15 @@ internal sealed class AskingOptions
     /// <exception cref="RefusedException">The options or the file are invalid. The message lists every problem.</exception>
     public AskPlan Plan(ParseResult parsed, Surroundings surroundings, bool mayNameAgent = false)
     {
+        var plan = Servers(parsed, surroundings, mayNameAgent);
+
+        // A token is personal, so its holder keeps the same name under sudo as in the console.
+        var sudoUser = plan.Credentials?.TokenAdvice is null ? Commands.OperatorName.SudoUser : null;
+        return plan with { OnBehalfOf = Commands.Signing.NamedIn(parsed) ?? sudoUser };
+    }
+
+    private AskPlan Servers(ParseResult parsed, Surroundings surroundings, bool mayNameAgent)
+    {
         if (LocalAgent(parsed, surroundings) is not null)
         {
             throw OnlyThisAgent();

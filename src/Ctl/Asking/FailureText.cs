@@ -41,6 +41,10 @@ internal static class FailureText
         failure.Status.DebugException is not null
         || failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded or StatusCode.Cancelled;
 
+    /// <summary>True: the server has not passed the command on, so this attempt cannot take effect.</summary>
+    public static bool IsUnsent(RpcException failure) =>
+        failure.Trailers.GetValue(Wire.CommandHeaders.Result) == Wire.CommandHeaders.NotSent;
+
     /// <summary>True: a credential is missing, invalid or has too low a role.</summary>
     public static bool IsDenial(RpcException failure) =>
         failure.StatusCode is StatusCode.Unauthenticated or StatusCode.PermissionDenied

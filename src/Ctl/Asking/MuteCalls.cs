@@ -11,7 +11,7 @@ internal static class MuteCalls
     public static async Task<Mute> MuteAsync(this ReachedNode asked, Mute mute, CancellationToken stop)
     {
         var request = new MuteRequest { Mute = mute, AllNodes = mute.NodeName.Length == 0 };
-        var reply = await asked.ChangeAsync(asked.Cluster.MuteAsync, request, Advice, stop);
+        var reply = await asked.CommandAsync((server, call) => server.Cluster.MuteAsync(request, call), Advice, stop);
         return reply.Mute;
     }
 
@@ -19,7 +19,7 @@ internal static class MuteCalls
         this ReachedNode asked,
         UnmuteRequest request,
         CancellationToken stop
-    ) => asked.ChangeAsync(asked.Cluster.UnmuteAsync, request, Advice, stop);
+    ) => asked.CommandAsync((server, call) => server.Cluster.UnmuteAsync(request, call), Advice, stop);
 
     public static Task<ListMutesReply> ListMutesAsync(this ReachedNode asked, CancellationToken stop) =>
         asked.ReadAsync(asked.Cluster.ListMutesAsync, new ListMutesRequest(), ReachedNode.CheckCluster, stop);

@@ -2,6 +2,7 @@ using System.Globalization;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Wire.V1;
 using Grpc.Core;
+using Grpc.Core.Interceptors;
 using Grpc.Net.Client;
 using Status = ClusterRas.Wire.V1.Status;
 
@@ -16,47 +17,63 @@ internal sealed class ReachedNode(NodeEndpoint endpoint, GrpcChannel channel, St
     // A thousand incidents with all their evidence.
     private const int MessageLengthMaxBytes = 64 * 1024 * 1024;
 
+    private readonly long reachedAt = Environment.TickCount64;
+
+    /// <summary>How it was found, and how to find another server.</summary>
+    public AskPlan Plan => plan;
+
+    /// <summary>The cluster's time, which deadlines use whatever this machine's clock says.</summary>
+    public DateTimeOffset Now =>
+        DateTimeOffset.FromUnixTimeMilliseconds((long)Status.NowUnixMs + Environment.TickCount64 - reachedAt);
+
     /// <summary>Where it was asked.</summary>
     public NodeEndpoint Endpoint { get; } = endpoint;
 
     /// <summary>Its first answer.</summary>
     public Status Status { get; } = status;
 
-    public Cluster.ClusterClient Cluster => new(channel);
+    public Cluster.ClusterClient Cluster => new(Invoker);
 
-    public Attachments.AttachmentsClient Attachments => new(channel);
+    public Attachments.AttachmentsClient Attachments => new(Invoker);
 
-    public Configurations.ConfigurationsClient Configurations => new(channel);
+    public Configurations.ConfigurationsClient Configurations => new(Invoker);
 
-    public Wire.V1.DumpAnalysis.DumpAnalysisClient DumpAnalysis => new(channel);
+    public Wire.V1.DumpAnalysis.DumpAnalysisClient DumpAnalysis => new(Invoker);
 
-    public Events.EventsClient Events => new(channel);
+    public Events.EventsClient Events => new(Invoker);
 
-    public Nodes.NodesClient Nodes => new(channel);
+    public Nodes.NodesClient Nodes => new(Invoker);
 
-    public Notifications.NotificationsClient Notifications => new(channel);
+    public Notifications.NotificationsClient Notifications => new(Invoker);
 
-    public Readiness.ReadinessClient Readiness => new(channel);
+    public Readiness.ReadinessClient Readiness => new(Invoker);
 
-    public Restore.RestoreClient Restore => new(channel);
+    public Restore.RestoreClient Restore => new(Invoker);
 
-    public Scheduler.SchedulerClient Scheduler => new(channel);
+    public Scheduler.SchedulerClient Scheduler => new(Invoker);
 
-    public SentryDrivers.SentryDriversClient Sentry => new(channel);
+    public SentryDrivers.SentryDriversClient Sentry => new(Invoker);
 
-    public SerialConsoles.SerialConsolesClient SerialConsoles => new(channel);
+    public SerialConsoles.SerialConsolesClient SerialConsoles => new(Invoker);
 
-    public Statistics.StatisticsClient Statistics => new(channel);
+    public Statistics.StatisticsClient Statistics => new(Invoker);
 
-    public Tokens.TokensClient Tokens => new(channel);
+    public Tokens.TokensClient Tokens => new(Invoker);
 
-    public Triage.TriageClient Triage => new(channel);
+    public Triage.TriageClient Triage => new(Invoker);
 
     /// <summary>By its own word.</summary>
     public string Name => Status.NodeName.Length > 0 ? Printable.Of(Status.NodeName) : Endpoint.Address.ToString();
 
     /// <summary>As messages name it.</summary>
     public string Title => new NodeEndpoint(Name, Endpoint.Address).ToString();
+
+    private CallInvoker Invoker =>
+        plan.OnBehalfOf is { } person
+            ? channel.Intercept(headers =>
+                [.. headers, new(Wire.CommandHeaders.OnBehalfOf, Uri.EscapeDataString(person))]
+            )
+            : channel.CreateCallInvoker();
 
     /// <summary>A channel that connects with its first call, and notices a frozen peer.</summary>
     public static GrpcChannel Open(NodeEndpoint endpoint, AskPlan plan)
@@ -95,7 +112,7 @@ internal sealed class ReachedNode(NodeEndpoint endpoint, GrpcChannel channel, St
         TimeSpan longer = default
     ) => SendAsync(options => rpc(request, options), Refusal, advice, plan.Within + longer, stop);
 
-    /// <summary>Like <see cref="ReadAsync"/>, for a call that changes something: without an answer, its outcome is unknown.</summary>
+    /// <summary>Like <see cref="ReadAsync"/>, for a change that is not a command: without an answer, its outcome is unknown.</summary>
     public Task<TReply> ChangeAsync<TRequest, TReply>(
         Func<TRequest, CallOptions, AsyncUnaryCall<TReply>> rpc,
         TRequest request,
@@ -136,9 +153,10 @@ internal sealed class ReachedNode(NodeEndpoint endpoint, GrpcChannel channel, St
 
     public void Dispose() => channel.Dispose();
 
-    private RefusedException ChangeFailure(RpcException failure, TimeSpan waited, string advice)
+    /// <summary>Like <see cref="Refusal"/>, for a call that changes something.</summary>
+    public RefusedException ChangeFailure(RpcException failure, TimeSpan waited, string advice)
     {
-        if (!FailureText.IsOfConnection(failure) || FailureText.IsDenial(failure))
+        if (!FailureText.IsOfConnection(failure) || FailureText.IsDenial(failure) || FailureText.IsUnsent(failure))
         {
             return Refusal(failure, waited, advice);
         }

@@ -18,6 +18,7 @@ internal static class CommandExamples
         ("rasctl nodes clear n03 --type oops", "dismiss a condition without a reboot"),
         ("rasctl fleet forget old-lab", "after that cluster has been shut down"),
         ("rasctl version", "the same as --version"),
+        ("rasctl command 6f1c0a52 --deadline 2027-01-20T12:00:30Z", "done, unchanged, refused or never"),
         ("rasctl top", "the whole cluster"),
         ("rasctl events cat 17 stack-trace", "the trace of incident 17"),
         ("rasctl events cat 17 kernel-log --source kdump", "the log that kdump saved"),

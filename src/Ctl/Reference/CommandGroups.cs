@@ -8,7 +8,7 @@ internal static class CommandGroups
     /// <summary>Each command is in one group, which a test checks.</summary>
     public static (string Title, string[] Commands)[] All { get; } =
     [
-        ("See what is wrong", ["status", "health", "events", "nodes", "top", "stats", "audit", "fleet"]),
+        ("See what is wrong", ["status", "health", "events", "nodes", "top", "stats", "audit", "command", "fleet"]),
         ("Plan work and silence notifications", ["maintenance", "mute", "issues", "drain", "transfer"]),
         ("Investigate a node", ["console", "power", "sysrq", "classify", "logs", "scheduler"]),
         ("Check that a crash would be caught", ["doctor", "drill", "notify", "kdump"]),

@@ -98,7 +98,7 @@ public sealed class NotificationDispatcher(
                 break;
             case DiagnosticEvent.EntryCommitted
             {
-                Entry.Payload: EntryPayload.Ordered { Order.Incident: { } annotated }
+                Entry.Payload: EntryPayload.Ordered { Order: Order.Annotate { Incident: { } annotated } }
             }:
                 opened.Enqueue(annotated);
                 Wake();
@@ -106,7 +106,7 @@ public sealed class NotificationDispatcher(
             case DiagnosticEvent.EntryCommitted
             {
                 Entry.Payload: EntryPayload.NoOp
-                    or EntryPayload.Ordered { Order.Issue: not null }
+                    or EntryPayload.Ordered { Order: Order.ChangeIssue { Issue: not null } }
                     or EntryPayload.AgentsRemoved
                     or EntryPayload.Joined
                     or EntryPayload.Closed

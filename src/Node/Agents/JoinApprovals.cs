@@ -1,5 +1,6 @@
 using System.Net;
 using ClusterRas.Fabric;
+using ClusterRas.Node.Commands;
 using ClusterRas.Node.Services;
 using ClusterRas.Protocol;
 using Grpc.Core;
@@ -8,7 +9,11 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Agents;
 
 /// <summary>Lists refused joins, and has the master mark those that an operator approves. The agent joins at its next attempt.</summary>
-internal sealed class JoinApprovals(CurrentTopology currentTopology, NodeOrders orders)
+internal sealed class JoinApprovals(
+    CurrentTopology currentTopology,
+    CommandExecutor commands,
+    UntrackedCommands untracked
+)
 {
     private const int PageMax = 1000;
 
@@ -30,36 +35,31 @@ internal sealed class JoinApprovals(CurrentTopology currentTopology, NodeOrders 
         };
     }
 
-    public async Task<V1.ChangedNodes> ApproveAsync(V1.ApproveJoinsRequest request, CancellationToken stop)
+    public async Task<V1.ChangedNodes> ApproveAsync(V1.ApproveJoinsRequest request, ServerCallContext context)
     {
-        var audit = ClusterService.Signed(request.By, request.Why);
-        AgentCall.RequireMaster(currentTopology);
-        var status = await orders.ReadyAsync(stop);
-        var joins = Approvable(status.State, request)
-            .Select(static join => new WaitingJoin(join.Name, join.Source, join.Boot));
-        var (names, last) = (new List<string>(), 0UL);
-        try
-        {
-            foreach (var batch in joins.Chunk(Order.JoinsMax))
-            {
-                var order = NodeOrders.New(OrderKind.Approve, audit) with { Joins = [.. batch] };
-                var (decision, index) = await orders.DecideAsync(status, order, stop);
-                names.AddRange(decision.Order.Joins.Select(static join => join.Name));
-                last = Math.Max(last, index);
-            }
-        }
-        catch (RpcException error) when (error.StatusCode == StatusCode.FailedPrecondition)
-        {
-            var done = names.Count == 0 ? "Nothing was approved" : $"Approved only {NodeResolver.Shown(names)}";
-            throw AgentCall.Refused($"{error.Status.Detail}. {done}");
-        }
-
+        var call = CommandCall.Of(context, request, request.By, request.Why);
+        var outcome = await commands.RunAsync(call, Prepare);
+        var names = outcome
+            .Changes.SelectMany(static entry => ((Order.Approve)((EntryPayload.Ordered)entry.Payload).Order).Joins)
+            .Select(static join => join.Name)
+            .ToList();
         return new()
         {
             Hosts = HostList.Compress(names),
             Count = (uint)names.Count,
-            Order = last,
+            Order = outcome.Index,
         };
+
+        CommandPlan Prepare(NodeStatus status)
+        {
+            var orders = Approvable(status.State, request)
+                .Select(static join => new WaitingJoin(join.Name, join.Source, join.Boot))
+                .Chunk(Order.Approve.JoinsMax)
+                .Select(batch =>
+                    UntrackedCommands.Request(new Order.Approve([.. batch], call.Audit), status.CommitIndex)
+                );
+            return untracked.PlanOf([.. orders], call.Stop);
+        }
     }
 
     /// <summary>One waiting join for each selected name.</summary>

@@ -65,7 +65,7 @@ internal sealed class AttachmentsService(
             );
         }
 
-        var audit = ClusterService.Signed(request.By, $"incident {incident.Id}");
+        var audit = Commands.Operators.Sign(request.By, $"incident {incident.Id}");
         var log = new Attachment(
             AttachmentTypes.KernelLog,
             AttachmentSources.Operator,

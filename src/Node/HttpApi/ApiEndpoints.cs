@@ -12,12 +12,12 @@ internal static class ApiEndpoints
 {
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(30);
 
-    public static void Map(IEndpointRouteBuilder routes, RepeatedActions repeated, ApiRoute[] all)
+    public static void Map(IEndpointRouteBuilder routes, ApiRoute[] all)
     {
         foreach (var route in all)
         {
             routes
-                .MapMethods(ApiRoute.Prefix + route.Path, [route.Method], http => ServeAsync(http, route, repeated))
+                .MapMethods(ApiRoute.Prefix + route.Path, [route.Method], http => ServeAsync(http, route))
                 .WithMetadata(route);
         }
 
@@ -31,13 +31,13 @@ internal static class ApiEndpoints
         routes.Map("/api/v1/{**path}", RefusePathAsync);
     }
 
-    private static async Task ServeAsync(HttpContext http, ApiRoute route, RepeatedActions repeated)
+    private static async Task ServeAsync(HttpContext http, ApiRoute route)
     {
         var (response, isAction) = (http.Response, HttpMethods.IsPost(route.Method));
-        var key = isAction ? http.Request.Headers["Idempotency-Key"].ToString() : "";
 
-        // An action with a key outlives its connection, because a copy on another one may wait for its reply.
-        var abandoned = key.Length > 0 ? CancellationToken.None : http.RequestAborted;
+        // A command with an id outlives its connection, because its caller can ask for the result later.
+        var hasId = isAction && http.Request.Headers.ContainsKey(Wire.CommandHeaders.Id);
+        var abandoned = hasId ? CancellationToken.None : http.RequestAborted;
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(abandoned);
         deadline.CancelAfter(AnswerWithin);
         string json;
@@ -50,11 +50,7 @@ internal static class ApiEndpoints
 
             var given = await ApiParameters.ReadAsync(http.Request, route.ParameterNames, deadline.Token);
             var request = new ApiRequest(http, given, deadline.Token);
-            var answer =
-                key.Length > 0
-                    ? repeated.OnceAsync(IdentityOf(http, key, given), () => route.Answer(request))
-                    : route.Answer(request);
-            json = await answer.WaitAsync(deadline.Token);
+            json = await AnswerAsync(route, request, response);
             response.ContentType = request.ReplyType;
         }
         catch (RpcException error)
@@ -65,7 +61,7 @@ internal static class ApiEndpoints
         catch (Exception error) when (error is OperationCanceledException or CoreRestartedException)
         {
             var message = isAction
-                ? "the cluster has not confirmed the action, but may still carry it out; check /api/v1/health and /api/v1/audit"
+                ? "the cluster has not confirmed the action, but may still carry it out; repeat it with the same Idempotency-Key, or check /api/v1/audit"
                 : "this server cannot answer now; ask another";
             await ApiError.WriteAsync(response, StatusCode.Unavailable, message);
             return;
@@ -74,10 +70,20 @@ internal static class ApiEndpoints
         await response.WriteAsync(json.EndsWith('\n') ? json : json + "\n");
     }
 
-    private static string IdentityOf(HttpContext http, string key, Dictionary<string, string[]> given)
+    /// <summary>What would be trailers in gRPC become headers.</summary>
+    private static async Task<string> AnswerAsync(ApiRoute route, ApiRequest request, HttpResponse response)
     {
-        var parameters = given.SelectMany(static one => one.Value.Prepend(one.Key));
-        return string.Join('\0', [http.Features.Get<Caller>()?.Name, key, http.Request.Path, .. parameters]);
+        try
+        {
+            return await route.Answer(request).WaitAsync(request.Call.CancellationToken);
+        }
+        finally
+        {
+            foreach (var trailer in request.Call.ResponseTrailers.ToArray())
+            {
+                response.Headers[trailer.Key] = trailer.Value;
+            }
+        }
     }
 
     // Sites publish the console of a cluster without TLS because it is read-only.

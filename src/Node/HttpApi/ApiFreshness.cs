@@ -1,18 +1,20 @@
 using ClusterRas.Local;
 using ClusterRas.Protocol;
 using Grpc.Core;
-using Microsoft.AspNetCore.Http;
 
 namespace ClusterRas.Node.HttpApi;
 
 /// <summary>Answers "unavailable" where a server that is out of sync would otherwise give a wrong answer that looks final.</summary>
+/// <remarks>A command needs no guard, because it waits for a master.</remarks>
 internal sealed class ApiFreshness(StatusFeed feed)
 {
-    /// <summary>An action waits this long, which outlasts an election.</summary>
-    private static readonly TimeSpan SyncWithin = TimeSpan.FromSeconds(5);
-
     public ApiRoute Guard(ApiRoute route) =>
-        route.Path is "/health" or "/status" ? route : route with { Answer = request => AnswerAsync(route, request) };
+        route is { Method: "POST" } or { Path: "/health" or "/status" or "/commands/{id}" }
+            ? route
+            : route with
+            {
+                Answer = request => AnswerAsync(route, request),
+            };
 
     private static RpcException Unavailable(NodeStatus status, string consequence)
     {
@@ -22,17 +24,11 @@ internal sealed class ApiFreshness(StatusFeed feed)
 
     private async Task<string> AnswerAsync(ApiRoute route, ApiRequest request)
     {
-        var (isAction, stop) = (HttpMethods.IsPost(route.Method), request.Call.CancellationToken);
+        var stop = request.Call.CancellationToken;
         var before = await feed.ReadAsync().WaitAsync(stop);
-        if (isAction && before.CopyAge is null)
+        if (before.IsCatchingUp)
         {
-            var inSync = await feed.ReadInSyncAsync(SyncWithin, stop);
-            before = Services.CurrentReads.StillAdmitted(before, inSync);
-        }
-
-        if (isAction ? before.CopyAge is null : before.IsCatchingUp)
-        {
-            throw Unavailable(before, isAction ? "nothing was changed" : "ask again or ask another server");
+            throw Unavailable(before, "ask again or ask another server");
         }
 
         try

@@ -13,11 +13,9 @@ internal static class HttpApiRegistration
             .AddSingleton<ApiActions>()
             .AddSingleton<ApiTriage>()
             .AddSingleton<ApiFreshness>()
-            .AddSingleton<RepeatedActions>()
             .AddSingleton(provider => new ConsoleRoutes(routes =>
                 ApiEndpoints.Map(
                     routes,
-                    provider.GetRequiredService<RepeatedActions>(),
                     [
                         .. provider
                             .GetRequiredService<ApiQueries>()

@@ -55,7 +55,7 @@ internal sealed class InventoryImport(string path, StatusFeed feed, InventoryWri
             failure = null;
             var status = await feed.WatchAsync(stop).FirstAsync(static one => one.IsBootRegistered, stop);
             var audit = new AuditDetails(status.OwnName(), "inventory file", ClusterTime.UnixMs);
-            await writer.WriteAsync(nodes, isImport: true, audit, stop);
+            await writer.ImportAsync(nodes, audit, stop);
             return true;
         }
         catch (RpcException error)

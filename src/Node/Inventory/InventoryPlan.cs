@@ -117,13 +117,10 @@ internal static class InventoryPlan
         [
             .. changes
                 .GroupBy(static change => change.Labels.ToString())
-                .Select(same =>
-                    NodeOrders.New(OrderKind.Label, audit) with
-                    {
-                        Nodes = [.. same.Select(static change => change.Node).Order()],
-                        SetLabels = same.First().Labels,
-                    }
-                ),
+                .Select(same => new Order.Label(same.First().Labels, [], audit)
+                {
+                    Nodes = [.. same.Select(static change => change.Node).Order()],
+                }),
         ];
     }
 

@@ -7,11 +7,7 @@ internal static class InventoryRegistration
     /// <summary>Declares the expected agents: on request, and from the file of the option <c>inventory</c>.</summary>
     public static IServiceCollection AddInventory(this IServiceCollection services, NodeOptions options)
     {
-        services.AddSingleton(provider => new InventoryWriter(
-            provider.GetRequiredService<StatusFeed>(),
-            provider.GetRequiredService<ClusterClient>(),
-            provider.GetRequiredService<Services.NodeOrders>()
-        ));
+        services.AddSingleton<InventoryWriter>();
         if (options.InventoryPath is not { } path)
         {
             return services;

@@ -1,4 +1,5 @@
 using ClusterRas.Fabric;
+using ClusterRas.Node.Commands;
 using ClusterRas.Node.Services;
 using ClusterRas.Protocol;
 using Grpc.Core;
@@ -7,40 +8,50 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Inventory;
 
 /// <summary>Commits declared nodes and their labels. Throws an <see cref="RpcException"/> if that is refused.</summary>
-internal sealed class InventoryWriter(StatusFeed feed, ClusterClient cluster, NodeOrders orders)
+internal sealed class InventoryWriter(
+    StatusFeed feed,
+    ClusterClient cluster,
+    CommandExecutor commands,
+    UntrackedCommands untracked
+)
 {
     // Well below the audit log's length, in which a server finds that its request was committed.
     private const int EntriesAtOnce = 32;
 
-    public Task<V1.AddNodesReply> AddAsync(V1.AddNodesRequest request, CancellationToken stop)
+    public async Task<V1.AddNodesReply> AddAsync(V1.AddNodesRequest request, ServerCallContext context)
     {
         var nodes = Checked(() => Read(request));
-        return WriteAsync(nodes, isImport: false, ClusterService.Signed(request.By, request.Why), stop);
+        var call = CommandCall.Of(context, request, request.By, request.Why);
+        V1.AddNodesReply? reply = null;
+        var outcome = await commands.RunAsync(call, Prepare);
+        return reply ?? Reply(outcome.After.Nodes, nodes, [], [], []);
+
+        CommandPlan Prepare(NodeStatus status) =>
+            HasWork(status, nodes, isImport: false, call.Audit)
+                ? new CommandPlan.Steps(async () =>
+                {
+                    reply = await WriteAsync(status, nodes, isImport: false, call.Audit, call.Stop);
+                    return [];
+                })
+                : new CommandPlan.Nothing();
     }
 
-    /// <param name="isImport">No operator asks for it, so it must not undo a removal, or a change of labels or addresses.</param>
-    public async Task<V1.AddNodesReply> WriteAsync(
-        List<DeclaredNode> listed,
-        bool isImport,
-        AuditDetails audit,
-        CancellationToken stop
-    )
+    /// <summary>No operator asks for this, so it does not undo a removal, or a change of labels or addresses.</summary>
+    public async Task ImportAsync(List<DeclaredNode> listed, AuditDetails audit, CancellationToken stop)
     {
         var status = await feed.ReadCurrentAsync(cluster, stop);
-        var nodes = Select(status.Nodes);
-        var declarations = InventoryPlan.Declarations(status.Nodes, nodes, audit);
-
-        // Labels that cannot be set are refused before anything is committed.
-        if (Checked(() => InventoryPlan.Labels(status.Nodes, nodes, audit)).Count > 0 && !isImport)
+        if (HasWork(status, InventoryPlan.Untouched(status.Nodes, listed), isImport: true, audit))
         {
-            await orders.ReadyAsync(stop);
+            await WriteAsync(status, listed, isImport: true, audit, stop);
         }
+    }
 
-        var added = declarations.SelectMany(static entry => entry.Nodes).Select(static node => node.Name).ToList();
-        if (
-            added.Count > 0
-            && InventoryRules.WhyNot(status.State, status.TopologyStatus.Topology, added.Count) is { } refusal
-        )
+    /// <summary>Refuses what cannot be done, before anything is committed.</summary>
+    private static bool HasWork(NodeStatus status, List<DeclaredNode> nodes, bool isImport, AuditDetails audit)
+    {
+        var labels = Checked(() => InventoryPlan.Labels(status.Nodes, nodes, audit));
+        var added = InventoryPlan.Declarations(status.Nodes, nodes, audit).Sum(static entry => entry.Nodes.Count);
+        if (added > 0 && InventoryRules.WhyNot(status.State, status.TopologyStatus.Topology, added) is { } refusal)
         {
             throw new RpcException(new(StatusCode.FailedPrecondition, $"{refusal}. Nothing was added"));
         }
@@ -51,6 +62,20 @@ internal sealed class InventoryWriter(StatusFeed feed, ClusterClient cluster, No
             throw new RpcException(new(StatusCode.FailedPrecondition, $"{conflict}: {Advice}"));
         }
 
+        return added + labels.Count > 0
+            || (!isImport && InventoryPlan.Corrections(status.Nodes, nodes, audit).Count > 0);
+    }
+
+    private async Task<V1.AddNodesReply> WriteAsync(
+        NodeStatus status,
+        List<DeclaredNode> listed,
+        bool isImport,
+        AuditDetails audit,
+        CancellationToken stop
+    )
+    {
+        var nodes = Select(status.Nodes);
+        var declarations = InventoryPlan.Declarations(status.Nodes, nodes, audit);
         var corrections = isImport ? [] : InventoryPlan.Corrections(status.Nodes, nodes, audit);
         foreach (var batch in corrections.Chunk(EntriesAtOnce))
         {
@@ -68,22 +93,31 @@ internal sealed class InventoryWriter(StatusFeed feed, ClusterClient cluster, No
         var changed = new List<NodeId>();
         foreach (var batch in labels.Chunk(EntriesAtOnce))
         {
-            var ready = await orders.ReadyAsync(stop);
-            var decided = await Task.WhenAll(batch.Select(order => orders.DecideAsync(ready, order, stop)));
-            changed.AddRange(decided.SelectMany(static one => one.Decision.Order.Nodes));
+            var current = await feed.ReadAsync().WaitAsync(stop);
+            var decided = await Task.WhenAll(batch.Select(order => untracked.OrderAsync(current, order, stop)));
+            changed.AddRange(decided.SelectMany(static labelled => labelled));
         }
 
-        var labelled = changed.Select(site.NameOf).Except(added);
-        return new()
-        {
-            Added = Changed(added),
-            Labelled = Changed([.. labelled]),
-            Readdressed = Changed([.. corrections.SelectMany(static entry => entry.Ids()).Select(site.NameOf)]),
-            KeptAddresses = Changed([.. InventoryPlan.JoinedElsewhere(site, nodes)]),
-        };
+        var added = declarations.SelectMany(static entry => entry.Nodes).Select(static node => node.Name);
+        return Reply(site, nodes, [.. added], changed, corrections.SelectMany(static entry => entry.Ids()));
 
         List<DeclaredNode> Select(SiteDirectory now) => isImport ? InventoryPlan.Untouched(now, listed) : listed;
     }
+
+    private static V1.AddNodesReply Reply(
+        SiteDirectory site,
+        List<DeclaredNode> nodes,
+        List<string> added,
+        IEnumerable<NodeId> labelled,
+        IEnumerable<NodeId> readdressed
+    ) =>
+        new()
+        {
+            Added = Changed(added),
+            Labelled = Changed([.. labelled.Select(site.NameOf).Except(added)]),
+            Readdressed = Changed([.. readdressed.Select(site.NameOf)]),
+            KeptAddresses = Changed([.. InventoryPlan.JoinedElsewhere(site, nodes)]),
+        };
 
     private static V1.ChangedNodes Changed(List<string> names) =>
         new() { Hosts = HostList.Compress(names), Count = (uint)names.Count };

@@ -179,10 +179,13 @@ internal sealed class DiagnosticLog(ILogger log, CurrentTopology currentTopology
             case EntryPayload.NodesDeclared added:
                 log.NodesDeclared(added.Audit.By, AuditNodes.Of(added, Name), added.Audit.Why, entry.Index.Value);
                 break;
-            case EntryPayload.Ordered { IsChange: true, Order: { IsTriage: true } triage }:
-                log.Triaged(triage.Audit.By, TriageView.Sentence(triage), entry.Index.Value);
+            case EntryPayload.Ordered { IsChange: true, Order: Order.Annotate note }:
+                log.Triaged(note.Audit.By, TriageView.Sentence(note), entry.Index.Value);
                 break;
-            case EntryPayload.Ordered { IsChange: true, Order: { Kind: OrderKind.Label } order }:
+            case EntryPayload.Ordered { IsChange: true, Order: Order.ChangeIssue issue }:
+                log.Triaged(issue.Audit.By, TriageView.Sentence(issue), entry.Index.Value);
+                break;
+            case EntryPayload.Ordered { IsChange: true, Order: Order.Label order }:
                 log.NodesLabelled(
                     order.Audit.By,
                     AuditNodes.Of(entry.Payload, Name),
@@ -294,13 +297,13 @@ internal sealed class DiagnosticLog(ILogger log, CurrentTopology currentTopology
                     entry.Index.Value
                 );
                 break;
-            case EntryPayload.Ordered { IsChange: true, Order.Kind: not OrderKind.Remove } ordered:
+            case EntryPayload.Ordered { IsChange: true, Order: not Order.Remove } ordered:
                 var (action, detail) = AuditNodes.ActionOf(ordered.Order);
                 log.ActionAudited(
                     ordered.Order.Audit.By,
                     action,
                     detail,
-                    ordered.Order.Revokes ? "all servers" : AuditNodes.Of(ordered, Name),
+                    ordered.Order is Order.Revoke ? "all servers" : AuditNodes.Of(ordered, Name),
                     entry.Index.Value
                 );
                 break;

@@ -1,40 +1,62 @@
 using ClusterRas.Fabric;
+using ClusterRas.Node.Commands;
 using ClusterRas.Protocol;
+using Grpc.Core;
 
 namespace ClusterRas.Node;
 
 /// <summary>Removes a node from the voters before a planned stop, or cancels that, and waits for the result.</summary>
-internal sealed class Drain(StatusFeed feed, ClusterClient cluster, Func<NodeId, string> nameOf)
+internal sealed class Drain(StatusFeed feed, CoreGateway core, CommandExecutor commands)
 {
-    /// <summary>Sends the request to the current master.</summary>
+    // Allows for a handover, the promotion of a replacement voter, and the removal.
+    private static readonly TimeSpan Within = TimeSpan.FromSeconds(12);
+
     /// <param name="isOff">Cancel the drain.</param>
-    /// <param name="within">The overall timeout. What has been committed by then stays in effect.</param>
-    /// <returns>Why the drain was refused or is unfinished (empty on success), and this node's status afterwards.</returns>
-    public async Task<(string Refusal, NodeStatus After)> AskAsync(
-        NodeId node,
-        bool isOff,
-        AuditDetails audit,
-        TimeSpan within,
-        CancellationToken stop
-    )
+    /// <returns>This node's status afterwards.</returns>
+    /// <exception cref="RpcException">The drain is refused or unfinished. What has been committed stays in effect.</exception>
+    public async Task<NodeStatus> RunAsync(CommandCall call, TopologyNode node, bool isOff)
     {
-        var before = await feed.ReadAsync().WaitAsync(stop);
-        if (!before.State.NodeBoots.TryGetValue(node, out var boots))
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(call.Stop);
+        limit.CancelAfter(Within);
+        try
         {
-            return ($"{nameOf(node)} has never joined this cluster, so there is nothing to drain", before);
+            var outcome = await commands.RunAsync(call with { Stop = limit.Token }, Prepare);
+            if (outcome.Change?.Payload is EntryPayload.StopPlanned { IsOff: false } request)
+            {
+                await feed.WatchAsync(limit.Token)
+                    .FirstAsync(
+                        async (_, stop) =>
+                            await core.AskAsync((machine, _) => machine.IsDrained(request)).WaitAsync(stop),
+                        limit.Token
+                    );
+            }
+
+            return await feed.ReadAsync().WaitAsync(call.Stop);
+        }
+        catch (OperationCanceledException) when (!call.Stop.IsCancellationRequested)
+        {
+            throw new RpcException(WhyNotYet(await feed.ReadAsync().WaitAsync(call.Stop), node, isOff));
         }
 
-        var request = new EntryPayload.StopPlanned(node, boots.Current, isOff, audit);
-        var result = await cluster.CommitAsync(request, CommitPolicy.Once.Within(within), stop);
-        var after = await feed.ReadAsync().WaitAsync(stop);
-        return (result.IsTimedOut ? WhyNotYet(after, node, isOff) : result.Reason, after);
+        CommandPlan Prepare(NodeStatus status) =>
+            status.State.NodeBoots.TryGetValue(node.Id, out var boots)
+                ? new EntryPayload.StopPlanned(node.Id, boots.Current, isOff, call.Audit)
+                : throw new RpcException(
+                    Refused($"{node.Name} has never joined this cluster, so there is nothing to drain")
+                );
     }
 
-    private string WhyNotYet(NodeStatus now, NodeId node, bool isOff) =>
-        now.Master is not { } master ? "no master is known, so the voters cannot change; check rasctl status"
-        : now.State.Group.IsStopping(node) == isOff ? "the master has not accepted the request; nothing has changed"
-        : !isOff && now.Voters.All(voter => voter.Node != node)
-            ? $"{nameOf(node)} appears to be drained, but no master has confirmed it; ask another node"
-        : $"{nameOf(node)} is still a voter and will be removed as soon as quorum allows; for the reason,"
-            + $" see group.waits in the log of {nameOf(master)}";
+    private static Status WhyNotYet(NodeStatus now, TopologyNode node, bool isOff) =>
+        now.Master is not { } master
+            ? new(StatusCode.Unavailable, "no master is known, so the voters cannot change; check rasctl status")
+        : now.State.Group.IsStopping(node.Id) == isOff
+            ? new(StatusCode.Unavailable, "the master has not confirmed the request, or a later one has reversed it")
+        : !isOff && now.Voters.All(voter => voter.Node != node.Id)
+            ? Refused($"{node.Name} appears to be drained, but no master has confirmed it; ask another node")
+        : Refused(
+            $"{node.Name} is still a voter and will be removed as soon as quorum allows; for the reason,"
+                + $" see group.waits in the log of {now.Nodes.NameOf(master)}"
+        );
+
+    private static Status Refused(string why) => new(StatusCode.FailedPrecondition, why);
 }

@@ -4,13 +4,13 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Node;
 
-/// <summary>Transfers the master role and waits for the new master.</summary>
+/// <summary>Transfers the master role on this server's own initiative, and waits for the new master.</summary>
 internal sealed class Handover(StatusFeed feed, ClusterClient cluster)
 {
     private static readonly TimeSpan CatchUpWithin = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// Like <see cref="MoveAsync"/>, for a master that is shutting down. A master refuses the request if it is already handing over because
+    /// For a master that is shutting down. A master refuses the request if it is already handing over because
     /// its own failure was just reported, or if it was deposed meanwhile. In those cases this waits for the successor.
     /// </summary>
     public async Task<(string Refusal, NodeStatus After)> LeaveAsync(
@@ -28,21 +28,6 @@ internal sealed class Handover(StatusFeed feed, ClusterClient cluster)
         }
 
         return (IsFollowed(term, after) ? "" : refusal, after);
-    }
-
-    /// <summary>Sends the request to the current master.</summary>
-    /// <param name="to">The successor; null lets the master choose.</param>
-    /// <param name="within">The timeout of each request, after which it is withdrawn.</param>
-    /// <returns>The reason for a refusal (empty on success), and this node's status afterwards.</returns>
-    public Task<(string Refusal, NodeStatus After)> MoveAsync(
-        NodeId? to,
-        AuditDetails audit,
-        TimeSpan within,
-        CancellationToken stop
-    )
-    {
-        var policy = CommitPolicy.Once with { AttemptTimeout = within, CatchUpWithin = CatchUpWithin };
-        return AskAsync(new(to, audit), policy, stop);
     }
 
     /// <summary>Asks only the master of <paramref name="term"/>. No later master gets the request.</summary>

@@ -90,7 +90,7 @@ internal sealed class RestoreService(NodeOptions options, StatusFeed feed, StopS
             }
 
             var replaced = await RequireNoDataAsync(guard, context.CancellationToken);
-            var audit = ClusterService.Signed(request.By, request.Why is "" ? "restored a backup" : request.Why);
+            var audit = Commands.Operators.Sign(request.By, request.Why is "" ? "restored a backup" : request.Why);
             var write = backup.Continuation(new(options.Node.Id, state.Disk), options.Topology, audit);
             await CommitAsync(write, isCommitted: true, context);
 

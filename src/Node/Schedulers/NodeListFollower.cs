@@ -1,5 +1,4 @@
 using ClusterRas.Fabric;
-using ClusterRas.Node.Services;
 using ClusterRas.Protocol;
 using ClusterRas.Schedulers;
 using Grpc.Core;
@@ -8,7 +7,7 @@ namespace ClusterRas.Node.Schedulers;
 
 /// <summary>Removes the agents of deleted Kubernetes Nodes from the inventory, as <see cref="Departures"/> decides.</summary>
 /// <remarks>A label records which agents have been Nodes, so that a new master knows it too.</remarks>
-internal sealed class NodeListFollower(StatusFeed feed, NodeOrders orders, SchedulerBoard board)
+internal sealed class NodeListFollower(StatusFeed feed, Commands.UntrackedCommands orders, SchedulerBoard board)
 {
     // The rest follow in the next pass.
     private const int NodesPerOrder = 1024;
@@ -75,19 +74,16 @@ internal sealed class NodeListFollower(StatusFeed feed, NodeOrders orders, Sched
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
         limit.CancelAfter(OrdersWithin);
 
-        var remove = NewOrder(OrderKind.Remove, "its Kubernetes Node was deleted");
+        var remove = new Order.Remove(IsForced: false, Audit("its Kubernetes Node was deleted"));
         foreach (var name in await SendAsync(remove, changes.Remove))
         {
             board.NoteRemoved(name);
         }
 
-        var track = NewOrder(OrderKind.Label, "it is a Kubernetes Node") with { SetLabels = [Tracked] };
+        var track = new Order.Label([Tracked], [], Audit("it is a Kubernetes Node"));
         await SendAsync(track, changes.Track);
 
-        var untrack = NewOrder(OrderKind.Label, "it runs without a Kubernetes Node") with
-        {
-            RemoveKeys = [Tracked.Key],
-        };
+        var untrack = new Order.Label([], [Tracked.Key], Audit("it runs without a Kubernetes Node"));
         await SendAsync(untrack, changes.Untrack);
 
         // Returns the nodes that have changed. The next pass repeats an order that has failed.
@@ -104,8 +100,8 @@ internal sealed class NodeListFollower(StatusFeed feed, NodeOrders orders, Sched
                 [
                     .. names.Take(NodesPerOrder).Select(name => status.Nodes.IdOf(name)!.Value),
                 ];
-                var (decision, _) = await orders.DecideAsync(status, order with { Nodes = nodes }, limit.Token);
-                return [.. decision.Order.Nodes.Select(status.Nodes.NameOf)];
+                var changed = await orders.OrderAsync(status, order with { Nodes = nodes }, limit.Token);
+                return [.. changed.Select(status.Nodes.NameOf)];
             }
             catch (Exception error)
                 when (!stop.IsCancellationRequested
@@ -121,6 +117,5 @@ internal sealed class NodeListFollower(StatusFeed feed, NodeOrders orders, Sched
         }
     }
 
-    private static Order NewOrder(OrderKind kind, string why) =>
-        NodeOrders.New(kind, new AuditDetails("scheduler controller", why, ClusterTime.UnixMs));
+    private static AuditDetails Audit(string why) => new("scheduler controller", why, ClusterTime.UnixMs);
 }

@@ -144,7 +144,7 @@ internal static class AccessRules
             "ListCrashes" => AccessRole.Viewer,
             "CloseIncident" or "Drill" or "Transfer" or "Drain" or "Mute" or "Unmute" or "VerifyLedger" =>
                 AccessRole.Operator,
-            "ReleaseActions" => AccessRole.Operator,
+            "ReleaseActions" or "GetCommand" => AccessRole.Operator,
             "DropHandler"
             or "Init"
             or "GetSurvivor"

@@ -41,8 +41,14 @@ internal sealed class Authenticator(
             };
         }
 
+        if (caller.HasToken && !isAgent)
+        {
+            caller = caller with { VerifyTokenAsync = () => VerifyAsync(certificates.Current.Trust) };
+        }
+
         context.Features.Set(caller);
-        Caller.AuditName = caller.Name;
+        var person = context.Request.Headers[Wire.CommandHeaders.OnBehalfOf].ToString();
+        Caller.AuditName = caller.NameWith(Uri.UnescapeDataString(person));
         if (caller is { Credential: null, IsInsecure: false })
         {
             DrainIfAgent();

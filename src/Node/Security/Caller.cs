@@ -53,10 +53,18 @@ internal sealed record Caller(Credential? Credential, string Failure = "")
     /// <summary>Why this server cannot tell yet whether its token is revoked; null: it can.</summary>
     public string? TokenDoubt { get; init; }
 
+    /// <summary>Checks its token or ticket against the revocations that this server has by then; null: it presented neither.</summary>
+    public Func<Task>? VerifyTokenAsync { get; init; }
+
     public string? Name => IsLocalRoot ? $"root@{Credential?.Name}" : Credential?.Name;
 
     public static Caller Of(HttpContext context) =>
         context.Features.Get<Caller>() ?? throw new InvalidOperationException("The request was not authenticated.");
+
+    /// <summary>The name for the audit log, such as <c>root@n1 (ana)</c>. Anyone who holds the credential can claim to be that person.</summary>
+    /// <param name="person">Who uses the credential; empty: not given.</param>
+    public string? NameWith(string person) =>
+        Name is null || person.Length == 0 || person == Name ? Name : $"{Name} ({person})";
 
     public bool Has(AccessRole role) =>
         role.IsForAgents() || IsAgent

@@ -1,6 +1,5 @@
 using ClusterRas.Fabric;
 using ClusterRas.Local;
-using ClusterRas.Node.Services;
 using ClusterRas.Protocol;
 using ClusterRas.Security;
 
@@ -38,8 +37,8 @@ internal sealed class RevocationPublisher(
         // An order revokes a name up to the time in its audit details, so keep the original time. The current time would also revoke the
         // tokens that have replaced the revoked ones.
         var orders = missing
-            .Holders.Select(one => Order(OrderKind.RevokeHolder, one.Key, one.Value))
-            .Concat(missing.TokenSerials.Select(serial => Order(OrderKind.RevokeSerial, serial, nowUnixMs)))
+            .Holders.Select(one => Revoke(isSerial: false, one.Key, one.Value))
+            .Concat(missing.TokenSerials.Select(serial => Revoke(isSerial: true, serial, nowUnixMs)))
             .Take(room)
             .ToList();
 
@@ -62,8 +61,8 @@ internal sealed class RevocationPublisher(
             )),
         ];
 
-        EntryPayload.OrderRequested Order(OrderKind kind, string subject, long unixMs) =>
-            new(NodeOrders.New(kind, new AuditDetails(by, Repeated, unixMs)) with { Subject = subject }, commit);
+        EntryPayload.OrderRequested Revoke(bool isSerial, string subject, long unixMs) =>
+            Commands.UntrackedCommands.Request(new Order.Revoke(isSerial, subject, new(by, Repeated, unixMs)), commit);
     }
 
     public async Task RunAsync(CancellationToken stop)

@@ -27,11 +27,12 @@ internal static class ApiRegistration
                 RasdHost.Version,
                 provider.GetRequiredService<NodeLinks>().Describe
             ))
-            .AddSingleton(provider => new Drain(
-                provider.GetRequiredService<StatusFeed>(),
-                provider.GetRequiredService<ClusterClient>(),
-                provider.GetRequiredService<CurrentTopology>().Name
-            ))
+            .AddSingleton<Commands.CommandExecutor>()
+            .AddSingleton<Commands.CommandLookup>()
+            .AddSingleton<Commands.UntrackedCommands>()
+            .AddSingleton<Drain>()
+            .AddSingleton<Drills>()
+            .AddSingleton<IncidentCommands>()
             .AddSingleton<TopologyOperations>()
             .AddSingleton<MuteOperations>()
             .AddSingleton<DeathQuestions>()

@@ -1,4 +1,5 @@
 using ClusterRas.Fabric;
+using ClusterRas.Node.Commands;
 using ClusterRas.Protocol;
 using ClusterRas.Views;
 using Grpc.Core;
@@ -12,29 +13,25 @@ internal sealed class ClusterService(
     StatusView view,
     CurrentTopology currentTopology,
     TopologyOperations topologies,
-    ClusterClient cluster,
-    Handover handover,
+    CommandExecutor commands,
+    CommandLookup lookup,
+    IncidentCommands incidents,
     Drain drain,
     RecoveryOperations recovery,
     MuteOperations mutes,
     DeathQuestions deaths,
     LedgerRpcs ledger,
     Archive.RecordRpcs record,
-    ReportSubmitter submitter
+    Drills drills
 ) : V1.Cluster.ClusterBase
 {
-    private const int ByCharsMax = 128;
-    private static readonly TimeSpan HandoverWithin = TimeSpan.FromSeconds(4);
-
-    // Allows for a handover, the promotion of a replacement voter, and the removal.
-    private static readonly TimeSpan DrainWithin = TimeSpan.FromSeconds(12);
-
     /// <inheritdoc />
-    public override async Task<V1.Status> GetStatus(V1.GetStatusRequest request, ServerCallContext context) =>
-        Security.LimitedStatus.For(
-            context.GetHttpContext().Features.Get<Security.Caller>(),
-            view.Of(await feed.ReadAsync())
-        );
+    public override async Task<V1.Status> GetStatus(V1.GetStatusRequest request, ServerCallContext context)
+    {
+        var status = view.Of(await feed.ReadAsync());
+        status.NowUnixMs = (ulong)ClusterTime.UnixMs;
+        return Security.LimitedStatus.For(context.GetHttpContext().Features.Get<Security.Caller>(), status);
+    }
 
     /// <inheritdoc />
     public override Task<V1.ListIncidentsReply> ListIncidents(
@@ -62,57 +59,14 @@ internal sealed class ClusterService(
         );
 
     /// <inheritdoc />
-    public override async Task<V1.CloseIncidentReply> CloseIncident(
+    public override Task<V1.CloseIncidentReply> CloseIncident(
         V1.CloseIncidentRequest request,
         ServerCallContext context
-    )
-    {
-        var (incident, isChange) = await new IncidentClosing(feed, cluster).CloseAsync(
-            request.Id,
-            Signed(request.By, request.Why),
-            context.CancellationToken
-        );
-        var shown = incident is null
-            ? await record.GetIncidentAsync(request.Id, context.CancellationToken)
-            : view.Of(incident, (await feed.ReadAsync()).State.KnownIssues);
-        return new V1.CloseIncidentReply { Incident = shown, Unchanged = !isChange };
-    }
+    ) => incidents.CloseAsync(request, context);
 
     /// <inheritdoc />
-    public override async Task<V1.DrillReply> Drill(V1.DrillRequest request, ServerCallContext context)
-    {
-        var victim = currentTopology.Nodes.Monitored(request.VictimNodeName);
-        var kind = EventsService.Kind(request.Kind);
-        var windowMs = EventsService.Window(request.HasWindowMs, request.WindowMs);
-        var ending = await submitter.SayAsync(
-            kind,
-            ReportOrigin.Drill,
-            victim.Id,
-            null,
-            null,
-            windowMs,
-            null,
-            DetailView.Text(request.Text),
-            context.CancellationToken
-        );
-        var reply = new V1.DrillReply();
-        if (ending.Answer is { } answer)
-        {
-            reply.Verdict = (V1.Verdict)answer.Verdict;
-            reply.Result = answer.Result;
-            if (answer.Incident is { } incident)
-            {
-                reply.Incident = (ulong)incident.Index.Value;
-            }
-        }
-
-        if (ending.LeftMs is { } left)
-        {
-            reply.WindowLeftMs = (ulong)left;
-        }
-
-        return reply;
-    }
+    public override Task<V1.DrillReply> Drill(V1.DrillRequest request, ServerCallContext context) =>
+        drills.RunAsync(request, context.CancellationToken);
 
     /// <inheritdoc />
     public override async Task<V1.TransferReply> Transfer(V1.TransferRequest request, ServerCallContext context)
@@ -121,17 +75,10 @@ internal sealed class ClusterService(
             request.ToNodeName.Length == 0
                 ? null
                 : currentTopology.Nodes.Server(request.ToNodeName, "only a server can be master");
-        var (refusal, after) = await handover.MoveAsync(
-            to?.Id,
-            Signed(request.By, request.Why),
-            HandoverWithin,
-            context.CancellationToken
+        var call = CommandCall.Of(context, request, request.By, request.Why);
+        var (after, _) = await commands.RunAsync(call, _ =>
+            (CommandPlan)new EntryPayload.HandoverAsked(to?.Id, call.Audit)
         );
-        if (refusal.Length > 0)
-        {
-            throw new RpcException(new Status(StatusCode.FailedPrecondition, refusal));
-        }
-
         return new V1.TransferReply
         {
             MasterNodeName = after.Master is { } master ? view.Name(master) : "",
@@ -146,18 +93,7 @@ internal sealed class ClusterService(
             request.NodeName,
             "only servers are drained; for planned work use rasctl maintenance"
         );
-        var (refusal, after) = await drain.AskAsync(
-            node.Id,
-            request.Off,
-            Signed(request.By, request.Why),
-            DrainWithin,
-            context.CancellationToken
-        );
-        if (refusal.Length > 0)
-        {
-            throw new RpcException(new Status(StatusCode.FailedPrecondition, refusal));
-        }
-
+        var after = await drain.RunAsync(CommandCall.Of(context, request, request.By, request.Why), node, request.Off);
         var reply = new V1.DrainReply
         {
             MasterNodeName = after.Master is { } master ? view.Name(master) : "",
@@ -170,21 +106,12 @@ internal sealed class ClusterService(
     }
 
     /// <inheritdoc />
-    public override Task<V1.MuteReply> Mute(V1.MuteRequest request, ServerCallContext context)
-    {
-        var mute = request.Mute ?? new V1.Mute();
-        if (mute is { Maintenance: true, NodeName: "" } && !request.AllNodes)
-        {
-            const string Refusal = "the host list is empty; for the whole cluster, use rasctl maintenance --all";
-            throw new RpcException(new Status(StatusCode.InvalidArgument, Refusal));
-        }
-
-        return mutes.MuteAsync(mute, Signed(mute.By, mute.Why), context.CancellationToken);
-    }
+    public override Task<V1.MuteReply> Mute(V1.MuteRequest request, ServerCallContext context) =>
+        mutes.MuteAsync(request, context);
 
     /// <inheritdoc />
     public override Task<V1.UnmuteReply> Unmute(V1.UnmuteRequest request, ServerCallContext context) =>
-        mutes.UnmuteAsync(request.Id, request.Hosts, Signed(request.By, request.Why), context.CancellationToken);
+        mutes.UnmuteAsync(request, context);
 
     /// <inheritdoc />
     public override Task<V1.ListMutesReply> ListMutes(V1.ListMutesRequest request, ServerCallContext context) =>
@@ -194,7 +121,7 @@ internal sealed class ClusterService(
     public override Task<V1.ReleaseActionsReply> ReleaseActions(
         V1.ReleaseActionsRequest request,
         ServerCallContext context
-    ) => new HoldRpcs(feed, cluster).ReleaseAsync(request, Signed(request.By, request.Why), context.CancellationToken);
+    ) => incidents.ReleaseAsync(request, context);
 
     /// <inheritdoc />
     public override async Task<V1.DropHandlerReply> DropHandler(
@@ -202,17 +129,19 @@ internal sealed class ClusterService(
         ServerCallContext context
     )
     {
-        var status = await feed.ReadAsync();
-        if (!status.State.Handlers.ContainsKey(request.Name))
-        {
-            throw new RpcException(new Status(StatusCode.NotFound, $"no handler \"{request.Name}\" on this node"));
-        }
-
-        var drop = new EntryPayload.HandlerDropped(request.Name) { Audit = Signed(request.By, request.Why) };
-        await cluster.CommitOrThrowAsync(drop, context.CancellationToken);
-
+        var call = CommandCall.Of(context, request, request.By, request.Why);
+        await commands.RunAsync(call, Prepare);
         return new V1.DropHandlerReply();
+
+        CommandPlan Prepare(NodeStatus status) =>
+            status.State.Handlers.ContainsKey(request.Name)
+                ? new EntryPayload.HandlerDropped(request.Name) { Audit = call.Audit }
+                : throw new RpcException(new(StatusCode.NotFound, $"no handler \"{request.Name}\" on this node"));
     }
+
+    /// <inheritdoc />
+    public override Task<V1.GetCommandReply> GetCommand(V1.GetCommandRequest request, ServerCallContext context) =>
+        lookup.FindAsync(request, context.CancellationToken);
 
     /// <inheritdoc />
     public override Task<V1.ListActsReply> ListActs(V1.ListActsRequest request, ServerCallContext context) =>
@@ -227,7 +156,7 @@ internal sealed class ClusterService(
         recovery.FoundAsync(
             [.. request.WithoutNodeNames.Select(name => currentTopology.Nodes.Server(name, "only servers vote").Id)],
             request.StartEmpty,
-            Signed(request.By, request.Why),
+            Operators.Sign(request.By, request.Why),
             context.CancellationToken
         );
 
@@ -239,7 +168,7 @@ internal sealed class ClusterService(
 
     /// <inheritdoc />
     public override Task<V1.RecoverReply> Recover(V1.RecoverRequest request, ServerCallContext context) =>
-        recovery.RecoverAsync(request, Signed(request.By, request.Why), context.CancellationToken);
+        recovery.RecoverAsync(request, Operators.Sign(request.By, request.Why), context.CancellationToken);
 
     public override Task<V1.GetTopologyReply> GetTopology(V1.GetTopologyRequest request, ServerCallContext context) =>
         topologies.ReadAsync();
@@ -248,7 +177,7 @@ internal sealed class ClusterService(
     public override Task<V1.ApplyTopologyReply> ApplyTopology(
         V1.ApplyTopologyRequest request,
         ServerCallContext context
-    ) => topologies.ApplyAsync(request, Signed(request.By, request.Why), context.CancellationToken);
+    ) => topologies.ApplyAsync(request, CommandCall.Of(context, request, request.By, request.Why));
 
     /// <inheritdoc />
     public override Task BackupLedger(
@@ -286,12 +215,4 @@ internal sealed class ClusterService(
             }
         }
     }
-
-    /// <summary>
-    /// Builds audit details exactly as the log will store them, because a committed proposal is recognized by comparing them.
-    /// </summary>
-    internal static AuditDetails Signed(string by, string why) => new(By(by), FreeText.Clip(why), ClusterTime.UnixMs);
-
-    private static string By(string given) =>
-        Security.Caller.AuditName ?? (given.Length is > 0 and <= ByCharsMax ? given : "operator");
 }

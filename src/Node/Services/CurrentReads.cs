@@ -1,5 +1,4 @@
 using ClusterRas.Protocol;
-using Grpc.Core;
 
 namespace ClusterRas.Node.Services;
 
@@ -8,29 +7,16 @@ internal static class CurrentReads
 {
     private static readonly TimeSpan QueryWithin = TimeSpan.FromSeconds(2);
 
-    /// <summary>For an action: waits through elections, as its commit would.</summary>
+    /// <summary>Waits through elections.</summary>
     public static async Task<NodeStatus> ReadCurrentAsync(
         this StatusFeed feed,
         ClusterClient cluster,
         CancellationToken stop
     )
     {
-        var admitted = await feed.ReadAsync().WaitAsync(stop);
         await cluster.CommitAsync(new EntryPayload.NoOp(), CommitPolicy.Repeatable, stop);
-        return StillAdmitted(admitted, await feed.ReadAsync().WaitAsync(stop));
+        return await feed.ReadAsync().WaitAsync(stop);
     }
-
-    /// <summary>For an action that has waited for this server to catch up: its caller may be among the revocations that came meanwhile.</summary>
-    /// <exception cref="RpcException">There are new revocations.</exception>
-    public static NodeStatus StillAdmitted(NodeStatus admitted, NodeStatus now) =>
-        now.State.Revocations.Generation > admitted.State.Revocations.Generation
-            ? throw new RpcException(
-                new(
-                    StatusCode.FailedPrecondition,
-                    $"{now.Nodes.NameOf(now.Node)} had not yet received the latest revocations when it accepted the request; try again"
-                )
-            )
-            : now;
 
     /// <summary>For a query, which must also be answered without a master.</summary>
     public static async Task<(NodeStatus Status, bool IsCurrent)> TryReadCurrentAsync(

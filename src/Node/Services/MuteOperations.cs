@@ -1,4 +1,5 @@
 using ClusterRas.Fabric;
+using ClusterRas.Node.Commands;
 using ClusterRas.Protocol;
 using ClusterRas.Views;
 using Grpc.Core;
@@ -6,63 +7,62 @@ using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Node.Services;
 
-/// <summary>What operators want no notices of: asked for, taken back, listed.</summary>
-internal sealed class MuteOperations(StatusFeed feed, StatusView view, ClusterClient cluster)
+/// <summary>Starts, ends and lists mutes and maintenance windows.</summary>
+internal sealed class MuteOperations(StatusFeed feed, StatusView view, ClusterClient cluster, CommandExecutor commands)
 {
     /// <summary>So much later than now is an error of the caller's clock or of his units.</summary>
     private static readonly TimeSpan LongestMute = TimeSpan.FromDays(366);
 
-    public async Task<V1.MuteReply> MuteAsync(V1.Mute request, AuditDetails audit, CancellationToken stop)
+    public async Task<V1.MuteReply> MuteAsync(V1.MuteRequest request, ServerCallContext context)
     {
-        var now = ClusterTime.Now;
-        var until = (long)Math.Min(request.UntilUnixMs, long.MaxValue);
-        if (until <= now.ToUnixTimeMilliseconds() || until > (now + LongestMute).ToUnixTimeMilliseconds())
+        var mute = request.Mute ?? new V1.Mute();
+        if (mute is { Maintenance: true, NodeName: "" } && !request.AllNodes)
         {
-            throw Refused(
-                StatusCode.InvalidArgument,
-                $"a mute must end within the next {LongestMute.TotalDays:F0} days; the cluster's time is {now:u}"
-            );
+            const string Refusal = "the host list is empty; for the whole cluster, use rasctl maintenance --all";
+            throw Refused(StatusCode.InvalidArgument, Refusal);
         }
 
-        var status = await feed.ReadCurrentAsync(cluster, stop);
-        var nodes = request.NodeName.Length == 0 ? [] : status.Nodes.All(request.NodeName);
-        var entry = new EntryPayload.Muted(
-            nodes.Count == 0 ? null : nodes[0],
-            new([.. request.Kinds.Distinct().Select(EventsService.AnyKind)]),
-            until,
-            request.Maintenance,
-            audit
-        )
+        // The HTTP API takes a duration, so each attempt has another end.
+        var timeless = new V1.Mute(mute) { UntilUnixMs = 0 };
+        var call = CommandCall.Of(context, timeless, mute.By, mute.Why);
+        EquatableArray<EventKind> kinds = [.. mute.Kinds.Distinct().Select(EventsService.AnyKind)];
+        var outcome = await commands.RunAsync(call, status => (CommandPlan)Request(status, CheckedEnd(mute)));
+        if (outcome.Change is { Payload: EntryPayload.Muted muted } entry)
         {
-            MoreNodes = [.. nodes.Skip(1)],
-        };
-        return await CommitAsync(entry, stop);
+            return new() { Mute = Of(entry.Index, muted) };
+        }
+
+        // The caller had this mute already. Without a ticket, the master's answer can arrive before that mute does.
+        var current = await feed.ReadCurrentAsync(cluster, call.Stop);
+        var rules = current.State.NotificationRules;
+        return MuteRules.Satisfying(rules, Request(current, until: 0)) is { } index
+            ? new() { Mute = Of(index, rules.Mutes[index]) }
+            : throw Refused(StatusCode.FailedPrecondition, "another operator has already removed the mute");
+
+        EntryPayload.Muted Request(NodeStatus status, long until)
+        {
+            var nodes = mute.NodeName.Length == 0 ? [] : status.Nodes.All(mute.NodeName);
+            return new(nodes.Count == 0 ? null : nodes[0], kinds, until, mute.Maintenance, call.Audit)
+            {
+                MoreNodes = [.. nodes.Skip(1)],
+            };
+        }
     }
 
-    /// <param name="hosts">The nodes for which it ends; empty: all.</param>
-    public async Task<V1.UnmuteReply> UnmuteAsync(ulong id, string hosts, AuditDetails audit, CancellationToken stop)
+    public async Task<V1.UnmuteReply> UnmuteAsync(V1.UnmuteRequest request, ServerCallContext context)
     {
-        var index = new LogIndex((long)Math.Min(id, long.MaxValue));
-        var status = await feed.ReadCurrentAsync(cluster, stop);
-        if (!status.State.NotificationRules.Mutes.ContainsKey(index))
+        var call = CommandCall.Of(context, request, request.By, request.Why);
+        var index = new LogIndex((long)Math.Min(request.Id, long.MaxValue));
+        var outcome = await commands.RunAsync(call, Prepare);
+        var rest = Active(outcome.After);
+        if (outcome.Change?.Payload is not EntryPayload.Unmuted ended)
         {
-            throw NotActive(id);
-        }
-
-        var entry = new EntryPayload.Unmuted(index, audit) { Nodes = hosts.Length == 0 ? [] : status.Nodes.All(hosts) };
-        await cluster.CommitOrThrowAsync(entry, stop);
-
-        // The master appends nothing if another operator was first.
-        var state = (await feed.ReadAsync().WaitAsync(stop)).State;
-        var rest = state.NotificationRules.Mutes.GetValueOrDefault(index);
-        if (MuteRules.EntryOf(state, entry) is not { } ended)
-        {
-            throw rest is null
-                ? NotActive(id)
-                : Refused(
-                    StatusCode.NotFound,
-                    $"mute {id} does not cover {NodeResolver.Shown(entry.Nodes.Select(view.Name))}, or has already ended there"
-                );
+            throw Refused(
+                StatusCode.NotFound,
+                rest is null
+                    ? $"no mute {request.Id} is active: it has already ended, or is unknown"
+                    : $"mute {request.Id} does not cover {NodeResolver.Shown(Named(outcome.After).Select(view.Name))}, or has already ended there"
+            );
         }
 
         return new()
@@ -70,6 +70,20 @@ internal sealed class MuteOperations(StatusFeed feed, StatusView view, ClusterCl
             Hosts = HostList.Compress(ended.Nodes.Select(view.Name)),
             Rest = rest is null ? null : Of(index, rest),
         };
+
+        CommandPlan Prepare(NodeStatus status) =>
+            Active(status) is null
+                ? new CommandPlan.Nothing()
+                : new CommandPlan.One(new EntryPayload.Unmuted(index, call.Audit) { Nodes = Named(status) });
+
+        EntryPayload.Muted? Active(NodeStatus status) =>
+            status.State.NotificationRules.Mutes.GetValueOrDefault(index) is { } mute
+            && mute.UntilUnixMs > ClusterTime.UnixMs
+                ? mute
+                : null;
+
+        EquatableArray<NodeId> Named(NodeStatus status) =>
+            request.Hosts.Length == 0 ? [] : status.Nodes.All(request.Hosts);
     }
 
     public async Task<V1.ListMutesReply> ListAsync(CancellationToken stop)
@@ -94,27 +108,19 @@ internal sealed class MuteOperations(StatusFeed feed, StatusView view, ClusterCl
         return reply;
     }
 
-    private async Task<V1.MuteReply> CommitAsync(EntryPayload.Muted entry, CancellationToken stop)
+    private static long CheckedEnd(V1.Mute mute)
     {
-        await cluster.CommitOrThrowAsync(entry, stop);
-
-        // If the caller had this mute already, the master's answer can arrive before the mute does.
-        var state = await feed.WatchAsync(stop)
-            .Select(static status => status.State)
-            .FirstAsync(state => Find(state) is not null || state.Audit.Find(entry) is not null, stop);
-        return Find(state) is { } index
-            ? new V1.MuteReply { Mute = Of(index, state.NotificationRules.Mutes[index]) }
-            : throw Refused(StatusCode.FailedPrecondition, "another operator has already removed the mute");
-
-        LogIndex? Find(ClusterState state) =>
-            state.NotificationRules.IndexOf(entry) ?? MuteRules.Satisfying(state.NotificationRules, entry);
+        var (now, until) = (ClusterTime.Now, (long)Math.Min(mute.UntilUnixMs, long.MaxValue));
+        return until > now.ToUnixTimeMilliseconds() && until <= (now + LongestMute).ToUnixTimeMilliseconds()
+            ? until
+            : throw Refused(
+                StatusCode.InvalidArgument,
+                $"a mute must end within the next {LongestMute.TotalDays:F0} days; the cluster's time is {now:u}"
+            );
     }
 
     private V1.Mute Of(LogIndex index, EntryPayload.Muted muted) =>
         MuteMessages.Of(index, muted, HostList.Compress(muted.AllNodes.Select(view.Name)));
-
-    private static RpcException NotActive(ulong id) =>
-        Refused(StatusCode.NotFound, $"no mute {id} is active: it has already ended, or is unknown");
 
     private static RpcException Refused(StatusCode code, string why) => new(new Status(code, why));
 }

@@ -66,16 +66,16 @@ internal sealed class NodesService(
     }
 
     public override Task<V1.AddNodesReply> AddNodes(V1.AddNodesRequest request, ServerCallContext context) =>
-        inventory.AddAsync(request, context.CancellationToken);
+        inventory.AddAsync(request, context);
 
     public override async Task<V1.LabelNodesReply> LabelNodes(V1.LabelNodesRequest request, ServerCallContext context)
     {
-        var changed = await orders.LabelAsync(request, context.CancellationToken);
+        var changed = await orders.LabelAsync(request, context);
         return new() { Hosts = changed.Hosts, Count = changed.Count };
     }
 
     public override Task<V1.RemoveNodesReply> RemoveNodes(V1.RemoveNodesRequest request, ServerCallContext context) =>
-        orders.RemoveAsync(request, context.CancellationToken);
+        orders.RemoveAsync(request, context);
 
     public override Task<V1.ListRefusedJoinsReply> ListRefusedJoins(
         V1.ListRefusedJoinsRequest request,
@@ -83,18 +83,18 @@ internal sealed class NodesService(
     ) => Task.FromResult(approvals.List(request));
 
     public override Task<V1.ChangedNodes> ApproveJoins(V1.ApproveJoinsRequest request, ServerCallContext context) =>
-        approvals.ApproveAsync(request, context.CancellationToken);
+        approvals.ApproveAsync(request, context);
 
     public override Task<V1.ChangedNodes> QuarantineNodes(V1.QuarantineRequest request, ServerCallContext context) =>
-        orders.QuarantineAsync(request, context.CancellationToken);
+        orders.QuarantineAsync(request, context);
 
     public override Task<V1.ChangedNodes> ReleaseNodes(V1.QuarantineRequest request, ServerCallContext context) =>
-        orders.ReleaseAsync(request, context.CancellationToken);
+        orders.ReleaseAsync(request, context);
 
     public override Task<V1.ChangedNodes> ClearConditions(
         V1.ClearConditionsRequest request,
         ServerCallContext context
-    ) => orders.ClearAsync(request, context.CancellationToken);
+    ) => orders.ClearAsync(request, context);
 
     private static T Filtered<T>(Func<T> select)
     {

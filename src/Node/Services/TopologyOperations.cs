@@ -1,6 +1,6 @@
-using System.Globalization;
 using System.Text;
 using ClusterRas.Fabric;
+using ClusterRas.Node.Commands;
 using ClusterRas.Protocol;
 using Grpc.Core;
 using V1 = ClusterRas.Wire.V1;
@@ -8,11 +8,13 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Services;
 
 /// <summary>Implements the RPCs that read and apply the topology.</summary>
-internal sealed class TopologyOperations(NodeOptions options, StatusFeed feed, ClusterClient cluster)
+internal sealed class TopologyOperations(
+    NodeOptions options,
+    StatusFeed feed,
+    ClusterClient cluster,
+    CommandExecutor commands
+)
 {
-    /// <summary>Allows for an election followed by a commit.</summary>
-    private static readonly TimeSpan Within = TimeSpan.FromSeconds(8);
-
     /// <summary>Limits the problems in a reply. rasctl validates the file too, and lists them all.</summary>
     private const int ProblemsMax = 20;
 
@@ -38,47 +40,21 @@ internal sealed class TopologyOperations(NodeOptions options, StatusFeed feed, C
     }
 
     /// <summary>Proposes the topology and waits until it is active on this node. A refusal changes nothing.</summary>
-    public async Task<V1.ApplyTopologyReply> ApplyAsync(
-        V1.ApplyTopologyRequest request,
-        AuditDetails audit,
-        CancellationToken stop
-    )
+    public async Task<V1.ApplyTopologyReply> ApplyAsync(V1.ApplyTopologyRequest request, CommandCall call)
     {
         var next = Read(request.Text);
-        var proposal = new EntryPayload.TopologyChanged(
-            0,
-            [ParentOf(request.ParentDigest)],
-            TopologyFile.Write(next),
-            [],
-            audit
-        );
-        var present = (await feed.ReadAsync()).TopologyStatus.Topology;
-        if (WhyNot(present, next, proposal.Text) is { } why)
+        var text = TopologyFile.Write(next);
+        var proposal = new EntryPayload.TopologyChanged(0, [ParentOf(request.ParentDigest)], text, [], call.Audit);
+        var outcome = await commands.RunAsync(call, Prepare);
+        var version = (outcome.Change?.Payload as EntryPayload.TopologyChanged)?.Version;
+        return new()
         {
-            throw Refused(why);
-        }
+            MapVersion = (ulong)(version ?? outcome.After.TopologyStatus.Version),
+            TopologyDigest = next.Digest.ToString(),
+        };
 
-        var result = await cluster.CommitAsync(proposal, CommitPolicy.Once.Within(Within), stop);
-        if (result.IsTimedOut)
-        {
-            var here = await feed.ReadAsync();
-            throw Refused(
-                here.Master is null
-                    ? "no master is known and this node has seen no change; check rasctl status and try again"
-                    : string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"the master has not committed it within {Within.TotalSeconds} s; it may still be applied: check the topology version in rasctl status"
-                    )
-            );
-        }
-
-        if (!result.IsCommitted)
-        {
-            throw Refused(result.Reason);
-        }
-
-        var after = (await feed.ReadAsync()).TopologyStatus;
-        return new V1.ApplyTopologyReply { MapVersion = (ulong)after.Version, TopologyDigest = next.Digest.ToString() };
+        CommandPlan Prepare(NodeStatus status) =>
+            WhyNot(status.TopologyStatus.Topology, next, text) is { } why ? throw Refused(why) : proposal;
     }
 
     /// <summary>

@@ -119,7 +119,7 @@ internal sealed class StatsService(
                 var last = record.Find(row.LastIncident);
                 if (status.State.KnownIssues.BySignature.TryGetValue(row.Signature, out var issue))
                 {
-                    var state = Views.TriageView.Of(issue, issue.IsRegression(new(new(row.LastIncident)))).State;
+                    var state = Views.TriageView.Of(issue, issue.HasRegressed(new(new(row.LastIncident)))).State;
                     (row.KnownIssue, row.KnownIssueLink) = (issue.Details.Note, issue.Details.Link);
                     row.KnownIssueState = Views.EnumNames.Word(state);
                 }

@@ -1,6 +1,6 @@
 using ClusterRas.Codec;
-using ClusterRas.Fabric;
 using ClusterRas.Node.Archive;
+using ClusterRas.Node.Commands;
 using ClusterRas.Node.Services;
 using ClusterRas.Protocol;
 using ClusterRas.Storage.Archive;
@@ -11,19 +11,29 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Triage;
 
 /// <summary>Notes, owners and known issues. Each change is an order, which the master decides.</summary>
-internal sealed class TriageService(StatusFeed feed, NodeOrders orders, ArchiveAccess archive, RecordRpcs record)
+internal sealed class TriageService(StatusFeed feed, CommandExecutor commands, ArchiveAccess archive, RecordRpcs record)
     : V1.Triage.TriageBase
 {
     public override Task<V1.IncidentChangeReply> AddNote(V1.AddNoteRequest request, ServerCallContext context) =>
         string.IsNullOrWhiteSpace(request.Text)
             ? throw Invalid("the note is empty")
-            : ChangeAsync(request.Id, New(OrderKind.Note, request.By, request.Text), context.CancellationToken);
+            : AnnotateAsync(
+                CommandCall.Of(context, request, request.By, request.Text.Trim()),
+                request.Id,
+                NoteKind.Note,
+                _ => false
+            );
 
-    public override Task<V1.IncidentChangeReply> TakeIncident(V1.TakeIncidentRequest request, ServerCallContext context)
-    {
-        var order = New(request.Off ? OrderKind.Untake : OrderKind.Take, request.By, request.Why);
-        return ChangeAsync(request.Id, order with { IsForced = request.Force }, context.CancellationToken);
-    }
+    public override Task<V1.IncidentChangeReply> TakeIncident(
+        V1.TakeIncidentRequest request,
+        ServerCallContext context
+    ) =>
+        AnnotateAsync(
+            CommandCall.Of(context, request, request.By, request.Why.Trim()),
+            request.Id,
+            request.Off ? NoteKind.Untake : NoteKind.Take,
+            owner => request.From.Length > 0 ? owner == request.From : request.Force
+        );
 
     public override async Task<V1.ListKnownIssuesReply> ListKnownIssues(
         V1.ListKnownIssuesRequest request,
@@ -42,41 +52,49 @@ internal sealed class TriageService(StatusFeed feed, NodeOrders orders, ArchiveA
     }
 
     public override Task<V1.ChangeIssueReply> MarkKnown(V1.ChangeIssueRequest request, ServerCallContext context) =>
-        ChangeAsync(OrderKind.MarkKnown, request, context.CancellationToken);
+        ChangeAsync(IssueChange.MarkKnown, request, context);
 
     public override Task<V1.ChangeIssueReply> MarkFixed(V1.ChangeIssueRequest request, ServerCallContext context) =>
-        ChangeAsync(OrderKind.MarkFixed, request, context.CancellationToken);
+        ChangeAsync(IssueChange.MarkFixed, request, context);
 
     public override Task<V1.ChangeIssueReply> ForgetIssue(V1.ChangeIssueRequest request, ServerCallContext context) =>
-        ChangeAsync(OrderKind.ForgetIssue, request, context.CancellationToken);
+        ChangeAsync(IssueChange.Forget, request, context);
 
     private static RpcException Invalid(string why) => new(new(StatusCode.InvalidArgument, why));
 
-    private static Order New(OrderKind kind, string by, string text) =>
-        text.Length <= FreeText.LengthMax
-            ? NodeOrders.New(kind, ClusterService.Signed(by, text.Trim()))
-            : throw Invalid(
-                $"the text has {text.Length} characters, and the limit is {FreeText.LengthMax}; shorten it, or link to a ticket"
-            );
-
-    private async Task<V1.IncidentChangeReply> ChangeAsync(ulong id, Order order, CancellationToken stop)
+    /// <param name="overrides">Whether the caller means to override this owner.</param>
+    private async Task<V1.IncidentChangeReply> AnnotateAsync(
+        CommandCall call,
+        ulong id,
+        NoteKind kind,
+        Func<string, bool> overrides
+    )
     {
-        var status = await orders.ReadyAsync(stop);
-        var incident = await FindAsync(status, (long)Math.Min(id, long.MaxValue), stop);
-
-        // The archive may be ahead of the status, and the master adds what follows that.
-        var notes = incident.Notes.Where(note => note.Index.Value <= status.CommitIndex.Value).ToList();
-        order = order with { Incident = incident.Id, NoteCount = notes.Count, Owner = IncidentNote.OwnerAfter(notes) };
-        var (decision, _) = await orders.DecideAsync(status, order, stop);
-
-        var after = await feed.ReadAsync().WaitAsync(stop);
-        if (!after.State.Incidents.ContainsKey(incident.Id))
+        var (index, stop) = ((long)Math.Min(id, long.MaxValue), call.Stop);
+        var (after, changes) = await commands.RunAsync(call, PrepareAsync);
+        if (!after.State.Incidents.ContainsKey(new(new(index))))
         {
             await archive.SyncAsync(after, 0, stop);
         }
 
         var shown = await record.GetIncidentAsync(id, stop);
-        return new() { Incident = shown, Changed = decision.IsChange };
+        return new() { Incident = shown, Changed = changes.Count > 0 };
+
+        async Task<CommandPlan> PrepareAsync(NodeStatus status)
+        {
+            var incident = await FindAsync(status, index, stop);
+
+            // The archive may be ahead of the status, and the master adds what follows that.
+            var notes = incident.Notes.Where(note => note.Index.Value <= status.CommitIndex.Value).ToList();
+            var owner = IncidentNote.OwnerAfter(notes);
+            var order = new Order.Annotate(kind, incident.Id, call.Audit)
+            {
+                NoteCount = notes.Count,
+                Owner = owner,
+                IsForced = overrides(owner),
+            };
+            return call.Request(order, status);
+        }
     }
 
     /// <summary>With all its notes up to the status's commit index.</summary>
@@ -98,9 +116,9 @@ internal sealed class TriageService(StatusFeed feed, NodeOrders orders, ArchiveA
     }
 
     private async Task<V1.ChangeIssueReply> ChangeAsync(
-        OrderKind kind,
+        IssueChange change,
         V1.ChangeIssueRequest request,
-        CancellationToken stop
+        ServerCallContext context
     )
     {
         var given = IssueMessages.Read(request.Details ?? new());
@@ -110,21 +128,21 @@ internal sealed class TriageService(StatusFeed feed, NodeOrders orders, ArchiveA
             throw Invalid(problem);
         }
 
-        var order = New(kind, request.By, request.Why) with
+        var call = CommandCall.Of(context, request, request.By, request.Why.Trim());
+        var order = new Order.ChangeIssue(change, details, call.Audit) { Only = NodeOrders.IndexOf(request.Order) };
+        KnownIssue? before = null;
+        var outcome = await commands.OrderAsync(call, status =>
         {
-            Issue = details,
-            Only = NodeOrders.IndexOf(request.Order),
-        };
-        var before = await orders.ReadyAsync(stop);
-        var (decision, index) = await orders.DecideAsync(before, order, stop);
-        var after = await feed.ReadAsync().WaitAsync(stop);
-        var issue = (kind == OrderKind.ForgetIssue ? before : after).State.KnownIssues.BySignature.GetValueOrDefault(
-            details.Signature
-        )
-            // Another operator has changed it in the same moment.
-            ?? new(new((long)index), decision.Order.Issue ?? details, kind == OrderKind.MarkFixed, order.Audit);
-        var (listed, _) = await ListAsync(after, [issue], stop);
-        return new() { Issue = listed[0], Changed = decision.IsChange };
+            before = status.State.KnownIssues.BySignature.GetValueOrDefault(details.Signature);
+            return order;
+        });
+        var issue = outcome.Change
+            is { Payload: EntryPayload.Ordered { Order: Order.ChangeIssue { Issue: { } now } made } } entry
+            ? (change == IssueChange.Forget ? before : null) ?? KnownIssue.Of(entry.Index, made, now)
+            : outcome.After.State.KnownIssues.BySignature.GetValueOrDefault(details.Signature)
+                ?? KnownIssue.Of(default, order, details);
+        var (listed, _) = await ListAsync(outcome.After, [issue], call.Stop);
+        return new() { Issue = listed[0], Changed = outcome.Change is not null };
     }
 
     private Task<(List<V1.ListedIssue> Issues, string? Warning)> ListAsync(
@@ -140,7 +158,7 @@ internal sealed class TriageService(StatusFeed feed, NodeOrders orders, ArchiveA
             var crashes = reader?.Group(issue.Details.Signature, 0, 1);
             return new()
             {
-                Issue = TriageView.Of(issue, crashes is not null && issue.IsRegression(crashes.Newest[0])),
+                Issue = TriageView.Of(issue, crashes is not null && issue.HasRegressed(crashes.Newest[0])),
                 CrashCount = (uint)(crashes?.Count ?? 0),
                 LastIncident = (ulong)(crashes?.Newest[0].Index.Value ?? 0),
             };

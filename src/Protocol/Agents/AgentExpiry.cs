@@ -43,7 +43,7 @@ internal sealed class AgentExpiry(
         if (due.Count > 0)
         {
             var audit = new AuditDetails("rasd", "absent for longer than the join token allows", nowUnixMs ?? 0);
-            _ = log.Propose(new EntryPayload.AgentsRemoved(due, audit) { IsExpiry = true });
+            _ = log.Propose(new EntryPayload.AgentsRemoved(due, audit));
         }
 
         // Counted from the last heartbeat, or else from when this process read the node's boot in the log.

@@ -44,6 +44,21 @@ public sealed record AuditRecord
             && change.Audit == proposal.Audit
         );
 
+    /// <summary>The entry that the master made of a command without a ticket; null if the command changed nothing.</summary>
+    public Entry? FindCommand(EntryPayload.Command command) =>
+        command switch
+        {
+            EntryPayload.TopologyChanged change => FindTopology(change),
+
+            // The entry names only the nodes that the mute still covered.
+            EntryPayload.Unmuted { Nodes.Count: > 0 } request => Entries.FindLast(entry =>
+                entry.Payload is EntryPayload.Unmuted { Nodes.Count: > 0 } end
+                && (end.Mute, end.Audit) == (request.Mute, request.Audit)
+                && end.Nodes.All(request.Includes)
+            ),
+            _ => Find(command),
+        };
+
     public AuditRecord Apply(Entry entry)
     {
         if (!IsAudited(entry.Payload))
@@ -86,7 +101,7 @@ public sealed record AuditRecord
             EntryPayload.Closed closed => closed.Reason == CloseReason.Operator,
             EntryPayload.Ordered ordered => ordered.IsChange,
 
-            // If these carry out an order, the order's own entry is the audit entry. An expiry is not an operator's action.
+            // If these carry out an order, the order's own entry is the audit entry.
             EntryPayload.AgentsRemoved removed => removed is { IsExpiry: false, Order.Value: 0 },
             EntryPayload.NodesLabelled labelled => labelled.Order.Value == 0,
             EntryPayload.NoOp
@@ -114,6 +129,7 @@ public sealed record AuditRecord
             or EntryPayload.ConditionRequested
             or EntryPayload.OrderRequested
             or EntryPayload.OrderDone
+            or EntryPayload.CommandFinished
             or EntryPayload.Unknown => false,
         };
 }

@@ -33,7 +33,7 @@ internal readonly record struct IncidentSet(
             EntryPayload.SilenceSeen seen => seen.Incident,
             EntryPayload.Closed closed => closed.Incident,
             EntryPayload.Notified notified => notified.Incident,
-            EntryPayload.Ordered { IsChange: true } ordered => ordered.Order.Incident,
+            EntryPayload.Ordered { IsChange: true, Order: Order.Annotate note } => note.Incident,
             _ => null,
         };
 
@@ -139,11 +139,9 @@ internal readonly record struct IncidentSet(
                     Condition = one.Condition?.After(entry, change),
                 }
             ),
-            EntryPayload.Ordered { IsChange: true, Order: { Incident: { } id } order } => Change(id, one =>
-                one with
-                {
-                    Notes = [.. one.Notes, IncidentNote.Of(entry, order)],
-                }
+            EntryPayload.Ordered { IsChange: true, Order: Order.Annotate { Incident: { } id } order } => Change(
+                id,
+                one => one with { Notes = [.. one.Notes, IncidentNote.Of(entry, order)] }
             ),
             EntryPayload.Joined joined when boots.Of(joined.Node)?.Current != joined.Boot => Change(
                 Open.GetValueOrDefault(joined.Node) ?? [],

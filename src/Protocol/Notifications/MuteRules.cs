@@ -17,16 +17,6 @@ public static class MuteRules
         return found.Count == 0 ? null : found.MaxBy(static one => one.Mute.UntilUnixMs).Index;
     }
 
-    /// <summary>The entry that the master made from this request, which may name fewer nodes; null if the request changed nothing.</summary>
-    public static EntryPayload.Unmuted? EntryOf(ClusterState state, EntryPayload.Unmuted request) =>
-        state
-            .Audit.Entries.Select(static entry => entry.Payload)
-            .OfType<EntryPayload.Unmuted>()
-            .LastOrDefault(end =>
-                (end.Mute, end.Audit, end.Nodes.Count == 0) == (request.Mute, request.Audit, request.Nodes.Count == 0)
-                && end.Nodes.All(request.Includes)
-            );
-
     /// <summary>The mute covers none of the nodes for which it is to end.</summary>
     internal static bool HasEnded(NotificationRules rules, EntryPayload.Unmuted request) =>
         !rules.Mutes.TryGetValue(request.Mute, out var mute)
@@ -98,7 +88,12 @@ public static class MuteRules
         var candidates = request.Node is { } first ? rules.Covering(first, now) : rules.Active(now);
         return candidates.Where(one =>
             (one.Mute.Audit.By, one.Mute.Audit.Why) == (by, why)
-            && one.Mute with { UntilUnixMs = request.UntilUnixMs, Audit = request.Audit } == request
+            && one.Mute with
+            {
+                UntilUnixMs = request.UntilUnixMs,
+                Audit = request.Audit,
+                Ticket = request.Ticket,
+            } == request
         );
     }
 

@@ -11,7 +11,7 @@ internal static class ApprovalRules
     public static EntryPayload.Ordered Decide(
         ClusterState state,
         Topology members,
-        Order order,
+        Order.Approve order,
         Func<NodeId, AgentPresence> presenceOf
     )
     {
@@ -35,7 +35,7 @@ internal static class ApprovalRules
         return new(order with { Nodes = [.. displaced], Joins = [.. joins] }, OrderRefusal.None);
 
         EntryPayload.Ordered Refused(WaitingJoin join, string why) =>
-            new(order with { Joins = [join], Reason = FreeText.Clip(why) }, OrderRefusal.NotApprovable);
+            new(order with { Joins = [join], Obstacle = FreeText.Clip(why) }, OrderRefusal.NotApprovable);
     }
 
     /// <summary>The entry that marks the join as approved; null: it is marked already, or no longer waits for an approval.</summary>

@@ -2,37 +2,6 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>What an operator orders for some nodes, an incident or a crash signature.</summary>
-public enum OrderKind
-{
-    /// <summary>Not set; refused.</summary>
-    None = 0,
-    Quarantine = 1,
-    Release = 2,
-    Clear = 3,
-    Label = 4,
-    Remove = 5,
-    Approve = 6,
-
-    /// <summary>The tokens that were issued to the name in <see cref="Order.Subject"/> before the order.</summary>
-    RevokeHolder = 17,
-
-    /// <summary>The token whose serial number is <see cref="Order.Subject"/>.</summary>
-    RevokeSerial = 18,
-
-    /// <summary>For this kind and the next two, the note's text is <see cref="AuditDetails.Why"/>.</summary>
-    Note = 20,
-
-    /// <summary>Become the owner of an incident.</summary>
-    Take = 21,
-
-    /// <summary>Leave an incident without an owner.</summary>
-    Untake = 22,
-    MarkKnown = 23,
-    MarkFixed = 24,
-    ForgetIssue = 25,
-}
-
 /// <summary>Why the master has refused an order.</summary>
 public enum OrderRefusal
 {
@@ -51,7 +20,7 @@ public enum OrderRefusal
     /// <summary>A removal would end the nodes' quarantine.</summary>
     Quarantined = 4,
 
-    /// <summary>The machine cannot be let in; <see cref="Order.Reason"/> says why.</summary>
+    /// <summary>The machine cannot be let in; <see cref="Order.Approve.Obstacle"/> says why.</summary>
     NotApprovable = 5,
 
     /// <summary>The ledger has <see cref="RevocationRecord.CountMax"/> revocations.</summary>
@@ -60,7 +29,7 @@ public enum OrderRefusal
     /// <summary>The incident has <see cref="IncidentNote.CountMax"/> notes.</summary>
     TooManyNotes = 19,
 
-    /// <summary><see cref="Order.Owner"/> has taken the incident.</summary>
+    /// <summary><see cref="Order.Annotate.Owner"/> has taken the incident.</summary>
     Taken = 20,
 
     /// <summary>There are <see cref="KnownIssues.CountMax"/> known issues.</summary>
@@ -74,76 +43,101 @@ public enum OrderRefusal
 /// <param name="Source">The IP address that it calls from.</param>
 public sealed record WaitingJoin(string Name, string Source, BootId Boot);
 
-/// <summary>An operator's intent, which the master checks against its own state.</summary>
-/// <param name="Id">A random number. The master uses it to recognize a repeated request, and the caller to find the decision.</param>
-/// <param name="Nodes">Ascending.</param>
-public sealed record Order(ulong Id, OrderKind Kind, EquatableArray<NodeId> Nodes, AuditDetails Audit)
+/// <summary>A command about nodes, credentials, an incident or a known issue. The master checks it against its own state, and appends it
+/// reduced to what it changes.</summary>
+public closed record Order(AuditDetails Audit)
 {
-    /// <summary>Most <see cref="Joins"/> of one order, which keeps its entry small enough for etcd.</summary>
-    public const int JoinsMax = 500;
+    /// <summary>The master uses it to recognize a repeated request, and the caller to find the decision.</summary>
+    public ulong Id { get; init; }
 
-    /// <summary>For a quarantine, the reason of its condition. For a refused approval, the explanation for the operator.</summary>
-    public string Reason { get; init; } = "";
+    /// <summary>The nodes that it concerns, ascending.</summary>
+    public EquatableArray<NodeId> Nodes { get; init; }
 
-    /// <summary>Clear only conditions of this type; empty: any but quarantine.</summary>
-    public string Type { get; init; } = "";
+    /// <param name="Reason">The reason of the condition.</param>
+    public sealed record Quarantine(string Reason, AuditDetails Audit) : Order(Audit);
 
-    /// <summary>For a clear, the subject of the conditions to clear; empty matches any. For a revocation, the name or serial number; the
-    /// master empties it if that is already revoked.</summary>
-    public string Subject { get; init; } = "";
+    /// <summary>Ends some of the nodes' conditions.</summary>
+    public closed record EndConditions(AuditDetails Audit) : Order(Audit)
+    {
+        /// <summary>If set, the order applies only to what the order or incident at this index created. A caller can thus release its own
+        /// quarantine without releasing one that someone else has set since.</summary>
+        public LogIndex Only { get; init; }
 
-    /// <summary>
-    /// If set, the order applies only to what the order or incident at this index created. A caller can thus release its own quarantine
-    /// without releasing one that someone else has set since. For a known issue, it is the version that the caller read.
-    /// </summary>
-    public LogIndex Only { get; init; }
+        /// <summary>Whether the condition matches, ignoring <see cref="Only"/>.</summary>
+        internal abstract bool Selects(Condition condition);
 
-    public EquatableArray<NodeLabel> SetLabels { get; init; }
+        internal bool Ends(ConditionRecord record) =>
+            Selects(record.Condition) && (Only == default || Only == record.Order || Only == record.Incident.Index);
+    }
 
-    public EquatableArray<string> RemoveKeys { get; init; }
+    /// <summary>Ends a quarantine.</summary>
+    public sealed record Release(AuditDetails Audit) : EndConditions(Audit)
+    {
+        internal override bool Selects(Condition condition) => condition.Type == Condition.Quarantine;
+    }
 
-    /// <summary>Remove quarantined nodes too, or override the owner of an incident.</summary>
-    public bool IsForced { get; init; }
+    /// <param name="Type">Empty: any but quarantine.</param>
+    /// <param name="Subject">Empty: any.</param>
+    public sealed record Clear(string Type, string Subject, AuditDetails Audit) : EndConditions(Audit)
+    {
+        internal override bool Selects(Condition condition) =>
+            condition.Type != Condition.Quarantine
+            && (Type.Length == 0 || condition.Type == Type)
+            && (Subject.Length == 0 || condition.Subject == Subject);
+    }
 
-    /// <summary>The machines to approve. The master fills in <see cref="Nodes"/> with those whose name or address they take.</summary>
-    public EquatableArray<WaitingJoin> Joins { get; init; }
+    public sealed record Label(EquatableArray<NodeLabel> Added, EquatableArray<string> RemovedKeys, AuditDetails Audit)
+        : Order(Audit)
+    {
+        /// <summary>A node's labels after the order, sorted by key.</summary>
+        internal EquatableArray<NodeLabel> Relabel(EquatableArray<NodeLabel> labels) =>
+            [
+                .. labels
+                    .Where(label => !RemovedKeys.Contains(label.Key) && Added.All(added => added.Key != label.Key))
+                    .Concat(Added)
+                    .OrderBy(static label => label.Key, StringComparer.Ordinal),
+            ];
+    }
 
-    /// <summary>It is a revocation that changes something. The master empties the subject of one that does not.</summary>
-    public bool Revokes => Kind is OrderKind.RevokeHolder or OrderKind.RevokeSerial && Subject.Length > 0;
+    /// <param name="IsForced">Remove quarantined nodes too.</param>
+    public sealed record Remove(bool IsForced, AuditDetails Audit) : Order(Audit);
 
-    /// <summary>The incident of a note, or the one to take or give up.</summary>
-    public IncidentId? Incident { get; init; }
+    /// <summary>Lets refused machines join. The master fills in <see cref="Nodes"/> with those whose name or address they take.</summary>
+    public sealed record Approve(EquatableArray<WaitingJoin> Joins, AuditDetails Audit) : Order(Audit)
+    {
+        /// <summary>The most joins of one order, which keeps its entry small enough for etcd.</summary>
+        public const int JoinsMax = 500;
 
-    /// <summary>How many notes that incident has before the order.</summary>
-    public int NoteCount { get; init; }
+        /// <summary>In a refusal, the explanation for the operator.</summary>
+        public string Obstacle { get; init; } = "";
+    }
 
-    /// <summary>The incident's owner before the order; empty if it has none.</summary>
-    public string Owner { get; init; } = "";
+    /// <param name="Subject">The serial number of a token, or a name whose tokens are revoked up to the time of the order. The master
+    /// empties it if that is already revoked.</param>
+    public sealed record Revoke(bool IsSerial, string Subject, AuditDetails Audit) : Order(Audit);
 
-    /// <summary>The known issue to add, change or forget.</summary>
-    public IssueDetails? Issue { get; init; }
+    /// <summary>Adds a note to an incident, or changes its owner. The text is <see cref="AuditDetails.Why"/>.</summary>
+    /// <param name="Incident">The master removes it if nothing changes.</param>
+    public sealed record Annotate(NoteKind Kind, IncidentId? Incident, AuditDetails Audit) : Order(Audit)
+    {
+        /// <summary>How many notes the incident has before the order.</summary>
+        public int NoteCount { get; init; }
 
-    /// <summary>It is about an incident or a known issue, so its decision is all that it appends.</summary>
-    public bool IsTriage => Kind is >= OrderKind.Note and <= OrderKind.ForgetIssue;
+        /// <summary>The incident's owner before the order; empty if it has none.</summary>
+        public string Owner { get; init; } = "";
 
-    /// <summary>Whether this release or clear matches the condition, ignoring <see cref="Only"/>. Only a release matches a quarantine.</summary>
-    internal bool Selects(Condition condition) =>
-        condition.Type == Condition.Quarantine
-            ? Kind == OrderKind.Release
-            : Kind == OrderKind.Clear
-                && (Type.Length == 0 || condition.Type == Type)
-                && (Subject.Length == 0 || condition.Subject == Subject);
+        /// <summary>Override that owner, but not a later one.</summary>
+        public bool IsForced { get; init; }
+    }
 
-    /// <summary>A release or clear ends this condition.</summary>
-    internal bool Ends(ConditionRecord record) =>
-        Selects(record.Condition) && (Only == default || Only == record.Order || Only == record.Incident.Index);
+    /// <summary>Adds, changes or forgets a known issue.</summary>
+    /// <param name="Issue">The master removes it if nothing changes.</param>
+    public sealed record ChangeIssue(IssueChange Change, IssueDetails? Issue, AuditDetails Audit) : Order(Audit)
+    {
+        /// <summary>If set, the version of the issue that the caller read.</summary>
+        public LogIndex Only { get; init; }
 
-    /// <summary>A node's labels after the order, sorted by key.</summary>
-    internal EquatableArray<NodeLabel> Relabel(EquatableArray<NodeLabel> labels) =>
-        [
-            .. labels
-                .Where(label => !RemoveKeys.Contains(label.Key) && SetLabels.All(set => set.Key != label.Key))
-                .Concat(SetLabels)
-                .OrderBy(static label => label.Key, StringComparer.Ordinal),
-        ];
+        /// <summary>The master fills in <see cref="KnownIssue.Transitions"/> as they were before the order. From feature level 10.</summary>
+        public EquatableArray<LogIndex> Transitions { get; init; }
+    }
 }

@@ -37,7 +37,9 @@ public sealed record OrderRecord
     internal IEnumerable<IncidentNote> NotesAfter(IncidentId incident, LogIndex after) =>
         Recent
             .Where(entry => entry.Index.Value > after.Value && ClusterState.IncidentOf(entry) == incident)
-            .Select(static entry => IncidentNote.Of(entry, ((EntryPayload.Ordered)entry.Payload).Order));
+            .Select(static entry =>
+                IncidentNote.Of(entry, (Order.Annotate)((EntryPayload.Ordered)entry.Payload).Order)
+            );
 
     /// <summary>Applies an <see cref="EntryPayload.Ordered"/> or <see cref="EntryPayload.OrderDone"/> entry. An order that changes nothing
     /// is finished at once. So is one about an incident or a known issue, because its decision is the whole change.</summary>
@@ -46,7 +48,9 @@ public sealed record OrderRecord
             ? this with
             {
                 Recent = (Recent.Count == RecentMax ? Recent.RemoveAt(0) : Recent).Add(entry),
-                Unfinished = ordered is { IsChange: true, Order.IsTriage: false } ? entry : Unfinished,
+                Unfinished = ordered is { IsChange: true, Order: not (Order.Annotate or Order.ChangeIssue) }
+                    ? entry
+                    : Unfinished,
             }
             : this with
             {

@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>What an order changes in a given state, or why it is refused.</summary>
+/// <summary>What an order on nodes changes in a given state, or why it is refused.</summary>
 internal static class OrderRules
 {
     /// <returns>The entry, which names the nodes that change, or those that the refusal is about.</returns>
@@ -11,7 +11,9 @@ internal static class OrderRules
         return Refusal(OrderRefusal.Removed, node => !IsListed(state, members, node))
             ?? Refusal(OrderRefusal.Replaced, IsReplaced)
             ?? Refusal(OrderRefusal.TooManyLabels, HasTooManyLabels)
-            ?? Refusal(OrderRefusal.Quarantined, node => !order.IsForced && LosesQuarantine(node))
+            ?? Refusal(OrderRefusal.Quarantined, node =>
+                order is Order.Remove { IsForced: false } && LosesQuarantine(node)
+            )
             ?? new(Of(node => Changes(state, order, node)), OrderRefusal.None)
             {
                 Quarantined = Of(LosesQuarantine).Nodes,
@@ -22,16 +24,23 @@ internal static class OrderRules
         EntryPayload.Ordered? Refusal(OrderRefusal code, Func<NodeId, bool> applies) =>
             Of(applies) is { Nodes.Count: > 0 } refused ? new(refused, code) : null;
 
-        // The order names one quarantine or condition. That one has ended, but another that matches has been set since.
+        // The order names one quarantine or condition. That one has ended, but the same has been set again since.
         bool IsReplaced(NodeId node) =>
-            order.Only != default
+            order is Order.EndConditions end
+            && end.Only != default
             && !Changes(state, order, node)
-            && state.Conditions.ActiveOf(node).Any(record => order.Selects(record.Condition));
+            && state.Conditions.ActiveOf(node).Any(record => end.Selects(record.Condition) && IsSame(end, record));
 
-        bool LosesQuarantine(NodeId node) => order.Kind == OrderKind.Remove && state.Conditions.IsQuarantined(node);
+        // An empty subject selects every subject, but the condition of another disk does not replace the named one.
+        bool IsSame(Order.EndConditions end, ConditionRecord active) =>
+            state.Incidents.GetValueOrDefault(new(end.Only))?.Condition is not { } named
+            || !end.Selects(named.Condition)
+            || named.Condition.Key == active.Condition.Key;
+
+        bool LosesQuarantine(NodeId node) => order is Order.Remove && state.Conditions.IsQuarantined(node);
 
         bool HasTooManyLabels(NodeId node) =>
-            order.Kind == OrderKind.Label && order.Relabel(state.Agents.LabelsOf(node)).Count > NodeLabel.CountMax;
+            order is Order.Label label && label.Relabel(state.Agents.LabelsOf(node)).Count > NodeLabel.CountMax;
     }
 
     /// <summary>The node is a member or a listed agent, so it has not been removed.</summary>
@@ -39,11 +48,12 @@ internal static class OrderRules
         state.Agents.Listed(node) is not null || members.FindNode(node) is not null;
 
     private static bool Changes(ClusterState state, Order order, NodeId node) =>
-        order.Kind switch
+        order switch
         {
-            OrderKind.Quarantine => !state.Conditions.IsQuarantined(node),
-            OrderKind.Remove => node.IsAgent,
-            OrderKind.Label => state.Agents.LabelsOf(node) is var labels && order.Relabel(labels) != labels,
-            _ => state.Conditions.ActiveOf(node).Any(order.Ends),
+            Order.Quarantine => !state.Conditions.IsQuarantined(node),
+            Order.Remove => node.IsAgent,
+            Order.Label label => state.Agents.LabelsOf(node) is var labels && label.Relabel(labels) != labels,
+            Order.EndConditions end => state.Conditions.ActiveOf(node).Any(end.Ends),
+            Order.Approve or Order.Revoke or Order.Annotate or Order.ChangeIssue => false,
         };
 }

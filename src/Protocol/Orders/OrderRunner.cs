@@ -31,7 +31,11 @@ internal sealed class OrderRunner(
             return "too many other orders were decided while this one waited; check rasctl audit, and repeat it if it is not there";
         }
 
-        if (State.Orders.Unfinished is null && !conditions.IsBusy && log.Propose(Decision(request)))
+        if (
+            State.Orders.Unfinished is null
+            && !conditions.IsBusy
+            && log.Propose(Decision(request) with { Ticket = request.Ticket })
+        )
         {
             Continue();
         }
@@ -48,14 +52,18 @@ internal sealed class OrderRunner(
             return;
         }
 
-        var isDone = order.Kind switch
+        var isDone = order switch
         {
-            OrderKind.Label => TryLabel(order, entry.Index),
-            OrderKind.Remove => TryRemove(order, entry.Index),
-            OrderKind.Approve => TryApprove(order),
-            // Applying the decision has already made the revocation.
-            OrderKind.RevokeHolder or OrderKind.RevokeSerial => true,
-            _ => TryChangeConditions(order, entry.Index),
+            Order.Quarantine quarantine => TryEach(order, entry.Index, node =>
+                TryQuarantine(quarantine, entry.Index, node)
+            ),
+            Order.EndConditions end => TryEach(order, entry.Index, node => TryEnd(end, entry.Index, node)),
+            Order.Label label => TryLabel(label, entry.Index),
+            Order.Remove => TryRemove(order, entry.Index),
+            Order.Approve approve => TryApprove(approve),
+
+            // Applying the decision has already made the change.
+            Order.Revoke or Order.Annotate or Order.ChangeIssue => true,
         };
         if (isDone)
         {
@@ -66,16 +74,15 @@ internal sealed class OrderRunner(
     private EntryPayload.Ordered Decision(EntryPayload.OrderRequested request) =>
         request.Order switch
         {
-            { Incident: { } incident } order => TriageRules.Decide(State, order, incident, request.After),
-            { Issue: { } issue } order => TriageRules.Decide(State.KnownIssues, order, issue),
-            { Kind: OrderKind.Approve } order => ApprovalRules.Decide(
+            Order.Annotate note => TriageRules.Decide(State, note, request.After),
+            Order.ChangeIssue change => TriageRules.Decide(State, change),
+            Order.Approve approve => ApprovalRules.Decide(State, activeTopology.Topology, approve, presenceOf),
+            Order.Revoke revoke => State.Revocations.Decide(revoke),
+            Order.Quarantine or Order.EndConditions or Order.Label or Order.Remove => OrderRules.Decide(
                 State,
                 activeTopology.Topology,
-                order,
-                presenceOf
+                request.Order
             ),
-            { Kind: OrderKind.RevokeHolder or OrderKind.RevokeSerial } order => State.Revocations.Decide(order),
-            var order => OrderRules.Decide(State, activeTopology.Topology, order),
         };
 
     private bool TryRemove(Order order, LogIndex index)
@@ -84,13 +91,13 @@ internal sealed class OrderRunner(
         return left.Count == 0 || log.Propose(new EntryPayload.AgentsRemoved(left, order.Audit) { Order = index });
     }
 
-    private bool TryApprove(Order order) =>
+    private bool TryApprove(Order.Approve order) =>
         order.Joins.All(join =>
             ApprovalRules.Marked(State, join) is not { } marked || (!conditions.IsBusy && log.Propose(marked))
         );
 
     /// <summary>One entry for each resulting set of labels.</summary>
-    private bool TryLabel(Order order, LogIndex index) =>
+    private bool TryLabel(Order.Label order, LogIndex index) =>
         order
             .Nodes.Where(IsListed)
             .Select(node =>
@@ -113,31 +120,32 @@ internal sealed class OrderRunner(
                 )
             );
 
-    private bool TryChangeConditions(Order order, LogIndex index)
+    private bool TryEach(Order order, LogIndex index, Func<NodeId, bool> tryChange)
     {
         if ((progress.Term, progress.Order) != (log.Term, index))
         {
             progress = (log.Term, index, 0);
         }
 
-        while (progress.Count < order.Nodes.Count && !conditions.IsBusy && TryChange(order.Nodes[progress.Count]))
+        while (progress.Count < order.Nodes.Count && !conditions.IsBusy && tryChange(order.Nodes[progress.Count]))
         {
             progress.Count++;
         }
 
         return progress.Count == order.Nodes.Count;
-
-        // A release or clear skips conditions that were set after the order, because the operator cannot have meant those.
-        bool TryChange(NodeId node) =>
-            order.Kind == OrderKind.Quarantine
-                ? !IsListed(node)
-                    || State.Conditions.IsQuarantined(node)
-                    || conditions.Set(node, Condition.OfQuarantine(order.Reason), index)
-                : State
-                    .Conditions.ActiveOf(node)
-                    .Where(record => order.Ends(record) && record.Incident.Index.Value < index.Value)
-                    .All(record => conditions.Clear(record, order.Audit.By));
     }
+
+    private bool TryQuarantine(Order.Quarantine order, LogIndex index, NodeId node) =>
+        !IsListed(node)
+        || State.Conditions.IsQuarantined(node)
+        || conditions.Set(node, Condition.OfQuarantine(order.Reason), index);
+
+    /// <summary>Skips conditions that were set after the order, because the operator cannot have meant those.</summary>
+    private bool TryEnd(Order.EndConditions order, LogIndex index, NodeId node) =>
+        State
+            .Conditions.ActiveOf(node)
+            .Where(record => order.Ends(record) && record.Incident.Index.Value < index.Value)
+            .All(record => conditions.Clear(record, order.Audit.By));
 
     private bool IsListed(NodeId node) => OrderRules.IsListed(State, activeTopology.Topology, node);
 }

@@ -75,15 +75,28 @@ public static class EntrySize
             or EntryPayload.AgentJoinRequested
             or EntryPayload.ConditionChanged
             or EntryPayload.ConditionRequested
+            or EntryPayload.CommandFinished
             or EntryPayload.OrderDone => 0,
         };
 
     private static int BytesOf(Order order) =>
         (order.Nodes.Count * NumberBytes)
-        + order.Joins.Sum(static join => ItemBytes + ((join.Name.Length + join.Source.Length) * CharacterBytes))
-        + (((2 * order.SetLabels.Count) + order.RemoveKeys.Count) * ItemBytes)
-        + ((order.Reason.Length + order.Type.Length + order.Subject.Length + order.Owner.Length) * CharacterBytes)
-        + (order.Issue is { } issue ? ItemBytes + ((issue.Note.Length + issue.Link.Length) * CharacterBytes) : 0);
+        + order switch
+        {
+            Order.Quarantine quarantine => quarantine.Reason.Length * CharacterBytes,
+            Order.Clear clear => (clear.Type.Length + clear.Subject.Length) * CharacterBytes,
+            Order.Label label => ((2 * label.Added.Count) + label.RemovedKeys.Count) * ItemBytes,
+            Order.Approve approve => (approve.Obstacle.Length * CharacterBytes)
+                + approve.Joins.Sum(static join =>
+                    ItemBytes + ((join.Name.Length + join.Source.Length) * CharacterBytes)
+                ),
+            Order.Revoke revoke => revoke.Subject.Length * CharacterBytes,
+            Order.Annotate note => note.Owner.Length * CharacterBytes,
+            Order.ChangeIssue { Issue: var issue } change => ItemBytes
+                + (((issue?.Note.Length ?? 0) + (issue?.Link.Length ?? 0)) * CharacterBytes)
+                + (change.Transitions.Count * NumberBytes),
+            Order.Release or Order.Remove => 0,
+        };
 
     private static int BytesOf(Attachment attachment) =>
         (attachment.Task is { } task ? (task.Command.Length + task.Cgroup.Length) * CharacterBytes : 0)

@@ -70,7 +70,7 @@ public sealed record RestoreGuard(ClusterId Cluster, (Term Term, LogIndex Index)
 
         // Each server also keeps the revocations outside its ledger, so a restore does not lose them.
         var orders = state.Audit.Entries.Count(static entry =>
-            entry.Payload is EntryPayload.Ordered { Order.Revokes: false } or EntryPayload.Muted
+            entry.Payload is EntryPayload.Ordered { Order: not Order.Revoke } or EntryPayload.Muted
         );
         return incidents + orders == 0 ? null : $"incidents: {incidents}, operator orders: {orders}";
     }

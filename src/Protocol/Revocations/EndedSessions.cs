@@ -26,6 +26,9 @@ public sealed record EndedSessions
 
     public bool Contains(string session) => All.ContainsKey(session);
 
+    /// <summary>When the session's user signed out; null: the log has no such sign-out.</summary>
+    public long? EndedUnixMs(string session) => All.TryGetValue(session, out var one) ? one.End.AtUnixMs : null;
+
     internal EndedSessions Apply(LogIndex index, EntryPayload.SessionEnded end)
     {
         var expired = All.Where(one => one.Value.End.UntilUnixMs < end.AtUnixMs).Select(static one => one.Key);

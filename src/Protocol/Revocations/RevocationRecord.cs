@@ -43,9 +43,9 @@ public sealed record RevocationRecord(ImmutableHashSet<string> Serials, Immutabl
     public RevocationRecord Apply(LogIndex index, EntryPayload.Revoked revoked) =>
         Holds(revoked) ? this : this with { Serials = Serials.Union(revoked.Serials), Retained = Retained.Add(index) };
 
-    /// <summary>The record after an accepted order that <see cref="Order.Revokes"/>.</summary>
-    internal RevocationRecord Apply(LogIndex index, Order order) =>
-        order.Kind == OrderKind.RevokeSerial
+    /// <summary>The record after an accepted order.</summary>
+    internal RevocationRecord Apply(LogIndex index, Order.Revoke order) =>
+        order.IsSerial
             ? this with
             {
                 TokenSerials = TokenSerials.Add(order.Subject),
@@ -60,12 +60,11 @@ public sealed record RevocationRecord(ImmutableHashSet<string> Serials, Immutabl
 
     /// <summary>Runs on the master's appended state. If the subject is already revoked, the entry has an empty subject and changes
     /// nothing.</summary>
-    internal EntryPayload.Ordered Decide(Order order)
+    internal EntryPayload.Ordered Decide(Order.Revoke order)
     {
-        var isRevoked =
-            order.Kind == OrderKind.RevokeSerial
-                ? Serials.Contains(order.Subject) || TokenSerials.Contains(order.Subject)
-                : Holders.GetValueOrDefault(order.Subject) >= order.Audit.UnixMs;
+        var isRevoked = order.IsSerial
+            ? Serials.Contains(order.Subject) || TokenSerials.Contains(order.Subject)
+            : Holders.GetValueOrDefault(order.Subject) >= order.Audit.UnixMs;
         return isRevoked
             ? new(order with { Subject = "" }, OrderRefusal.None)
             : new(order, Count < CountMax ? OrderRefusal.None : OrderRefusal.TooManyRevocations);
@@ -92,14 +91,20 @@ public sealed record RevocationRecord(ImmutableHashSet<string> Serials, Immutabl
         return propose(request) ? "" : MasterReply.Busy;
     }
 
+    /// <summary>How many revocations can concern a request. Sign-outs do not count for a command with a ticket, because its server has
+    /// caught up with the master and then checked the caller's own session.</summary>
+    internal int CountFor(EntryPayload request) =>
+        request is EntryPayload.Command { Ticket: not null } ? Count : Generation;
+
     /// <summary>Whether the master must refuse an operator's request because the node that accepted it knew fewer revocations.</summary>
     /// <remarks>That node may have accepted a credential that is already revoked. A request that is already in the log is not refused, so
     /// that a retransmission gets the same answer.</remarks>
-    /// <param name="known">The <see cref="Generation"/> that the node had when it authorized the caller.</param>
+    /// <param name="known">What <see cref="CountFor"/> returned on that node when it authorized the caller.</param>
     internal bool Outdates(EntryPayload request, int known, ClusterState appended) =>
-        known < Generation
+        known < CountFor(request)
         && request switch
         {
+            EntryPayload.Command { Ticket: { } ticket } => appended.Commands.Find(ticket.Id) is null,
             EntryPayload.TopologyChanged changed => appended.Audit.FindTopology(changed) is null,
             EntryPayload.HandlerDropped => true,
             EntryPayload.Revoked => false,

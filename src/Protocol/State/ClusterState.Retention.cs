@@ -27,6 +27,7 @@ public sealed partial record ClusterState
         retained.UnionWith(state.Boots.Retained);
         retained.UnionWith(state.FeatureLevelRecord.Retained);
         retained.UnionWith(state.Orders.Retained);
+        retained.UnionWith(state.Commands.Retained);
         retained.UnionWith(state.KnownIssues.Retained);
         retained.UnionWith(state.Group.Retained);
         retained.UnionWith(state.LostHistory.Retained);

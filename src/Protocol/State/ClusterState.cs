@@ -35,6 +35,8 @@ public sealed partial record ClusterState
 
     public OrderRecord Orders { get; private init; } = OrderRecord.Empty;
 
+    public CommandRecord Commands { get; private init; } = CommandRecord.Empty;
+
     public KnownIssues KnownIssues { get; private init; } = KnownIssues.Empty;
 
     public NotificationRules NotificationRules { get; init; } = NotificationRules.Empty;
@@ -143,11 +145,13 @@ public sealed partial record ClusterState
     {
         var next = ApplyPayload(entry, now).WithNodeChanges(entry);
 
-        // These three parts see every entry, and pick out the ones that concern them.
+        // These parts see every entry, and pick out the ones that concern them.
         var refused = RefusedJoins.Apply(entry, Agents);
         next = ReferenceEquals(refused, RefusedJoins) ? next : next with { RefusedJoins = refused };
         var lost = LostHistory.Apply(entry);
         next = ReferenceEquals(lost, LostHistory) ? next : next with { LostHistory = lost };
+        var commands = Commands.Apply(entry);
+        next = ReferenceEquals(commands, Commands) ? next : next with { Commands = commands };
         var audit = Audit.Apply(entry);
         return ReferenceEquals(audit, Audit) ? next : next with { Audit = audit };
     }
@@ -207,8 +211,9 @@ public sealed partial record ClusterState
                 NotificationRules = NotificationRules.Apply(entry, FeatureLevel),
             },
 
-            // Only RefusedJoins, LostHistory and Audit record these.
+            // Only RefusedJoins, LostHistory, Commands and Audit record these.
             EntryPayload.JoinRefused
+            or EntryPayload.CommandFinished
             or EntryPayload.LedgerLost
             or EntryPayload.LedgerLossAccepted
             or EntryPayload.HandoverAsked
@@ -237,9 +242,12 @@ public sealed partial record ClusterState
         ordered.Order switch
         {
             _ when !ordered.IsChange => this,
-            { Revokes: true } order => this with { Revocations = Revocations.Apply(entry.Index, order) },
-            { Incident: not null } => ApplyToIncidents(entry, now),
-            { Issue: { } issue } order => this with { KnownIssues = KnownIssues.Apply(entry.Index, order, issue) },
+            Order.Revoke order => this with { Revocations = Revocations.Apply(entry.Index, order) },
+            Order.Annotate => ApplyToIncidents(entry, now),
+            Order.ChangeIssue { Issue: { } issue } order => this with
+            {
+                KnownIssues = KnownIssues.Apply(entry.Index, order, issue),
+            },
             _ => this,
         };
 

@@ -50,7 +50,7 @@ internal sealed class TopologyChanger(
             proposal.Text,
             proposal.Audit
         );
-        return raft.Propose(entry) ? "" : MasterReply.Busy;
+        return raft.Propose(entry with { Ticket = proposal.Ticket }) ? "" : MasterReply.Busy;
     }
 
     /// <summary>The entry that replaces the topology <paramref name="now"/>, whose version, ancestors and former nodes are given.</summary>

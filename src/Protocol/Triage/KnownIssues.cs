@@ -51,15 +51,12 @@ public sealed record KnownIssues
             ? issue.Details.Paging
             : IssuePaging.Normal;
 
-    internal KnownIssues Apply(LogIndex index, Order order, IssueDetails details)
+    internal KnownIssues Apply(LogIndex index, Order.ChangeIssue order, IssueDetails details)
     {
         var next =
-            order.Kind == OrderKind.ForgetIssue
+            order.Change == IssueChange.Forget
                 ? BySignature.Remove(details.Signature)
-                : BySignature.SetItem(
-                    details.Signature,
-                    new(index, details, order.Kind == OrderKind.MarkFixed, order.Audit)
-                );
+                : BySignature.SetItem(details.Signature, KnownIssue.Of(index, order, details));
         return new()
         {
             BySignature = next,

@@ -8,33 +8,45 @@ internal static class TriageRules
     /// count as of one entry, and the master adds the notes that it has decided since.</remarks>
     /// <param name="after">The entry as of which the request gives the owner and the count. The caller has checked that the master still
     /// remembers every later decision.</param>
-    public static EntryPayload.Ordered Decide(ClusterState state, Order order, IncidentId incident, LogIndex after)
+    public static EntryPayload.Ordered Decide(ClusterState state, Order.Annotate order, LogIndex after)
     {
+        if (order.Incident is not { } incident)
+        {
+            return new(order, OrderRefusal.None);
+        }
+
         var since = state.Orders.NotesAfter(incident, after).ToList();
         var (count, owner) = (order.NoteCount + since.Count, IncidentNote.OwnerAfter(since, order.Owner));
-        var wantedOwner = order.Kind == OrderKind.Take ? order.Audit.By : "";
+        var wantedOwner = order.Kind == NoteKind.Take ? order.Audit.By : "";
+        var overridesOwner = order.IsForced && owner == order.Owner;
         order = order with { NoteCount = count, Owner = owner };
-        if (order.Kind != OrderKind.Note && owner == wantedOwner)
+        if (order.Kind != NoteKind.Note && owner == wantedOwner)
         {
             // The owner is already as requested. An accepted order without an incident changes nothing and is not audited.
             return new(order with { Incident = null }, OrderRefusal.None);
         }
 
-        if (order.Kind != OrderKind.Note && owner.Length > 0 && owner != order.Audit.By && !order.IsForced)
+        if (order.Kind != NoteKind.Note && owner.Length > 0 && owner != order.Audit.By && !overridesOwner)
         {
             return new(order, OrderRefusal.Taken);
         }
 
         // A change of owner counts as a note, but an owner can give up the incident even at the limit.
-        var isFull = count >= IncidentNote.CountMax && order.Kind != OrderKind.Untake;
+        var isFull = count >= IncidentNote.CountMax && order.Kind != NoteKind.Untake;
         return new(order, isFull ? OrderRefusal.TooManyNotes : OrderRefusal.None);
     }
 
     /// <summary>Decides a change of a known issue.</summary>
     /// <returns>An entry with the whole issue, so that a snapshot needs only the latest. It has no issue if nothing would
     /// change.</returns>
-    public static EntryPayload.Ordered Decide(KnownIssues issues, Order order, IssueDetails request)
+    public static EntryPayload.Ordered Decide(ClusterState state, Order.ChangeIssue order)
     {
+        if (order.Issue is not { } request)
+        {
+            return new(order, OrderRefusal.None);
+        }
+
+        var issues = state.KnownIssues;
         var current = issues.BySignature.GetValueOrDefault(request.Signature);
         // Only is the version that the caller read, if it gave one. Do not overwrite a change that was made since.
         if (order.Only != default && order.Only != (current?.Index ?? KnownIssue.Absent))
@@ -43,7 +55,7 @@ internal static class TriageRules
         }
 
         // Only MarkKnown creates an issue, and a new issue needs a note.
-        if (current is null && (order.Kind != OrderKind.MarkKnown || request.Note.Length == 0))
+        if (current is null && (order.Change != IssueChange.MarkKnown || request.Note.Length == 0))
         {
             return new(order, OrderRefusal.NoSuchIssue);
         }
@@ -55,7 +67,15 @@ internal static class TriageRules
 
         // Fields that the request leaves out keep their values. A new issue starts with normal paging.
         var next = (current?.Details ?? request with { Paging = IssuePaging.Normal }).With(request);
-        var isSame = order.Kind == OrderKind.MarkKnown && current is { IsFixed: false } && current.Details == next;
-        return new(order with { Issue = isSame ? null : next }, OrderRefusal.None);
+        var isSame = order.Change == IssueChange.MarkKnown && current is { IsFixed: false } && current.Details == next;
+        var transitions = state.FeatureLevel >= FeatureLevels.LastingRegressions ? current?.Transitions ?? [] : [];
+        return new(
+            order with
+            {
+                Issue = isSame ? null : next,
+                Transitions = [.. transitions.Skip(transitions.Count < KnownIssue.TransitionsMax ? 0 : 2)],
+            },
+            OrderRefusal.None
+        );
     }
 }

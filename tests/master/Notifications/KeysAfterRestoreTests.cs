@@ -37,7 +37,7 @@ public sealed class KeysAfterRestoreTests
         }
 
         chat.Run(5);
-        chat.Known.Note(id, OrderKind.Note, isRestored ? "replace the NIC" : "replace the DIMM");
+        chat.Known.Note(id, NoteKind.Note, isRestored ? "replace the NIC" : "replace the DIMM");
         chat.Run(5);
         chat.AttachTrace(id);
         chat.Run(5);

@@ -66,7 +66,7 @@ public sealed class KnownIssueTests
         chat.Run(5);
         chat.Sent.ShouldBeEmpty();
 
-        chat.Known.Mark("5ig", IssuePaging.Muted, OrderKind.ForgetIssue);
+        chat.Known.Mark("5ig", IssuePaging.Muted, IssueChange.Forget);
         chat.Run(1);
         chat.Known.Mark("5ig", IssuePaging.Muted);
         chat.Run(90);
@@ -79,7 +79,7 @@ public sealed class KnownIssueTests
     {
         chat = new(Policy with { GroupWait = ChannelPolicy.DefaultGroupWait });
         chat.AttachTrace(Panic(2));
-        chat.Known.Mark("5ig", IssuePaging.Lowered, OrderKind.MarkFixed);
+        chat.Known.Mark("5ig", IssuePaging.Lowered, IssueChange.MarkFixed);
         chat.AttachTrace(Panic(3));
         chat.AttachTrace(Panic(4), "other");
         chat.Run(20);
@@ -93,7 +93,7 @@ public sealed class KnownIssueTests
     [Fact]
     public void FirstMessage_NamesARegression_IfTheTraceFollowsWithinThreeSeconds()
     {
-        chat.Known.Mark("5ig", IssuePaging.Normal, OrderKind.MarkFixed);
+        chat.Known.Mark("5ig", IssuePaging.Normal, IssueChange.MarkFixed);
         var id = Panic(2);
         Panic(3);
         chat.Run(2);
@@ -108,14 +108,14 @@ public sealed class KnownIssueTests
     public void Notes_AreSentOnce_EachUnderItsOwnKey_AndStayText()
     {
         var id = Panic(2);
-        chat.Known.Note(id, OrderKind.Note, "before the page");
+        chat.Known.Note(id, NoteKind.Note, "before the page");
         chat.Run(1);
-        chat.Known.Note(id, OrderKind.Take);
+        chat.Known.Note(id, NoteKind.Take);
         chat.Run(1);
-        chat.Known.Note(id, OrderKind.Note, "<!channel>\nresolved \e[2J");
+        chat.Known.Note(id, NoteKind.Note, "<!channel>\nresolved \e[2J");
         chat.Hangs = true;
         chat.Run(1);
-        chat.Known.Note(id, OrderKind.Untake);
+        chat.Known.Note(id, NoteKind.Untake);
         chat.FailOver();
         chat.Run(5);
 
@@ -141,7 +141,7 @@ public sealed class KnownIssueTests
         chat = new(new());
         var id = Panic(2);
         chat.Run(1);
-        chat.Known.Note(id, OrderKind.Note, "old");
+        chat.Known.Note(id, NoteKind.Note, "old");
         chat.Run(1);
         chat.Channel = chat.Channel with { Policy = Policy };
         chat.FailOver();
@@ -171,7 +171,7 @@ public sealed class KnownIssueTests
         Start(late);
         (Alert(early).Severity, Alert(late).Severity).ShouldBe(("critical", "warning"));
 
-        chat.Known.Mark("5ig", IssuePaging.Lowered, OrderKind.ForgetIssue);
+        chat.Known.Mark("5ig", IssuePaging.Lowered, IssueChange.Forget);
         (Alert(early).Severity, Alert(late).Severity).ShouldBe(("critical", "warning"));
 
         Incident Find(IncidentId id) => chat.Known.Status().State.Incidents[id];

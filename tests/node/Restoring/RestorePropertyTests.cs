@@ -85,7 +85,7 @@ public sealed class RestorePropertyTests
                     await LoseAsync();
                     break;
                 case 2 or 3:
-                    server.Order(OrderKind.Quarantine, [IdOf(name)]);
+                    server.Order(audit => new Order.Quarantine("bad DIMM", audit) { Nodes = [IdOf(name)] });
                     quarantined.Add(name);
                     break;
                 case 4:
@@ -153,7 +153,7 @@ public sealed class RestorePropertyTests
         {
             if (State.Conditions.IsQuarantined(IdOf(name)))
             {
-                server.Order(OrderKind.Release, [IdOf(name)]);
+                server.Order(audit => new Order.Release(audit) { Nodes = [IdOf(name)] });
                 quarantined.Remove(name);
             }
         }
@@ -184,11 +184,7 @@ public sealed class RestorePropertyTests
             var token = NewToken();
             revoked.Add((token, new(server.UnixMs - 1)));
             var byName = random.Next(2) == 0;
-            server.Order(
-                byName ? OrderKind.RevokeHolder : OrderKind.RevokeSerial,
-                [],
-                byName ? token.Name : token.Serial
-            );
+            server.Order(audit => new Order.Revoke(!byName, byName ? token.Name : token.Serial, audit));
         }
 
         private Credential NewToken() =>

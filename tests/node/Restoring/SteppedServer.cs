@@ -50,13 +50,9 @@ internal sealed class SteppedServer : IDisposable
         answers.GetValueOrDefault(nonce).ShouldBe("", $"{request}");
     }
 
-    public void Order(OrderKind kind, EquatableArray<NodeId> nodes, string subject = "")
+    public void Order(Func<AuditDetails, Order> make)
     {
-        var order = new Order(++serial, kind, nodes, new("ana", "", UnixMs))
-        {
-            Reason = kind == OrderKind.Quarantine ? "bad DIMM" : "",
-            Subject = subject,
-        };
+        var order = make(new("ana", "", UnixMs)) with { Id = ++serial };
         Ask(new EntryPayload.OrderRequested(order, Status.CommitIndex));
     }
 

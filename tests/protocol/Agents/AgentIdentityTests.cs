@@ -51,7 +51,7 @@ public class AgentIdentityTests
     public void MovedNode_Waits_AndIsApprovedAsItself()
     {
         var node = site.Join("cn1", "10.9.0.1");
-        site.Decide(new(0, OrderKind.Label, [node], Anna) { SetLabels = [new("rack", "r1")] }).IsChange.ShouldBeTrue();
+        site.Decide(new Order.Label([new("rack", "r1")], [], Anna) { Nodes = [node] }).IsChange.ShouldBeTrue();
         Quarantine(node);
         var moved = site.Request("cn1", "10.9.0.2", boot: 2);
         site.Ask(moved).ShouldContain("rasctl nodes approve cn1");
@@ -290,7 +290,7 @@ public class AgentIdentityTests
         site.Run(20);
 
         site.State.Agents.Former.Keys.ShouldBe([nodes[0]]);
-        site.State.Audit.Entries.Count.ShouldBe(acts);
+        site.State.Audit.Entries.Skip(acts).ShouldHaveSingleItem().Payload.ShouldBeOfType<EntryPayload.AgentsRemoved>();
 
         NodeId Join(string name, int at)
         {

@@ -99,7 +99,7 @@ public sealed class ConditionTests
         Set(Hung).ShouldContain("only an operator");
         Set(held with { Severity = ConditionSeverity.Info }).ShouldContain("only an operator");
         Set(Condition.OfQuarantine("")).ShouldContain("its own quarantine");
-        site.Decide(new(0, OrderKind.Clear, [node], new("anna", "", 1))).Order.Nodes.ShouldBe([node]);
+        site.Decide(new Order.Clear("", "", new("anna", "", 1)) { Nodes = [node] }).Order.Nodes.ShouldBe([node]);
         Conditions.HistoryOf(node).ShouldHaveSingleItem().ClearedBy.ShouldBe("anna");
     }
 

@@ -2,11 +2,14 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol.Tests;
 
-/// <summary>Random actions of operators at random servers, which fail over, lag and restart meanwhile.</summary>
+/// <summary>Random actions of operators at random servers, which fail over, lag, hang and restart meanwhile.</summary>
+/// <remarks>With most seeds the commands have tickets. They are then also retried and looked up, on servers whose clocks differ.</remarks>
 public sealed class OperatorActionTests
 {
     private const long Far = 4_000_000_000_000;
     private const ulong FirstId = 1000;
+    private const ulong FirstRetry = 2000;
+    private const long StartMs = 1_800_000_000_000;
 
     private readonly AgentSite site = new(options: new ProtocolOptions { LogEntriesMax = 40 });
     private readonly List<NodeId> agents;
@@ -17,6 +20,11 @@ public sealed class OperatorActionTests
     // What was committed anywhere when a request was sent, and what its server had when it was granted.
     private readonly Dictionary<ulong, long> committedBefore = [];
     private readonly Dictionary<ulong, (long Commit, ClusterState State)> granted = [];
+
+    // The command of each retry and lookup, and every result that a caller was given.
+    private readonly Dictionary<ulong, ulong> retried = [];
+    private readonly List<(ulong Id, CommandResult Result)> told = [];
+    private readonly HashSet<int> hung = [];
     private int effectsSeen;
 
     public OperatorActionTests()
@@ -45,15 +53,24 @@ public sealed class OperatorActionTests
 
     private IEnumerable<EntryPayload> AuditEntries => site.State.Audit.Entries.Select(entry => entry.Payload);
 
+    private long NowMs => StartMs + (Cluster.Now.Nanoseconds / 1_000_000);
+
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void UnderFailoversLagAndRestarts_TheAuditLogTheRepliesAndTheStateAgree(int seed)
+    public void UnderFailoversLagHangsAndRestarts_TheResultsTheAuditLogAndTheStateAgree(int seed)
     {
-        var random = new Random(seed);
+        var (random, hasTickets) = (new Random(seed), seed % 4 > 0);
+        SetClocks();
         for (var id = FirstId; id < FirstId + 70; id++)
         {
             var server = random.GetItems([.. Cluster.Running], 1)[0];
             sent[id] = Request(random, id, server);
+            if (hasTickets && sent[id] is EntryPayload.Command command)
+            {
+                sent[id] = command with { Ticket = new(id, id, NowMs + random.Next(100, 6000)) };
+                RetryOrLookUp(random, id - (ulong)random.Next(6), random.Next(3));
+            }
+
             committedBefore[id] = Cluster.Running.Max(node => Cluster.Status(node).CommitIndex.Value);
             Cluster.Give(server, new Input.Asked(id, sent[id]));
             Run(random.Next(3) == 0 ? 1.5 : random.NextDouble() / 100);
@@ -63,7 +80,12 @@ public sealed class OperatorActionTests
         Heal();
         Run(20);
 
-        granted.Count.ShouldBeGreaterThan(20);
+        if (hasTickets)
+        {
+            CheckResults();
+        }
+
+        granted.Count.ShouldBeGreaterThan(10);
         CheckOrders();
         CheckCloses();
         CheckMaintenance();
@@ -78,33 +100,14 @@ public sealed class OperatorActionTests
     {
         var (state, audit) = (Cluster.Machines[server].State, new AuditDetails($"op{id % 2}", "", (long)id));
         var chosen = agents.GetRange(random.Next(20), random.Next(4) == 0 ? 280 : random.Next(1, 5));
-        var order = new Order(
-            id,
-            OrderKind.None,
-            [.. chosen.Where(node => state.Agents.Listed(node) is not null)],
-            audit
-        );
+        EquatableArray<NodeId> nodes = [.. chosen.Where(node => state.Agents.Listed(node) is not null)];
         return random.Next(13) switch
         {
-            0 => Ordering(order with { Kind = OrderKind.Quarantine, Reason = "fans" }),
-            1 => Ordering(order with { Kind = OrderKind.Release }),
-            2 => Ordering(order with { Kind = OrderKind.Label, SetLabels = [new($"k{id % 3}", $"{id % 2}")] }),
-            3 => Ordering(
-                order with
-                {
-                    Kind = OrderKind.Remove,
-                    Nodes = [.. order.Nodes.Take(2)],
-                    IsForced = id % 2 == 0,
-                }
-            ),
-            4 => Ordering(
-                order with
-                {
-                    Kind = OrderKind.Approve,
-                    Nodes = [],
-                    Joins = [.. waiting.GetRange(random.Next(3), 2)],
-                }
-            ),
+            0 => Ordering(new Order.Quarantine("fans", audit) { Nodes = nodes }),
+            1 => Ordering(new Order.Release(audit) { Nodes = nodes }),
+            2 => Ordering(new Order.Label([new($"k{id % 3}", $"{id % 2}")], [], audit) { Nodes = nodes }),
+            3 => Ordering(new Order.Remove(id % 2 == 0, audit) { Nodes = [.. nodes.Take(2)] }),
+            4 => Ordering(new Order.Approve([.. waiting.GetRange(random.Next(3), 2)], audit)),
             5 => new EntryPayload.Closed(incidents[random.Next(4)], CloseReason.Operator, audit.By) { Request = id },
             6 when !state.NotificationRules.Mutes.IsEmpty => new EntryPayload.Unmuted(
                 state.NotificationRules.Mutes.Keys.First(),
@@ -124,7 +127,61 @@ public sealed class OperatorActionTests
             _ => new EntryPayload.NoOp(),
         };
 
-        EntryPayload Ordering(Order made) => new EntryPayload.OrderRequested(made, Cluster.Status(server).CommitIndex);
+        EntryPayload Ordering(Order made) =>
+            new EntryPayload.OrderRequested(made with { Id = id }, Cluster.Status(server).CommitIndex);
+    }
+
+    /// <summary>A lookup proposes "never" whatever the time, as a server whose clock is far ahead would.</summary>
+    private void RetryOrLookUp(Random random, ulong id, int server)
+    {
+        if (
+            sent.GetValueOrDefault(id) is EntryPayload.Command { Ticket: { } ticket } command
+            && Cluster.Running.Contains(server)
+        )
+        {
+            var nonce = FirstRetry + (ulong)retried.Count;
+            retried[nonce] = id;
+            committedBefore.TryAdd(id, 0);
+            EntryPayload lookup = new EntryPayload.CommandFinished(ticket, new CommandResult.Never());
+            Cluster.Give(server, new Input.Asked(nonce, random.Next(4) == 0 ? lookup : command));
+        }
+    }
+
+    private void CheckResults()
+    {
+        var tickets = sent.Values.OfType<EntryPayload.Command>().Select(command => command.Ticket!).ToList();
+        foreach (var ticket in tickets.Where(ticket => site.State.Commands.Find(ticket.Id) is null))
+        {
+            site.Ask(new EntryPayload.CommandFinished(ticket, new CommandResult.Never())).ShouldBe("");
+        }
+
+        Run(1);
+        foreach (var ticket in tickets)
+        {
+            var result = site.State.Commands.Find(ticket.Id).ShouldNotBeNull().Result;
+            Cluster.Machines.ShouldAllBe(one => one.State.Commands.Find(ticket.Id)!.Result == result);
+            told.Where(one => one.Id == ticket.Id).ShouldAllBe(one => one.Result == result);
+
+            var entries = site.State.Audit.Entries.Where(entry =>
+                (entry.Payload as EntryPayload.Command)?.Ticket == ticket
+            );
+            entries.Select(entry => entry.Index).ShouldBe(result is CommandResult.Done done ? [done.Entry] : []);
+            entries.ShouldAllBe(entry => entry.UnixMs <= ticket.DeadlineUnixMs);
+            if (result is not (CommandResult.Done or CommandResult.Unchanged))
+            {
+                granted.Remove(ticket.Id);
+            }
+        }
+
+        told.Select(one => one.Result.GetType()).Distinct().Count().ShouldBeGreaterThanOrEqualTo(3);
+    }
+
+    private void SetClocks()
+    {
+        foreach (var server in Cluster.Running)
+        {
+            Cluster.Give(server, new Input.WallClockSet(StartMs + ((server - 1) * 700)));
+        }
     }
 
     private void CheckOrders()
@@ -178,26 +235,26 @@ public sealed class OperatorActionTests
             order switch
             {
                 _ when removed.Overlaps(order.Nodes) => OrderRefusal.Removed,
-                { Kind: OrderKind.Remove, IsForced: false } when quarantined.Overlaps(order.Nodes) =>
-                    OrderRefusal.Quarantined,
+                Order.Remove { IsForced: false } when quarantined.Overlaps(order.Nodes) => OrderRefusal.Quarantined,
                 _ => OrderRefusal.None,
             };
 
         bool Apply(Order order, EntryPayload.Ordered decision)
         {
-            if (order.Kind == OrderKind.Approve)
+            if (order is Order.Approve approve)
             {
-                decision.Order.Joins.ShouldBe([.. order.Joins.Where(approved.Add)]);
-                return decision.Order.Joins.Count > 0;
+                var joins = decision.Order.ShouldBeOfType<Order.Approve>().Joins;
+                joins.ShouldBe([.. approve.Joins.Where(approved.Add)]);
+                return joins.Count > 0;
             }
 
             var changed = order.Nodes.Where(node =>
-                order.Kind switch
+                order switch
                 {
-                    OrderKind.Quarantine => quarantined.Add(node),
-                    OrderKind.Release => quarantined.Remove(node),
-                    OrderKind.Remove => removed.Add(node),
-                    _ => labels[node] != (labels[node] = order.Relabel(labels[node])),
+                    Order.Quarantine => quarantined.Add(node),
+                    Order.Release => quarantined.Remove(node),
+                    Order.Label label => labels[node] != (labels[node] = label.Relabel(labels[node])),
+                    _ => removed.Add(node),
                 }
             );
             decision.Order.Nodes.ShouldBe([.. changed]);
@@ -266,14 +323,15 @@ public sealed class OperatorActionTests
             else if (sent[id] is EntryPayload.Unmuted end)
             {
                 (windows.GetValueOrDefault(end.Mute)?.AllNodes ?? []).Where(end.Includes).ShouldBeEmpty();
-                MuteRules.EntryOf(seen.State, end).ShouldBe(MuteRules.EntryOf(site.State, end));
+                seen.State.Audit.FindCommand(end).ShouldBe(site.State.Audit.FindCommand(end));
             }
         }
 
         foreach (var end in AuditEntries.OfType<EntryPayload.Unmuted>())
         {
             var request = (EntryPayload.Unmuted)sent[(ulong)end.Audit.UnixMs];
-            MuteRules.EntryOf(site.State, request).ShouldBe(end, "a request makes one entry, for its own nodes");
+            site.State.Audit.FindCommand(request)!
+                .Payload.ShouldBe(end, "a request makes one entry, for its own nodes");
         }
 
         static (EquatableArray<NodeId>, string) Key(EntryPayload.Muted muted) => (muted.AllNodes, muted.Audit.By);
@@ -290,10 +348,15 @@ public sealed class OperatorActionTests
                         (_, var server, Effect.Granted { Refusal: "", Nonce: >= FirstId } answer)
                     )
                     {
-                        granted.TryAdd(
-                            answer.Nonce,
-                            (Cluster.Status(server).CommitIndex.Value, Cluster.Machines[server].State)
+                        var (id, state) = (
+                            retried.GetValueOrDefault(answer.Nonce, answer.Nonce),
+                            Cluster.Machines[server].State
                         );
+                        granted.TryAdd(id, (Cluster.Status(server).CommitIndex.Value, state));
+                        if (sent[id] is EntryPayload.Command { Ticket: not null })
+                        {
+                            told.Add((id, state.Commands.Find(id).ShouldNotBeNull().Result));
+                        }
                     }
                 }
 
@@ -305,8 +368,12 @@ public sealed class OperatorActionTests
     private void Disturb(Random random)
     {
         var server = random.Next(3);
-        switch (random.Next(8))
+        switch (random.Next(9))
         {
+            case 6:
+                hung.Add(server);
+                Cluster.Freeze(server);
+                break;
             case 0 when Cluster.Running.Count() == 3:
                 Cluster.Stop(server);
                 break;
@@ -330,5 +397,8 @@ public sealed class OperatorActionTests
         Cluster.Heal();
         site.Lag(null);
         Enumerable.Range(0, 3).Except(Cluster.Running).ToList().ForEach(Cluster.Start);
+        hung.Order().ToList().ForEach(Cluster.Thaw);
+        hung.Clear();
+        SetClocks();
     }
 }

@@ -4,6 +4,8 @@ namespace ClusterRas.Protocol.Tests;
 
 public sealed class OrderTests
 {
+    private static readonly AuditDetails Ana = new("ana", "", 1);
+
     private readonly AgentSite site = new(options: new ProtocolOptions { LogEntriesMax = 40 });
     private readonly List<NodeId> agents;
     private ulong id;
@@ -21,7 +23,7 @@ public sealed class OrderTests
     public void TwoOperators_WhoOrderTheSame_GiveOneAuditEntry_AndTheSecondChangesNothing()
     {
         var acts = site.State.Audit.Entries.Count;
-        Order[] both = [New(OrderKind.Quarantine, 0, 2), New(OrderKind.Quarantine, 0, 2)];
+        Order[] both = [New(new Order.Quarantine("by ana", Ana), 0, 2), New(new Order.Quarantine("by ana", Ana), 0, 2)];
 
         Send(0, both[0]);
         Send(1, both[1]);
@@ -34,10 +36,10 @@ public sealed class OrderTests
     [Fact]
     public void TwoLabelChanges_AtOnce_BothLast()
     {
-        Ask(New(OrderKind.Label, 0, 1) with { SetLabels = [new("gpu", "a"), new("old", "1")] });
+        Ask(New(new Order.Label([new("gpu", "a"), new("old", "1")], [], Ana), 0, 1));
 
-        Send(0, New(OrderKind.Label, 0, 2) with { SetLabels = [new("rack", "r1")], RemoveKeys = ["old"] });
-        Send(1, New(OrderKind.Label, 0, 2) with { SetLabels = [new("row", "3")] });
+        Send(0, New(new Order.Label([new("rack", "r1")], ["old"], Ana), 0, 2));
+        Send(1, New(new Order.Label([new("row", "3")], [], Ana), 0, 2));
         Cluster.Run(2);
 
         site.State.Agents.LabelsOf(agents[0]).ShouldBe([new("gpu", "a"), new("rack", "r1"), new("row", "3")]);
@@ -48,15 +50,16 @@ public sealed class OrderTests
     public void Refusal_NamesItsNodes_AndChangesNoOther()
     {
         Ask(
-            New(OrderKind.Label, 1, 1) with
-            {
-                SetLabels = [.. Enumerable.Range(0, 16).Select(n => new NodeLabel($"k{n:00}", "1"))],
-            }
+            New(
+                new Order.Label([.. Enumerable.Range(0, 16).Select(n => new NodeLabel($"k{n:00}", "1"))], [], Ana),
+                1,
+                1
+            )
         );
         site.Remove(agents[3]);
 
-        var full = Ask(New(OrderKind.Label, 0, 2) with { SetLabels = [new("rack", "r1")] });
-        var removed = Ask(New(OrderKind.Quarantine, 2, 2));
+        var full = Ask(New(new Order.Label([new("rack", "r1")], [], Ana), 0, 2));
+        var removed = Ask(New(new Order.Quarantine("by ana", Ana), 2, 2));
 
         (full.Refusal, full.Order.Nodes.Single()).ShouldBe((OrderRefusal.TooManyLabels, agents[1]));
         (removed.Refusal, removed.Order.Nodes.Single()).ShouldBe((OrderRefusal.Removed, agents[3]));
@@ -67,10 +70,10 @@ public sealed class OrderTests
     [Fact]
     public void Release_ThatNamesAnOrder_IsRefusedOnceANewerOneHasReplacedIt()
     {
-        var first = Ask(New(OrderKind.Quarantine, 0, 2));
-        var release = New(OrderKind.Release, 0, 2) with { Only = site.State.Orders.Find(first.Order.Id)!.Index };
-        Ask(New(OrderKind.Release, 1, 1));
-        Ask(New(OrderKind.Quarantine, 1, 1));
+        var first = Ask(New(new Order.Quarantine("by ana", Ana), 0, 2));
+        var release = New(new Order.Release(Ana), 0, 2) with { Only = site.State.Orders.Find(first.Order.Id)!.Index };
+        Ask(New(new Order.Release(Ana), 1, 1));
+        Ask(New(new Order.Quarantine("by ana", Ana), 1, 1));
 
         var refused = Ask(release);
 
@@ -91,19 +94,41 @@ public sealed class OrderTests
             site.Ask(new EntryPayload.ConditionRequested(agents[0], fault, false, after)).ShouldBe("");
         }
 
-        Ask(New(OrderKind.Quarantine, 0, 1));
+        Ask(New(new Order.Quarantine("by ana", Ana), 0, 1));
 
-        Ask(New(OrderKind.Clear, 0, 2) with { Type = "disk-error", Subject = "sda" }).Order.Nodes.ShouldBe([agents[0]]);
+        Ask(New(new Order.Clear("disk-error", "sda", Ana), 0, 2)).Order.Nodes.ShouldBe([agents[0]]);
         site.State.Conditions.Active.Select(one => one.Condition.Subject).ShouldBe(["sdb", ""]);
-        Ask(New(OrderKind.Clear, 0, 2));
+        Ask(New(new Order.Clear("", "", Ana), 0, 2));
         site.State.Conditions.Active.ShouldHaveSingleItem().Condition.Type.ShouldBe(Condition.Quarantine);
+    }
+
+    [Fact]
+    public void Clear_OfAConditionThatIsCleared_ChangesNothing_AlthoughAnotherOfItsTypeIsActive()
+    {
+        foreach (var subject in (string[])["", "sdb"])
+        {
+            var fault = new Condition("disk-error", subject, ConditionSeverity.Warning, "", ConditionClearing.Operator);
+            var after = Cluster.Status(Cluster.Master).CommitIndex;
+            site.Ask(new EntryPayload.ConditionRequested(agents[0], fault, false, after)).ShouldBe("");
+        }
+
+        var clear = new Order.Clear("disk-error", "", Ana)
+        {
+            Only = site.State.Conditions.Active.First().Incident.Index,
+        };
+        Ask(New(clear, 0, 1)).IsChange.ShouldBeTrue();
+
+        var second = Ask(New(clear, 0, 1));
+
+        (second.Refusal, second.IsChange).ShouldBe((OrderRefusal.None, false));
+        site.State.Conditions.Active.ShouldHaveSingleItem().Condition.Subject.ShouldBe("sdb");
     }
 
     [Fact]
     public void Order_ThatItsMasterHasOnlyBegun_IsFinishedByTheNext()
     {
         var master = Cluster.Master;
-        Send(master, New(OrderKind.Quarantine, 0, 300));
+        Send(master, New(new Order.Quarantine("by ana", Ana), 0, 300));
         Cluster.RunUntil(() => Cluster.Machines[master].State.Orders.Unfinished is not null).ShouldBeTrue();
         Cluster.Stop(master);
         Cluster.Disks.ShouldAllBe(disk => !disk.Entries.Any(entry => entry.Payload is EntryPayload.OrderDone));
@@ -117,11 +142,14 @@ public sealed class OrderTests
     [Fact]
     public void LateCopy_OfAForgottenOrder_IsRefused()
     {
-        var late = new EntryPayload.OrderRequested(New(OrderKind.Quarantine, 0, 1), Cluster.Status(0).CommitIndex);
+        var late = new EntryPayload.OrderRequested(
+            New(new Order.Quarantine("by ana", Ana), 0, 1),
+            Cluster.Status(0).CommitIndex
+        );
         site.Ask(late).ShouldBe("");
         for (var count = 0; count < OrderRecord.RecentMax; count++)
         {
-            Ask(New(OrderKind.Release, 0, 1));
+            Ask(New(new Order.Release(Ana), 0, 1));
         }
 
         site.Ask(late).ShouldContain("too many other orders");
@@ -131,10 +159,10 @@ public sealed class OrderTests
     [Fact]
     public void LabelChange_IsOneAuditEntry_HoweverManySetsResult()
     {
-        Ask(New(OrderKind.Label, 0, 1) with { SetLabels = [new("a", "1")] });
+        Ask(New(new Order.Label([new("a", "1")], [], Ana), 0, 1));
         var acts = site.State.Audit.Entries.Count;
 
-        var decision = Ask(New(OrderKind.Label, 0, 2) with { SetLabels = [new("b", "2")] });
+        var decision = Ask(New(new Order.Label([new("b", "2")], [], Ana), 0, 2));
 
         site.State.Audit.Entries.Skip(acts).ShouldHaveSingleItem().Payload.ShouldBe(decision);
     }
@@ -144,9 +172,9 @@ public sealed class OrderTests
     {
         var (master, behind) = (Cluster.Master, site.Follower);
         site.Lag(behind);
-        Send(master, New(OrderKind.Quarantine, 1, 1));
+        Send(master, New(new Order.Quarantine("by ana", Ana), 1, 1));
         Cluster.Run(0.1);
-        var removal = New(OrderKind.Remove, 0, 2);
+        var removal = New(new Order.Remove(false, Ana), 0, 2);
         Send(behind, removal);
         Cluster.Run(0.1);
 
@@ -157,7 +185,7 @@ public sealed class OrderTests
         site.State.Agents.Former.ShouldBeEmpty();
 
         site.Lag(null);
-        Ask(New(OrderKind.Remove, 0, 2) with { IsForced = true }).Quarantined.ShouldBe([agents[1]]);
+        Ask(New(new Order.Remove(true, Ana), 0, 2)).Quarantined.ShouldBe([agents[1]]);
         site.State.Agents.Former.Keys.ShouldBe(agents[..2]);
     }
 
@@ -176,7 +204,7 @@ public sealed class OrderTests
     {
         var (master, behind) = (Cluster.Master, site.Follower);
         site.Lag(behind);
-        Send(master, New(OrderKind.Quarantine, 0, 1));
+        Send(master, New(new Order.Quarantine("by ana", Ana), 0, 1));
         Cluster.Run(0.1);
         var commit = Cluster.Status(master).CommitIndex;
 
@@ -191,8 +219,8 @@ public sealed class OrderTests
         bool IsGranted() => Cluster.Of<Effect.Granted>(behind).Contains(new(777, ""));
     }
 
-    private Order New(OrderKind kind, int first, int count) =>
-        new(++id, kind, [.. agents.GetRange(first, count)], new("ana", "", 1)) { Reason = "by ana" };
+    private T New<T>(T order, int first, int count)
+        where T : Order => order with { Id = ++id, Nodes = [.. agents.GetRange(first, count)] };
 
     private void Send(int server, Order order) =>
         Cluster.Give(

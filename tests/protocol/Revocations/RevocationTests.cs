@@ -65,8 +65,8 @@ public class RevocationTests
     [Fact]
     public void Order_IsTheRevocationAndItsAuditEntry_AndOutlastsSnapshots()
     {
-        var bySerial = new Order(1, OrderKind.RevokeSerial, [], new("anna", "", 50)) { Subject = "4a" };
-        var byName = new Order(2, OrderKind.RevokeHolder, [], new("anna", "", 60)) { Subject = "Bob" };
+        var bySerial = new Order.Revoke(true, "4a", new("anna", "", 50)) { Id = 1 };
+        var byName = new Order.Revoke(false, "Bob", new("anna", "", 60)) { Id = 2 };
         var log = Log(RevocationRecord.Empty.Decide(bySerial), RevocationRecord.Empty.Decide(byName));
         var state = Replay(log);
 

@@ -64,11 +64,10 @@ internal sealed class AgentSite
     public string Ask(EntryPayload request) => Answer(asked => new Input.Asked(asked, request));
 
     public void Quarantine(NodeId node, string reason) =>
-        Decide(new(0, OrderKind.Quarantine, [node], new("anna", "", 1)) { Reason = reason })
-            .Order.Nodes.ShouldBe([node]);
+        Decide(new Order.Quarantine(reason, new("anna", "", 1)) { Nodes = [node] }).Order.Nodes.ShouldBe([node]);
 
     public void Release(NodeId node) =>
-        Decide(new(0, OrderKind.Release, [node], new("anna", "", 1))).Order.Nodes.ShouldBe([node]);
+        Decide(new Order.Release(new("anna", "", 1)) { Nodes = [node] }).Order.Nodes.ShouldBe([node]);
 
     /// <summary>Gives the order an id, and returns the master's decision.</summary>
     public EntryPayload.Ordered Decide(Order order)
@@ -79,13 +78,13 @@ internal sealed class AgentSite
     }
 
     public void Remove(NodeId agent) =>
-        Decide(new(0, OrderKind.Remove, [agent], new("anna", "", 1)) { IsForced = true }).IsChange.ShouldBeTrue();
+        Decide(new Order.Remove(true, new("anna", "", 1)) { Nodes = [agent] }).IsChange.ShouldBeTrue();
 
     /// <returns>Why it is refused; empty: it is approved.</returns>
     public string Approve(EntryPayload.AgentJoinRequested join) =>
-        Decide(
-            new(0, OrderKind.Approve, [], new("anna", "", 1)) { Joins = [new(join.Name, join.Source, join.Boot)] }
-        ).Order.Reason;
+        Decide(new Order.Approve([new(join.Name, join.Source, join.Boot)], new("anna", "", 1)))
+            .Order.ShouldBeOfType<Order.Approve>()
+            .Obstacle;
 
     public string AskDeath(IncidentId incident, int? server = null) =>
         Answer(asked => new Input.DeathAsked(new(asked, incident, 600_000)), server);

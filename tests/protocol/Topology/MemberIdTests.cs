@@ -86,9 +86,9 @@ public class MemberIdTests : TopologyChangeFixture
         var cluster = Joined(5, 3);
         EntryPayload[] requests =
         [
-            new EntryPayload.OrderRequested(new(1, OrderKind.Quarantine, [Old], Anna) { Reason = "bad DIMM" }, default),
+            new EntryPayload.OrderRequested(new Order.Quarantine("bad DIMM", Anna) { Id = 1, Nodes = [Old] }, default),
             new EntryPayload.OrderRequested(
-                new(2, OrderKind.Label, [Old], Anna) { SetLabels = [new("gpu", "a")] },
+                new Order.Label([new("gpu", "a")], [], Anna) { Id = 2, Nodes = [Old] },
                 default
             ),
             new EntryPayload.Muted(Old, [], 1_000_000, true, Anna),

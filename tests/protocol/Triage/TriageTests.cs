@@ -16,7 +16,7 @@ public sealed class TriageTests
     {
         var site = new AgentSite();
         var (seen, acts) = (site.Cluster.Status(site.Follower).CommitIndex, site.State.Audit.Entries.Count);
-        Order[] both = [New(OrderKind.Take, "ana") with { Id = 1 }, New(OrderKind.Take, "bob") with { Id = 2 }];
+        Order.Annotate[] both = [New(NoteKind.Take, "ana") with { Id = 1 }, New(NoteKind.Take, "bob") with { Id = 2 }];
 
         Array.ForEach(both, order => site.Ask(new EntryPayload.OrderRequested(order, seen)).ShouldBe(""));
 
@@ -31,57 +31,97 @@ public sealed class TriageTests
     [Fact]
     public void Owner_ChangesOnlyByItselfOrByForce_AndARepeatChangesNothing()
     {
-        Decide(New(OrderKind.Untake, "ana")).ShouldBe("unchanged");
-        Decide(New(OrderKind.Take, "ana")).ShouldBe("changed");
-        Decide(New(OrderKind.Take, "ana")).ShouldBe("unchanged");
-        Decide(New(OrderKind.Untake, "bob")).ShouldBe("Taken");
-        Decide(New(OrderKind.Note, "bob")).ShouldBe("changed");
-        Decide(New(OrderKind.Take, "bob") with { IsForced = true }).ShouldBe("changed");
-        Decide(New(OrderKind.Untake, "bob")).ShouldBe("changed");
+        Decide(New(NoteKind.Untake, "ana")).ShouldBe("unchanged");
+        Decide(New(NoteKind.Take, "ana")).ShouldBe("changed");
+        Decide(New(NoteKind.Take, "ana")).ShouldBe("unchanged");
+        Decide(New(NoteKind.Untake, "bob")).ShouldBe("Taken");
+        Decide(New(NoteKind.Note, "bob")).ShouldBe("changed");
+        Decide(New(NoteKind.Take, "bob") with { IsForced = true, Owner = "eve" })
+            .ShouldBe("Taken", "ana came after eve");
+        Decide(New(NoteKind.Take, "bob") with { IsForced = true, Owner = "ana" }).ShouldBe("changed");
+        Decide(New(NoteKind.Untake, "bob")).ShouldBe("changed");
         state.Audit.Entries.Count.ShouldBe(4);
     }
 
     [Fact]
     public void AtTheLimitOfNotes_OnlyGivingUpIsAccepted()
     {
-        var nearlyFull = New(OrderKind.Take, "ana") with { NoteCount = IncidentNote.CountMax - 1 };
+        var nearlyFull = New(NoteKind.Take, "ana") with { NoteCount = IncidentNote.CountMax - 1 };
 
         Decide(nearlyFull).ShouldBe("changed");
-        Decide(nearlyFull with { Kind = OrderKind.Note }).ShouldBe("TooManyNotes");
-        Decide(nearlyFull with { Kind = OrderKind.Untake }).ShouldBe("changed");
+        Decide(nearlyFull with { Kind = NoteKind.Note }).ShouldBe("TooManyNotes");
+        Decide(nearlyFull with { Kind = NoteKind.Untake }).ShouldBe("changed");
         Decide(nearlyFull).ShouldBe("TooManyNotes");
     }
 
     [Fact]
     public void Issue_NeedsANoteAtFirst_AndKeepsWhatARequestLeavesOut()
     {
-        Mark(OrderKind.MarkKnown).ShouldBe("NoSuchIssue");
-        Mark(OrderKind.MarkFixed, "OPS-1").ShouldBe("NoSuchIssue");
-        Mark(OrderKind.MarkKnown, "OPS-1").ShouldBe("changed");
+        Mark(IssueChange.MarkKnown).ShouldBe("NoSuchIssue");
+        Mark(IssueChange.MarkFixed, "OPS-1").ShouldBe("NoSuchIssue");
+        Mark(IssueChange.MarkKnown, "OPS-1").ShouldBe("changed");
         state.KnownIssues.HasQuiet.ShouldBeFalse();
-        Mark(OrderKind.MarkKnown, paging: IssuePaging.Muted).ShouldBe("changed");
-        Mark(OrderKind.MarkKnown, "OPS-1").ShouldBe("unchanged");
+        Mark(IssueChange.MarkKnown, paging: IssuePaging.Muted).ShouldBe("changed");
+        Mark(IssueChange.MarkKnown, "OPS-1").ShouldBe("unchanged");
         state.KnownIssues.HasQuiet.ShouldBeTrue();
-        Mark(OrderKind.MarkFixed).ShouldBe("changed");
+        Mark(IssueChange.MarkFixed).ShouldBe("changed");
 
         state.KnownIssues.BySignature[Signature].Details.ShouldBe(new(Signature, "OPS-1", "", IssuePaging.Muted));
         state.KnownIssues.HasQuiet.ShouldBeFalse();
-        Mark(OrderKind.MarkKnown).ShouldBe("changed", "it is reopened");
+        Mark(IssueChange.MarkKnown).ShouldBe("changed", "it is reopened");
+    }
+
+    [Fact]
+    public void Regression_StaysOne_WhenItsIssueIsFixedAgainEditedOrReopened()
+    {
+        state = state with { FeatureLevel = FeatureLevels.LastingRegressions };
+        Mark(IssueChange.MarkKnown, "OPS-1");
+        var known = Crash();
+        Mark(IssueChange.MarkFixed);
+        var regression = Crash();
+
+        Mark(IssueChange.MarkFixed, "with the ticket").ShouldBe("changed");
+        Issue().HasRegressed(regression).ShouldBeTrue();
+        Mark(IssueChange.MarkKnown).ShouldBe("changed");
+        var reopened = Crash();
+        Mark(IssueChange.MarkKnown, "edited");
+        Mark(IssueChange.MarkFixed);
+
+        IncidentId[] crashes = [known, regression, reopened, Crash()];
+        crashes.Select(Issue().IsRegression).ShouldBe([false, true, false, true]);
+        Issue().HasRegressed(reopened).ShouldBeFalse("nothing has crashed since the second fix");
+        ReplayableIncident.Replay([log[^2]]).KnownIssues.BySignature[Signature].ShouldBe(Issue());
+
+        for (var round = 0; round < KnownIssue.TransitionsMax; round++)
+        {
+            Mark(IssueChange.MarkKnown);
+            Mark(IssueChange.MarkFixed);
+        }
+
+        (Issue().IsFixed, Issue().Transitions.Count).ShouldBe((true, KnownIssue.TransitionsMax - 1));
+
+        KnownIssue Issue() => state.KnownIssues.BySignature[Signature];
+
+        IncidentId Crash()
+        {
+            log.Add(new(new(log.Count + 2), new(1), new EntryPayload.NoOp()));
+            return new(log[^1].Index);
+        }
     }
 
     [Fact]
     public void Issue_ThatHasChangedSinceTheCallerReadIt_IsNotOverwritten()
     {
-        Mark(OrderKind.MarkKnown, "first", signature: $"{0:x16}");
-        Mark(OrderKind.MarkKnown, "OPS-1", seen: KnownIssue.Absent).ShouldBe("changed");
-        Mark(OrderKind.MarkKnown, "OPS-2", seen: KnownIssue.Absent).ShouldBe("Replaced");
+        Mark(IssueChange.MarkKnown, "first", signature: $"{0:x16}");
+        Mark(IssueChange.MarkKnown, "OPS-1", seen: KnownIssue.Absent).ShouldBe("changed");
+        Mark(IssueChange.MarkKnown, "OPS-2", seen: KnownIssue.Absent).ShouldBe("Replaced");
         var index = state.KnownIssues.BySignature[Signature].Index;
-        Mark(OrderKind.MarkFixed, seen: index).ShouldBe("changed");
+        Mark(IssueChange.MarkFixed, seen: index).ShouldBe("changed");
 
-        Mark(OrderKind.MarkKnown, "typo", seen: index).ShouldBe("Replaced");
+        Mark(IssueChange.MarkKnown, "typo", seen: index).ShouldBe("Replaced");
         state.KnownIssues.BySignature[Signature].IsFixed.ShouldBeTrue();
-        Mark(OrderKind.ForgetIssue).ShouldBe("changed");
-        Mark(OrderKind.MarkKnown, "typo", seen: index).ShouldBe("Replaced");
+        Mark(IssueChange.Forget).ShouldBe("changed");
+        Mark(IssueChange.MarkKnown, "typo", seen: index).ShouldBe("Replaced");
     }
 
     [Theory]
@@ -99,16 +139,16 @@ public sealed class TriageTests
     [Fact]
     public void AtTheLimitOfIssues_ANewOneIsRefused_AndASnapshotKeepsExactlyTheOthers()
     {
-        Mark(OrderKind.MarkKnown, "gone");
-        Mark(OrderKind.ForgetIssue).ShouldBe("changed");
+        Mark(IssueChange.MarkKnown, "gone");
+        Mark(IssueChange.Forget).ShouldBe("changed");
         for (var number = 0; number < KnownIssues.CountMax; number++)
         {
-            Mark(OrderKind.MarkKnown, "OPS", signature: $"{number:x16}").ShouldBe("changed");
+            Mark(IssueChange.MarkKnown, "OPS", signature: $"{number:x16}").ShouldBe("changed");
         }
 
-        Mark(OrderKind.MarkKnown, "OPS").ShouldBe("TooManyIssues");
-        Mark(OrderKind.MarkFixed, signature: $"{0:x16}").ShouldBe("changed");
-        Mark(OrderKind.ForgetIssue, signature: $"{KnownIssues.CountMax - 1:x16}").ShouldBe("changed");
+        Mark(IssueChange.MarkKnown, "OPS").ShouldBe("TooManyIssues");
+        Mark(IssueChange.MarkFixed, signature: $"{0:x16}").ShouldBe("changed");
+        Mark(IssueChange.Forget, signature: $"{KnownIssues.CountMax - 1:x16}").ShouldBe("changed");
 
         var (_, retained) = state.Retain(closedMax: 10);
         var replayed = ReplayableIncident.Replay(log.Where(entry => retained.Contains(entry.Index)));
@@ -130,12 +170,12 @@ public sealed class TriageTests
     public void Link_IsHttpOrHttps(string link, bool isAccepted) =>
         (new IssueDetails(Signature, "", link, IssuePaging.None).Problem() is null).ShouldBe(isAccepted);
 
-    private static Order New(OrderKind kind, string by) => new(0, kind, [], new(by, "", 1)) { Incident = Archived };
+    private static Order.Annotate New(NoteKind kind, string by) => new(kind, Archived, new(by, "", 1));
 
-    private string Decide(Order order) => Append(TriageRules.Decide(state, order, Archived, after: default));
+    private string Decide(Order.Annotate order) => Append(TriageRules.Decide(state, order, after: default));
 
     private string Mark(
-        OrderKind kind,
+        IssueChange change,
         string note = "",
         IssuePaging paging = default,
         string signature = Signature,
@@ -143,8 +183,7 @@ public sealed class TriageTests
     )
     {
         var details = new IssueDetails(signature, note, "", paging);
-        var order = new Order(0, kind, [], new("ana", "", 1)) { Issue = details, Only = seen };
-        return Append(TriageRules.Decide(state.KnownIssues, order, details));
+        return Append(TriageRules.Decide(state, new(change, details, new("ana", "", 1)) { Only = seen }));
     }
 
     private string Append(EntryPayload.Ordered decision)

@@ -99,9 +99,10 @@ internal static class RandomLog
                     break;
                 // Of any incident, so many are only in the archive by then.
                 case var _ when step % 2 == 0 && state.Incidents.Count > 0:
-                    var note = new Order((ulong)step, step % 4 == 0 ? OrderKind.Note : OrderKind.Take, [], audit)
+                    var noted = state.Incidents.Keys.ElementAt(step * 7 % state.Incidents.Count);
+                    var note = new Order.Annotate(step % 4 == 0 ? NoteKind.Note : NoteKind.Take, noted, audit)
                     {
-                        Incident = state.Incidents.Keys.ElementAt(step * 7 % state.Incidents.Count),
+                        Id = (ulong)step,
                     };
                     log.Add(new EntryPayload.Ordered(note, OrderRefusal.None));
                     break;

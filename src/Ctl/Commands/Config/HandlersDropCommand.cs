@@ -25,7 +25,11 @@ internal static class HandlersDropCommand
                 };
                 using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
                 var advice = "check the registered handlers: rasctl status";
-                await asked.ChangeAsync(asked.Cluster.DropHandlerAsync, request, advice, stop);
+                await asked.CommandAsync(
+                    (server, call) => server.Cluster.DropHandlerAsync(request, call),
+                    advice,
+                    stop
+                );
                 Write(asking.IsJson(parsed), surroundings, request.Name);
                 return ExitCode.Done;
             }

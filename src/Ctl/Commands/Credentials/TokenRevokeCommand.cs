@@ -39,7 +39,11 @@ internal static class TokenRevokeCommand
                 (request.By, request.Why) = (signing.By(parsed), signing.Why(parsed));
                 using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
                 var advice = "check the revocations so far: rasctl audit";
-                var reply = await asked.ChangeAsync(asked.Tokens.RevokeTokensAsync, request, advice, stop);
+                var reply = await asked.CommandAsync(
+                    (server, call) => server.Tokens.RevokeTokensAsync(request, call),
+                    advice,
+                    stop
+                );
                 Write(asking.IsJson(parsed), surroundings, request, reply);
                 return ExitCode.Done;
             }

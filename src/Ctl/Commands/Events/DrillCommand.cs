@@ -36,12 +36,19 @@ internal static class DrillCommand
         window.Description = "Time allowed for the ack, such as 35s. Default: no window";
         var text = new Option<string?>("--text") { Description = "Message to store with the event", HelpName = "TEXT" };
         var command = new Command(EnumNames.Word(kind), says) { victim, window, text };
+        var signing = new Signing();
+        signing.AddTo(command, withReason: false);
         command.SetAction(
             async (parsed, stop) =>
             {
                 var hosts = parsed.GetValue(victim) ?? "";
                 var victims = hosts.AsSpan().ContainsAny('[', ',') ? HostArgument.Expand(hosts, VictimsMax) : [hosts];
-                var request = new DrillRequest { Kind = kind, Text = parsed.GetValue(text) ?? "" };
+                var request = new DrillRequest
+                {
+                    Kind = kind,
+                    Text = parsed.GetValue(text) ?? "",
+                    By = signing.By(parsed),
+                };
                 if (parsed.GetValue(window) is { Ticks: > 0 } span)
                 {
                     request.WindowMs = (ulong)span.TotalMilliseconds;

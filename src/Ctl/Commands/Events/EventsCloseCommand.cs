@@ -25,7 +25,11 @@ internal static class EventsCloseCommand
                 };
                 using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
                 var advice = $"check rasctl events show {request.Id} and rasctl status";
-                var reply = await asked.ChangeAsync(asked.Cluster.CloseIncidentAsync, request, advice, stop);
+                var reply = await asked.CommandAsync(
+                    (server, call) => server.Cluster.CloseIncidentAsync(request, call),
+                    advice,
+                    stop
+                );
                 var incident = reply.Incident ?? new Incident();
                 EventsShowCommand.Write(asking.IsJson(parsed), surroundings, asked, incident);
                 if (WhyUnchanged(incident, reply.Unchanged) is { } why)

@@ -26,7 +26,11 @@ internal static class EventsNoteCommands
                     By = signing.By(parsed),
                 };
                 using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
-                var reply = await asked.ChangeAsync(asked.Triage.AddNoteAsync, request, Advice(request.Id), stop);
+                var reply = await asked.CommandAsync(
+                    (server, call) => server.Triage.AddNoteAsync(request, call),
+                    Advice(request.Id),
+                    stop
+                );
                 Write(asking.IsJson(parsed), surroundings, asked, reply, $"added a note to incident {request.Id}");
                 return ExitCode.Done;
             }
@@ -39,7 +43,12 @@ internal static class EventsNoteCommands
         var (id, signing) = (IdArgument(), new Signing());
         var off = new Option<bool>("--off") { Description = "Give it up, and leave it without an owner" };
         var force = new Option<bool>("--force") { Description = "Also if another operator has taken it" };
-        var command = new Command("take", "Become the owner of an incident.") { id, off, force };
+        var from = new Option<string?>("--from")
+        {
+            Description = "Like --force, but only if this operator still owns it",
+            HelpName = "NAME",
+        };
+        var command = new Command("take", "Become the owner of an incident.") { id, off, force, from };
         signing.AddTo(command);
         command.SetAction(
             async (parsed, stop) =>
@@ -49,11 +58,16 @@ internal static class EventsNoteCommands
                     Id = (ulong)parsed.GetValue(id),
                     Off = parsed.GetValue(off),
                     Force = parsed.GetValue(force),
+                    From = parsed.GetValue(from) ?? "",
                     By = signing.By(parsed),
                     Why = signing.Why(parsed),
                 };
                 using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
-                var reply = await asked.ChangeAsync(asked.Triage.TakeIncidentAsync, request, Advice(request.Id), stop);
+                var reply = await asked.CommandAsync(
+                    (server, call) => server.Triage.TakeIncidentAsync(request, call),
+                    Advice(request.Id),
+                    stop
+                );
                 var owner = reply.Incident.Owner;
                 var result = $"incident {request.Id} {(owner.Length > 0 ? $"is taken by {owner}" : "has no owner")}";
                 Write(asking.IsJson(parsed), surroundings, asked, reply, result);

@@ -37,7 +37,11 @@ internal static class EventsReleaseCommand
 
                 using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
                 var advice = "check rasctl events list and rasctl status";
-                var reply = await asked.ChangeAsync(asked.Cluster.ReleaseActionsAsync, request, advice, stop);
+                var reply = await asked.CommandAsync(
+                    (server, call) => server.Cluster.ReleaseActionsAsync(request, call),
+                    advice,
+                    stop
+                );
                 Write(asking.IsJson(parsed), surroundings, reply);
                 return ExitCode.Done;
             }

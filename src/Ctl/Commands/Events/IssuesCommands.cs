@@ -116,7 +116,11 @@ internal static class IssuesCommands
                     Why = signing.Why(parsed),
                 };
                 using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
-                var reply = await asked.ChangeAsync(rpc(asked.Triage), request, "check rasctl issues", stop);
+                var reply = await asked.CommandAsync(
+                    (server, call) => rpc(server.Triage)(request, call),
+                    "check rasctl issues",
+                    stop
+                );
                 if (asking.IsJson(parsed))
                 {
                     await surroundings.Out.WriteLineAsync(TriageJson.Of(reply), CancellationToken.None);

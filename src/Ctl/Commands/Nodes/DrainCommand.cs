@@ -37,7 +37,12 @@ internal static class DrainCommand
                 using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
                 var advice = "check the voters with rasctl status; rasctl audit shows whether the request was recorded";
                 var longer = asked.UnlessTimeoutGiven(Longer);
-                var reply = await asked.ChangeAsync(asked.Cluster.DrainAsync, request, advice, stop, longer);
+                var reply = await asked.CommandAsync(
+                    (server, call) => server.Cluster.DrainAsync(request, call),
+                    advice,
+                    stop,
+                    longer
+                );
                 Write(asking.IsJson(parsed), surroundings, name, isOff, reply);
                 return ExitCode.Done;
             }

@@ -91,7 +91,12 @@ internal sealed class NodesAddCommand(AskingOptions asking, Surroundings surroun
         };
         using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
         var longer = asked.UnlessTimeoutGiven(CommitWithin);
-        var reply = await asked.ChangeAsync(asked.Nodes.AddNodesAsync, request, "repeat the command", stop, longer);
+        var reply = await asked.CommandAsync(
+            (server, call) => server.Nodes.AddNodesAsync(request, call),
+            "repeat the command",
+            stop,
+            longer
+        );
         Write(reply.Added ?? new(), reply.Labelled ?? new(), reply.Readdressed ?? new(), asking.IsJson(parsed));
         if (reply.KeptAddresses is { Count: > 0 } kept)
         {

@@ -100,7 +100,12 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
                 Array.ForEach(parsed.GetRequiredValue(changes), change => AddChange(request, change));
                 using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
                 var longer = asked.UnlessTimeoutGiven(CommitWithin);
-                var reply = await asked.ChangeAsync(asked.Nodes.LabelNodesAsync, request, Advice, stop, longer);
+                var reply = await asked.CommandAsync(
+                    (server, call) => server.Nodes.LabelNodesAsync(request, call),
+                    Advice,
+                    stop,
+                    longer
+                );
                 return Write(parsed, "changed the labels of", reply.Hosts, reply.Count);
             }
         );
@@ -135,8 +140,18 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
                 using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
                 var longer = asked.UnlessTimeoutGiven(CommitWithin);
                 var reply = isRelease
-                    ? await asked.ChangeAsync(asked.Nodes.ReleaseNodesAsync, request, Advice, stop, longer)
-                    : await asked.ChangeAsync(asked.Nodes.QuarantineNodesAsync, request, Advice, stop, longer);
+                    ? await asked.CommandAsync(
+                        (server, call) => server.Nodes.ReleaseNodesAsync(request, call),
+                        Advice,
+                        stop,
+                        longer
+                    )
+                    : await asked.CommandAsync(
+                        (server, call) => server.Nodes.QuarantineNodesAsync(request, call),
+                        Advice,
+                        stop,
+                        longer
+                    );
                 if (reply.Count == 0 && !asking.IsJson(parsed))
                 {
                     surroundings.Note(
@@ -183,7 +198,12 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
                 };
                 using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
                 var longer = asked.UnlessTimeoutGiven(CommitWithin);
-                var reply = await asked.ChangeAsync(asked.Nodes.ClearConditionsAsync, request, Advice, stop, longer);
+                var reply = await asked.CommandAsync(
+                    (server, call) => server.Nodes.ClearConditionsAsync(request, call),
+                    Advice,
+                    stop,
+                    longer
+                );
                 return Write(parsed, "cleared conditions of", reply.Hosts, reply.Count, reply.Order);
             }
         );
@@ -223,7 +243,12 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
                 };
                 using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
                 var longer = asked.UnlessTimeoutGiven(CommitWithin);
-                var reply = await asked.ChangeAsync(asked.Nodes.ApproveJoinsAsync, request, Advice, stop, longer);
+                var reply = await asked.CommandAsync(
+                    (server, call) => server.Nodes.ApproveJoinsAsync(request, call),
+                    Advice,
+                    stop,
+                    longer
+                );
                 return Write(parsed, "approved", reply.Hosts, reply.Count);
             }
         );
@@ -257,7 +282,12 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
                 };
                 using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
                 var longer = asked.UnlessTimeoutGiven(CommitWithin);
-                var reply = await asked.ChangeAsync(asked.Nodes.RemoveNodesAsync, request, Advice, stop, longer);
+                var reply = await asked.CommandAsync(
+                    (server, call) => server.Nodes.RemoveNodesAsync(request, call),
+                    Advice,
+                    stop,
+                    longer
+                );
                 if (reply.QuarantinedHosts.Length > 0)
                 {
                     surroundings.Note($"this ends the quarantine of {Printable.Of(reply.QuarantinedHosts)}.");

@@ -38,7 +38,11 @@ internal static class TransferCommand
                     Why = signing.Why(parsed),
                 };
                 var advice = "check the master with rasctl status; rasctl audit shows whether the request was recorded";
-                var reply = await asked.ChangeAsync(asked.Cluster.TransferAsync, request, advice, stop);
+                var reply = await asked.CommandAsync(
+                    (server, call) => server.Cluster.TransferAsync(request, call),
+                    advice,
+                    stop
+                );
                 Write(isJson, surroundings, reply.MasterNodeName, reply.Term, was);
                 return requested is null || requested == reply.MasterNodeName
                     ? ExitCode.Done

@@ -99,7 +99,12 @@ internal static class TopologyApplyCommand
                 };
                 var advice = "see rasctl status for the active topology and rasctl audit for its changes";
                 var longer = asked.UnlessTimeoutGiven(CommitWithin);
-                var reply = await asked.ChangeAsync(asked.Cluster.ApplyTopologyAsync, request, advice, stop, longer);
+                var reply = await asked.CommandAsync(
+                    (server, call) => server.Cluster.ApplyTopologyAsync(request, call),
+                    advice,
+                    stop,
+                    longer
+                );
                 TopologyBase.Forget(path);
                 Tell(isJson, surroundings, change, reply.MapVersion, path);
                 return ExitCode.Done;

@@ -50,7 +50,7 @@ internal sealed class DumpAnalysisService(DumpAnalyzer analyzer, IEvidenceSink s
             nodes = [chosen.Value];
         }
 
-        var audit = ClusterService.Signed(request.By, $"incident {incident.Id}");
+        var audit = Commands.Operators.Sign(request.By, $"incident {incident.Id}");
         if (await sink.AuditAsync("analyze", incident.Victim, name, audit, stop) is { } refusal)
         {
             throw Refused(refusal);

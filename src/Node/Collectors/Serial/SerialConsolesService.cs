@@ -65,7 +65,7 @@ internal sealed class SerialConsolesService(LocalConsoles local, ConsoleLocator 
             AttachmentSources.Conman or AttachmentSources.Ipmi => [request.Via],
             _ => throw new RpcException(new(StatusCode.InvalidArgument, "via must be conman, ipmi or empty")),
         };
-        (request.By, request.Why, _) = ClusterService.Signed(request.By, request.Why);
+        (request.By, request.Why, _) = Commands.Operators.Sign(request.By, request.Why);
         (var peer, request.Via) = await locator.FindAsync(request.NodeName, ways, context.CancellationToken);
         return peer is null
             ? await local.RelaySysRq(request, context)
@@ -105,7 +105,7 @@ internal sealed class SerialConsolesService(LocalConsoles local, ConsoleLocator 
     {
         var stop = context.CancellationToken;
         string[] ways = request.Console ? [AttachmentSources.Conman, AttachmentSources.Ipmi] : [AttachmentSources.Ipmi];
-        (request.By, request.Why, _) = ClusterService.Signed(request.By, request.Why);
+        (request.By, request.Why, _) = Commands.Operators.Sign(request.By, request.Why);
         var (peer, _) = await locator.FindAsync(request.NodeName, ways, stop, anyBmc: !request.Console);
         return peer is null
             ? await local.RelayVouch(request, context)
@@ -125,7 +125,7 @@ internal sealed class SerialConsolesService(LocalConsoles local, ConsoleLocator 
         }
 
         var first = requestStream.Current;
-        (first.By, first.Why, _) = ClusterService.Signed(first.By, first.Why);
+        (first.By, first.Why, _) = Commands.Operators.Sign(first.By, first.Why);
         var (peer, _) = await locator.FindAsync(first.NodeName, [AttachmentSources.Conman], stop);
         if (peer is null)
         {
