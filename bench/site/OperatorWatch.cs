@@ -36,7 +36,9 @@ internal sealed class OperatorWatch : IAsyncDisposable
             SlowestStatus = await SlowerAsync(SlowestStatus, () =>
                 Command.OutputOfAsync([.. cluster.Rasctl, "status"])
             );
-            SlowestOverview = await SlowerAsync(SlowestOverview, () => console.GetStringAsync("api/overview"));
+            SlowestOverview = await SlowerAsync(SlowestOverview, () =>
+                console.GetStringAsync("api/v1/stream?once=true")
+            );
         }
     }
 }

@@ -1,7 +1,5 @@
 using System.Globalization;
 using System.Net;
-using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using ClusterRas.Console.Connections;
 using ClusterRas.Console.Stream;
 using ClusterRas.Console.View;
@@ -25,13 +23,11 @@ public sealed class ConsoleHost : IAsyncDisposable
     public const int StreamsMax = 64;
 
     private readonly ConsoleFeed feed;
-    private readonly TimeProvider clock;
     private readonly WebApplication app;
     private readonly PageFiles page = new();
     private readonly Func<IReadOnlySet<string>> hosts;
     private readonly ConsoleSource source;
     private readonly Lazy<PrometheusEndpoint> metrics;
-    private int streams;
 
     /// <summary>Puts it together.</summary>
     /// <param name="hosts">Host names and addresses of the cluster's nodes, besides those that are plain addresses.</param>
@@ -54,7 +50,6 @@ public sealed class ConsoleHost : IAsyncDisposable
         IConsoleAccess? access
     )
     {
-        this.clock = clock;
         this.hosts = hosts;
         this.source = source;
         metrics = new(() => new PrometheusEndpoint(source.Version));
@@ -63,6 +58,7 @@ public sealed class ConsoleHost : IAsyncDisposable
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddRoutingCore();
         builder.Services.AddSingleton(logs);
+        builder.Services.AddSingleton(new OpenStreams(feed, clock));
         builder.Services.AddSingleton<IHostLifetime, ManualLifetime>();
         builder.WebHost.UseKestrelCore();
         builder.Services.AddSingleton<IConnectionListenerFactory>(Connections);
@@ -78,13 +74,6 @@ public sealed class ConsoleHost : IAsyncDisposable
         app.Use(UnreadBody.AnnounceCloseAsync);
         app.Use(Guard);
         access?.Protect(app);
-        app.MapGet("/api/stream", StreamAsync);
-        app.MapGet("/api/overview", async context =>
-            await Json(context, await feed.OverviewAsync(), ConsoleJson.Default.OverviewView)
-        );
-        app.MapGet("/api/links", async context =>
-            await Json(context, await feed.LinksAsync(), ConsoleJson.Default.LinksView)
-        );
         app.MapGet("/metrics", MetricsAsync);
         app.MapGet("/{file?}", PageAsync);
         foreach (var routes in source.Routes)
@@ -176,43 +165,6 @@ public sealed class ConsoleHost : IAsyncDisposable
             || hosts().Contains(host);
     }
 
-    private async Task StreamAsync(HttpContext context)
-    {
-        if (Interlocked.Increment(ref streams) > StreamsMax)
-        {
-            Interlocked.Decrement(ref streams);
-            context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
-            await context.Response.WriteAsync(
-                "This node has too many open consoles. Close one, or use another node.\n"
-            );
-            return;
-        }
-
-        try
-        {
-            context.Response.ContentType = "text/event-stream";
-            // nginx would otherwise hold events back until its buffer is full.
-            context.Response.Headers["X-Accel-Buffering"] = "no";
-            // A page that goes on from another node cannot set the header that a browser sets by itself.
-            var last = context.Request.Headers["Last-Event-ID"].ToString() is { Length: > 0 } header
-                ? header
-                : context.Request.Query["last"].ToString();
-            await new EventStream(feed, clock) { IsOnce = context.Request.Query["once"] == "true" }.WriteAsync(
-                context.Response.Body,
-                last,
-                context.RequestAborted
-            );
-        }
-        catch (Exception error) when (error is OperationCanceledException or ObjectDisposedException or IOException)
-        {
-            // The reader has gone, or this node ends.
-        }
-        finally
-        {
-            Interlocked.Decrement(ref streams);
-        }
-    }
-
     private async Task MetricsAsync(HttpContext context)
     {
         var status = await source.Read();
@@ -242,11 +194,5 @@ public sealed class ConsoleHost : IAsyncDisposable
         context.Response.Headers.ContentSecurityPolicy =
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src http: https:; base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
         await context.Response.BodyWriter.WriteAsync(file.Bytes, context.RequestAborted);
-    }
-
-    private static Task Json<T>(HttpContext context, T value, JsonTypeInfo<T> type)
-    {
-        context.Response.ContentType = "application/json; charset=utf-8";
-        return JsonSerializer.SerializeAsync(context.Response.Body, value, type, context.RequestAborted);
     }
 }

@@ -9,6 +9,6 @@ public interface IConsoleAccess
     /// <summary>Registers the authorization services.</summary>
     void AddServices(IServiceCollection services);
 
-    /// <summary>Adds the middleware and the login routes.</summary>
+    /// <summary>Adds the middleware.</summary>
     void Protect(WebApplication app);
 }

@@ -18,7 +18,7 @@ internal sealed class VersionLine : SynchronousCommandLineAction
         var command = new Command("version", "Print rasctl's version. rasctl nodes shows those of the nodes.");
         command.SetAction(parsed =>
             surroundings.Out.WriteLine(
-                asking.IsJson(parsed) ? JsonLine.Of(static json => json.Word("version", Version)) : $"rasctl {Version}"
+                asking.IsJson(parsed) ? OneMemberJson.Of("version", Version).ToJson() : $"rasctl {Version}"
             )
         );
         return command;

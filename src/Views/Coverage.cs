@@ -76,7 +76,7 @@ public static class Coverage
     private static IEnumerable<V1.CaptureGroup> Covering(V1.CoverageView coverage) =>
         coverage.Captures.Where(static group => group is { Method: not V1.CaptureMethod.None, Count: > 0 });
 
-    private static uint Covered(V1.CoverageView coverage) => (uint)Covering(coverage).Sum(static group => group.Count);
+    public static uint Covered(V1.CoverageView coverage) => (uint)Covering(coverage).Sum(static group => group.Count);
 
     /// <summary>One machine's reason stands for all with the same cause.</summary>
     private static string MostCommon(RefusedJoins joins)

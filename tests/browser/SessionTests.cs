@@ -61,7 +61,7 @@ public sealed class SessionTests(Browser browser) : PageFixture(browser)
 
         async Task<bool> IsRefusedAsync(RealNode node)
         {
-            using var answer = await http.GetAsync($"https://{node.Node.Dies[0].Grpc}/api/session");
+            using var answer = await http.GetAsync($"https://{node.Node.Dies[0].Grpc}/api/v1/session");
             return answer.StatusCode == System.Net.HttpStatusCode.Unauthorized;
         }
     }

@@ -1,8 +1,10 @@
+using ClusterRas.Console.Stream;
 using ClusterRas.Views;
 using ClusterRas.Views.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace ClusterRas.Browser.Tests;
 
@@ -16,14 +18,18 @@ internal sealed class SimulatedApi(Protocol.NodeStatus status)
         var message = view.Of(status);
         Get("health", _ => HealthJson.Of(message, HealthReport.Of(message)));
         Get("heat-map", query =>
-            NodesJson.Of(HeatMap.Of(status, new() { By = $"{query["by"]}", Search = $"{query["search"]}" }, "1"))
+            HeatMapJson.Of(HeatMap.Of(status, new() { By = $"{query["by"]}", Search = $"{query["search"]}" }, "1"))
         );
-        Get("nodes", query => NodesJson.Of("n01", NodeMessages.List(status, NodeFilter(query), null, "1")));
-        Get("incidents", query => IncidentJson.Of("n01", Incidents(query["state"] == "open"), new(message)));
+        Get("nodes", query => NodeListJson.Of("n01", NodeMessages.List(status, NodeFilter(query), null, "1")));
+        Get("incidents", query => IncidentListJson.Of("n01", Incidents(query["state"] == "open"), new(message)));
+        routes.MapGet("/api/v1/stream", StreamAsync);
 
-        void Get(string path, Func<IQueryCollection, string> answer) =>
-            routes.MapGet($"/api/v1/{path}", http => http.Response.WriteAsync(answer(http.Request.Query)));
+        void Get(string path, Func<IQueryCollection, IReply> answer) =>
+            routes.MapGet($"/api/v1/{path}", http => http.Response.WriteAsync(answer(http.Request.Query).ToJson()));
     }
+
+    private static async Task StreamAsync(HttpContext http) =>
+        await http.RequestServices.GetRequiredService<OpenStreams>().TryServeAsync(http, "", isOnce: false);
 
     private static ListNodesRequest NodeFilter(IQueryCollection query) =>
         new()

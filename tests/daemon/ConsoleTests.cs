@@ -64,19 +64,19 @@ public sealed class ConsoleTests : IDisposable
     public async Task Names_ThatAreNotTheTopologies_AreSentAway_AndOnlyConsolesMayAskFromElsewhere()
     {
         await cluster.StartAsync();
-        using var strange = new HttpRequestMessage(HttpMethod.Get, Address(cluster[1], "api/overview"));
+        using var strange = new HttpRequestMessage(HttpMethod.Get, Address(cluster[1], "api/v1/status"));
         strange.Headers.Host = "evil.example";
         (await http.SendAsync(strange)).StatusCode.ShouldBe(HttpStatusCode.MisdirectedRequest);
 
-        using var friend = new HttpRequestMessage(HttpMethod.Get, Address(cluster[1], "api/overview"));
+        using var friend = new HttpRequestMessage(HttpMethod.Get, Address(cluster[1], "api/v1/status"));
         friend.Headers.Add("Origin", $"http://{cluster[2].Node.Dies[0].Grpc}");
         (await http.SendAsync(friend)).Headers.Contains("Access-Control-Allow-Origin").ShouldBeTrue();
 
-        using var odd = new HttpRequestMessage(HttpMethod.Get, Address(cluster[1], "api/overview"));
+        using var odd = new HttpRequestMessage(HttpMethod.Get, Address(cluster[1], "api/v1/status"));
         odd.Headers.TryAddWithoutValidation("Origin", $"http://{cluster[2].Node.Dies[0].Grpc}/\u007f");
         (await http.SendAsync(odd)).StatusCode.ShouldBe(HttpStatusCode.OK);
 
-        using var foe = new HttpRequestMessage(HttpMethod.Get, Address(cluster[1], "api/overview"));
+        using var foe = new HttpRequestMessage(HttpMethod.Get, Address(cluster[1], "api/v1/status"));
         foe.Headers.Add("Origin", "http://127.0.0.1:1");
         (await http.SendAsync(foe)).Headers.Contains("Access-Control-Allow-Origin").ShouldBeFalse();
         (await http.GetAsync(Address(cluster[1], "api/v1/incidents/99"))).StatusCode.ShouldBe(HttpStatusCode.NotFound);
@@ -95,7 +95,7 @@ public sealed class ConsoleTests : IDisposable
             idle.Add(client);
         }
 
-        (await http.GetFromJsonAsync<JsonElement>(Address(cluster[1], "api/overview")))
+        (await http.GetFromJsonAsync<JsonElement>(Address(cluster[1], "api/v1/status")))
             .GetProperty("node")
             .GetString()
             .ShouldBe("n1");
@@ -159,7 +159,7 @@ public sealed class ConsoleTests : IDisposable
         [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken stop
     )
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, Address(node, "api/stream"));
+        using var request = new HttpRequestMessage(HttpMethod.Get, Address(node, "api/v1/stream"));
         if (last is not null)
         {
             request.Headers.Add("Last-Event-ID", last);

@@ -25,7 +25,9 @@ public sealed partial class HttpApiTests
             await cluster[1].StatusAsync() is { FeatureLevel: { Level: > 0 } level } && level.Level == level.Supported
         );
 
-        foreach (var (name, operation) in OpenApiFile.Operations)
+        // The other two operations on a session read no body. SharedAccessTests has them.
+        string[] ofSession = ["POST /session", "DELETE /session"];
+        foreach (var (name, operation) in OpenApiFile.Operations.ExceptBy(ofSession, one => one.Key))
         {
             var (path, isAction) = (Placeholder().Replace(name.Split(' ')[1], "1"), name[0] == 'P');
             var (slip, body) = isAction ? (path, """{"nonsense": 1}""") : ($"{path}?nonsense=1", null);
@@ -56,6 +58,11 @@ public sealed partial class HttpApiTests
             ("/mutes", "mute list"),
             ("/issues", "issues"),
             ("/audit", "audit"),
+            ("/audit?since=1h&search=fans", "audit --since 1h --search fans"),
+            ("/incidents?search=panicked", "events list --search panicked"),
+            ("/crashes", "events crashes"),
+            ("/refused-joins", "nodes refused"),
+            ("/scheduler", "scheduler status"),
             ($"/stats?until={until}", $"stats --until {until}"),
         ];
         foreach (var (path, command) in reads)
@@ -73,7 +80,16 @@ public sealed partial class HttpApiTests
 
         foreach (
             var path in (string[])
-                ["/heat-map", "/nodes/n3/history", "/nodes/n1/configuration", "/nodes/n1/serial", "/readiness?node=n1"]
+                [
+                    "/heat-map",
+                    "/nodes/n3/history",
+                    "/nodes/n1/configuration",
+                    "/nodes/n1/serial",
+                    "/readiness?node=n1",
+                    "/topology",
+                    "/session",
+                    "/sentry/monitor",
+                ]
         )
         {
             await CallAsync(viewer, path);
@@ -81,8 +97,13 @@ public sealed partial class HttpApiTests
 
         await RefusedAsync(viewer, "/nodes?is=fine", null, 400, "one of down, quarantined");
         await RefusedAsync(viewer, "/fleet", null, 404, "needs the etcd back end");
+        await RefusedAsync(viewer, "/sentry", null, 409, "sysSentry");
+        await RefusedAsync(viewer, "/nodes/n9/power", null, 404, "n9");
+        await ReadTextsAsync(viewer, id);
+        string[] needMore = ["GET /fleet", "GET /fleet/incidents", "GET /sentry", "GET /nodes/{name}/power"];
+        string[] notJson = ["GET /stream", "GET /attachments/{sha256}"];
         answered.ShouldBe(
-            OpenApiFile.Operations.Keys.Except(["GET /fleet", "GET /fleet/incidents"]),
+            OpenApiFile.Operations.Keys.Except([.. ofSession, .. needMore, .. notJson]),
             ignoreOrder: true
         );
         (await viewer.GetStringAsync("/api/v1/openapi.json")).ShouldBe(OpenApiFile.Text);
@@ -339,6 +360,11 @@ public sealed partial class HttpApiTests
         Column(await CallAsync(viewer, "/incidents?kind=panic&kind=oom&since=1h"), "incidents", "id").ShouldBe(id);
         Column(await CallAsync(viewer, "/incidents?kind=panic&until=1h"), "incidents", "id").ShouldBe("");
         Column(await CallAsync(viewer, "/incidents?hosts=n2"), "incidents", "kind").ShouldBe("condition");
+        Column(await CallAsync(viewer, "/crashes?since=1h"), "crashes", "signature").ShouldBe(signature);
+        var acts = (await CallAsync(viewer, "/audit"))["acts"]!.AsArray();
+        var since = DateTimeOffset.FromUnixTimeMilliseconds((long)acts[0]!["said_unix_ms"]!).AddSeconds(1);
+        Column(await CallAsync(viewer, $"/audit?since={since.UtcDateTime:s}Z"), "acts", "act").ShouldBe("");
+        (await CallAsync(viewer, "/audit?since=1h"))["acts"]!.AsArray().Count.ShouldBe(acts.Count);
         Column(await CallAsync(viewer, "/conditions?type=quarantine"), "nodes", "name").ShouldBe("n2");
 
         (string List, string Items, string Cursor, string Key)[] lists =
@@ -359,6 +385,18 @@ public sealed partial class HttpApiTests
             string.Join(' ', pages.Select(page => Column(page, items, key)))
                 .ShouldBe(Column(await CallAsync(viewer, $"/{list}"), items, key));
         }
+    }
+
+    private async Task ReadTextsAsync(HttpClient viewer, string id)
+    {
+        var attachments = (await CallAsync(viewer, $"/incidents/{id}"))["attachments"]!.AsArray();
+        var path = $"/attachments/{attachments.First(one => (string?)one!["type"] == "stack-trace")!["sha256"]}";
+        var text = await viewer.GetStringAsync($"/api/v1{path}");
+        text.ShouldContain("example_poll");
+        (await viewer.GetStringAsync($"/api{path}")).ShouldBe(text, "release 0.5.0 documents this path");
+        (await CallAsync(viewer, $"{path}/frames"))["frames"]!.ToJsonString().ShouldContain("example_poll");
+        await RefusedAsync(viewer, "/attachments/0", null, 404, "");
+        (await viewer.GetStringAsync("/api/v1/stream?once=true")).ShouldContain("event: overview");
     }
 
     /// <summary>A POST if there is a body. It must succeed.</summary>

@@ -47,11 +47,11 @@ public sealed class RevokedStaysRevokedTests
         (await SendAsync(files, node, "GET /metrics", $"Bearer {stolen}")).ShouldContain("is revoked");
         (await SendAsync(files, node, "GET /metrics", $"Bearer {prometheus}")).ShouldStartWith("200");
         (await SendAsync(files, node, "GET /api/v1/audit", $"Bearer {ana}")).ShouldMatch("^401.*ledger was restored");
-        (await SendAsync(files, node, "GET /api/overview", $"Session {ticket}")).ShouldMatch(
+        (await SendAsync(files, node, "GET /api/v1/mutes", $"Session {ticket}")).ShouldMatch(
             "^401.*ledger was restored"
         );
         var renewed = $"Bearer {Token(cluster, files, "ana", AccessRole.Viewer)}";
-        (await SendAsync(files, node, "GET /api/overview", renewed)).ShouldStartWith("200");
+        (await SendAsync(files, node, "GET /api/v1/stream?once=true", renewed)).ShouldStartWith("200");
         await cluster.UntilAsync("the revocation is in the log again", async () =>
             (await SendAsync(files, node, "GET /api/v1/audit", renewed)).Contains(
                 "the tokens of scraper",
@@ -135,8 +135,8 @@ public sealed class RevokedStaysRevokedTests
         var ticket = JsonNode.Parse((await SendAsync(files, late, "POST /api/session", $"Bearer {bob}"))[4..])![
             "ticket"
         ];
-        (await SendAsync(files, late, "GET /api/stream", $"Session {ticket}")).ShouldStartWith(
-            "503 n3 has not caught up"
+        (await SendAsync(files, late, "GET /api/v1/stream", $"Session {ticket}")).ShouldMatch(
+            "^503.*n3 has not caught up"
         );
         (await SendAsync(files, late, "GET /api/v1/incidents", $"Bearer {bob}")).ShouldMatch("^503.*not caught up");
         (await SendAsync(files, late, "POST /api/v1/incidents/1/close", $"Bearer {bob}")).ShouldMatch(
@@ -161,13 +161,13 @@ public sealed class RevokedStaysRevokedTests
         cluster[1].Start();
         await cluster.UntilAsync("n3 has caught up", async () =>
         {
-            var reply = await SendAsync(files, late, "GET /api/overview", $"Bearer {bob}");
+            var reply = await SendAsync(files, late, "GET /api/v1/mutes", $"Bearer {bob}");
             reply.ShouldNotStartWith("200");
             return reply.Contains("is revoked", StringComparison.Ordinal);
         });
         var ana = $"Bearer {Token(cluster, files, "ana", AccessRole.Viewer)}";
         await cluster.UntilAsync("n3 takes other tokens", async () =>
-            (await SendAsync(files, late, "GET /api/overview", ana)).StartsWith("200", StringComparison.Ordinal)
+            (await SendAsync(files, late, "GET /api/v1/mutes", ana)).StartsWith("200", StringComparison.Ordinal)
         );
     }
 

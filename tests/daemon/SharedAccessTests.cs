@@ -51,10 +51,10 @@ public sealed class SharedAccessTests : IDisposable
         var token = Token(AccessRole.Operator);
         var (session, other) = (await SignInAsync(first, token), await SignInAsync(first, token));
         var ticket = session.Split(' ')[1];
-        (await SendAsync(third, "GET /api/session", session)).ShouldStartWith("200 {\"name\":\"ana\"");
-        (await SendAsync(third, $"GET /api/overview?ticket={ticket}")).ShouldStartWith("401");
-        (await SendAsync(third, "GET /api/overview", $"Bearer {ticket}")).ShouldStartWith("401");
-        (await SendAsync(third, "POST /api/session", session)).ShouldStartWith("403");
+        (await SendAsync(third, "GET /api/v1/session", session)).ShouldStartWith("200 {\"name\":\"ana\"");
+        (await SendAsync(third, $"GET /api/v1/status?ticket={ticket}")).ShouldStartWith("401");
+        (await SendAsync(third, "GET /api/v1/status", $"Bearer {ticket}")).ShouldStartWith("401");
+        (await SendAsync(third, "POST /api/v1/session", session)).ShouldStartWith("403");
         (await SendAsync(third, "POST /api/v1/incidents/1/close", session, shownName: "bob")).ShouldContain(
             "now signed in as ana"
         );
@@ -74,17 +74,17 @@ public sealed class SharedAccessTests : IDisposable
         await cluster.MasterAsync();
 
         (await SendAsync(second, "DELETE /api/session", session)).ShouldMatch("^20[24]");
-        (await SendAsync(second, "GET /api/overview", session)).ShouldContain("ended by signing out");
+        (await SendAsync(second, "GET /api/v1/status", session)).ShouldContain("ended by signing out");
         await RefusedAsync(third, session, "ended by signing out");
-        (await SendAsync(third, "GET /api/overview", other)).ShouldStartWith("200");
+        (await SendAsync(third, "GET /api/v1/status", other)).ShouldStartWith("200");
 
         (await AdminAsync(third, "token", "revoke", "ana", "--why", "left")).ShouldStartWith(
             "revoked the tokens of ana"
         );
         await RefusedAsync(second, other, "the token of ana is revoked");
-        (await SendAsync(third, "GET /api/overview", $"Bearer {token}")).ShouldContain("the token of ana is revoked");
+        (await SendAsync(third, "GET /api/v1/status", $"Bearer {token}")).ShouldContain("the token of ana is revoked");
         var renewed = $"Bearer {Token(AccessRole.Viewer)}";
-        (await SendAsync(third, "GET /api/overview", renewed)).ShouldStartWith("200");
+        (await SendAsync(third, "GET /api/v1/status", renewed)).ShouldStartWith("200");
 
         await files.PkiAsync("rotate", second.Name);
         await files.PkiAsync("revoke", "prometheus");
@@ -136,7 +136,7 @@ public sealed class SharedAccessTests : IDisposable
 
     private Task RefusedAsync(RealNode node, string authorization, string reason) =>
         cluster.UntilAsync($"{node.Name} says: {reason}", async () =>
-            (await SendAsync(node, "GET /api/overview", authorization)).Contains(reason, StringComparison.Ordinal)
+            (await SendAsync(node, "GET /api/v1/status", authorization)).Contains(reason, StringComparison.Ordinal)
         );
 
     private async Task<string> SignInAsync(RealNode node, string token) =>

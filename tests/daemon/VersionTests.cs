@@ -50,13 +50,8 @@ public sealed class VersionTests : IDisposable
         );
     }
 
-    private static async Task<string?> OverviewAsync(HttpClient client, RealNode node)
-    {
-        using var overview = JsonDocument.Parse(
-            await client.GetStringAsync($"http://{node.Node.Dies[0].Grpc}/api/overview")
-        );
-        return overview.RootElement.GetProperty("otherVersions").GetString();
-    }
+    private static async Task<string?> OverviewAsync(HttpClient client, RealNode node) =>
+        (await client.ViewAsync(node, "overview")).GetProperty("otherVersions").GetString();
 
     private async Task<string> StatusAsync(RealNode node) =>
         (await Rasctl.RunAsync(cluster.TopologyPath, "status", "--node", node.Name)).Out;

@@ -91,28 +91,12 @@ public sealed class WrongClockTests : IDisposable
                 .ShouldBe(DateTimeOffset.UtcNow, TimeSpan.FromMinutes(10));
     }
 
-    private static async Task<string?> DifferencesAsync(HttpClient client, RealNode node)
-    {
-        using var overview = JsonDocument.Parse(
-            await client.GetStringAsync($"http://{node.Node.Dies[0].Grpc}/api/overview")
-        );
-        return overview.RootElement.GetProperty("clockDifferences").GetString();
-    }
+    private static async Task<string?> DifferencesAsync(HttpClient client, RealNode node) =>
+        (await client.ViewAsync(node, "overview")).GetProperty("clockDifferences").GetString();
 
-    /// <summary>What the first age of a stream says.</summary>
     private static async Task<long?> AheadOfMasterAsync(HttpClient client, RealNode node)
     {
-        using var stream = new StreamReader(await client.GetStreamAsync($"http://{node.Node.Dies[0].Grpc}/api/stream"));
-        while (await stream.ReadLineAsync() is { } line)
-        {
-            if (line == "event: age")
-            {
-                using var age = JsonDocument.Parse((await stream.ReadLineAsync())!["data: ".Length..]);
-                var ahead = age.RootElement.GetProperty("aheadOfMasterMs");
-                return ahead.ValueKind == JsonValueKind.Null ? null : ahead.GetInt64();
-            }
-        }
-
-        throw new InvalidOperationException("the stream ended without an age");
+        var ahead = (await client.ViewAsync(node, "age")).GetProperty("aheadOfMasterMs");
+        return ahead.ValueKind == JsonValueKind.Null ? null : ahead.GetInt64();
     }
 }

@@ -34,9 +34,7 @@ public sealed class GoldenTests
 
     [Fact]
     public void RasctlIncident() =>
-        Verify("rasctl-incident", one =>
-            Members(JsonLine.Of(json => IncidentJson.Write(json, one.Message, new(one.Api.Of(one.Status)))))
-        );
+        Verify("rasctl-incident", one => Members(IncidentJson.Of(one.Message, new(one.Api.Of(one.Status))).ToJson()));
 
     [Fact]
     public void NodeState() => Verify("node-state", one =>

@@ -102,7 +102,7 @@ public sealed class HeatMapTests(ITestOutputHelper output)
     {
         var site = new SickSite(racks: 250).Site;
         var status = site.Status();
-        NodesJson.Of(Of(status)).Length.ShouldBeLessThan(120_000);
+        HeatMapJson.Of(Of(status)).ToJson().Length.ShouldBeLessThan(120_000);
         foreach (var search in (string[])["", "r12 cn", "nothing"])
         {
             var start = System.Diagnostics.Stopwatch.GetTimestamp();

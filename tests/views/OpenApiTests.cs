@@ -1,5 +1,4 @@
-using System.Text.Json.Nodes;
-using ClusterRas.Node.HttpApi;
+using System.Runtime.CompilerServices;
 using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Views.Tests;
@@ -8,58 +7,27 @@ namespace ClusterRas.Views.Tests;
 public sealed class OpenApiTests
 {
     [Fact]
-    public void Operations_AreTheRoutes_WithTheirParameters()
-    {
-        var queries = new ApiQueries(null!, null!);
-        using var fleet = new ApiFleet(null!);
-        var routes = queries
-            .Routes.Concat(new ApiActions(null!, null!, queries).Routes)
-            .Concat(new ApiNodes(null!, null!, null!, null!, null!).Routes)
-            .Concat(fleet.Routes)
-            .Concat(new ApiTriage(null!, queries).Routes);
-
-        OpenApiFile
-            .Operations.Select(one => Line(one.Key, Parameters(one.Value)))
-            .ShouldBe(
-                routes.Select(route => Line($"{route.Method} {route.Path}", route.ParameterNames)),
-                ignoreOrder: true
-            );
-
-        static string Line(string operation, IEnumerable<string> names) => $"{operation}: {string.Join(' ', names)}";
-    }
+    public void CommittedFile_IsTheGeneratedOne() =>
+        OpenApiDocument.Generate().ShouldMatchFile("../../schemas/openapi.json");
 
     [Fact]
-    public void Enumerations_AreWhatTheRoutesAccept()
-    {
-        Check<V1.NodeState>("NodeState");
-        Check<V1.NodeRole>("NodeRole");
-        Check<V1.PanicReportingState>("PanicReportingState");
-        Check<V1.CaptureMethod>("CaptureMethod");
-        Check<V1.ConditionSeverity>("Severity");
-        Check<V1.EventKind>("EventKind");
-        Check<V1.IncidentState>("IncidentState");
-        Check<V1.IssuePaging>("IssuePaging");
-        OpenApiFile.Document["components"]!["schemas"]!["NodeFact"]!["enum"]!
-            .AsArray()
-            .Select(word => (string)word!)
-            .ShouldBe(NodeFacts.Words);
+    public void OperationIds_AreUnique() =>
+        OpenApiDocument.Routes.Select(route => route.Handler.Method.Name).ShouldBeUnique();
 
-        static void Check<T>(string schema)
-            where T : struct, Enum =>
-            OpenApiFile.Document["components"]!["schemas"]![schema]!["enum"]!
-                .AsArray()
-                .Select(word => (string)word!)
-                .ShouldBe(ApiRequest.Words<T>().Keys, ignoreOrder: true);
-    }
+    [Fact]
+    public void EveryReply_IsListedInItsContext() =>
+        new[] { typeof(IReply), typeof(Ctl.Json.ICtlReply) }
+            .SelectMany(marker => marker.Assembly.GetTypes())
+            .Where(type => type.IsClass && type.IsAssignableTo(typeof(IReply)))
+            .Where(type => ((IReply)RuntimeHelpers.GetUninitializedObject(type)).Context.GetTypeInfo(type) is null)
+            .ShouldBeEmpty("add [JsonSerializable] to ReplyContext or CtlReplyContext");
 
     [Fact]
     public void EverySampleIncident_Fits()
     {
         foreach (var one in SampleIncident.Names.Select(name => new SampleIncident(name)))
         {
-            JsonLine
-                .Of(json => IncidentJson.Write(json, one.Message, new(one.Api.Of(one.Status))))
-                .ShouldFit(OpenApiFile.Named("Incident"));
+            IncidentJson.Of(one.Message, new(one.Api.Of(one.Status))).ToJson().ShouldFit(OpenApiFile.Named("Incident"));
         }
     }
 
@@ -73,12 +41,13 @@ public sealed class OpenApiTests
         status.Etcd = new() { Problem = "no leader" };
         status.Handlers.Add(new V1.HandlerView { Declaration = new() { Name = "fence" } });
 
-        JsonLine
-            .Of(json => StatusJson.Write(json, status, new(status), true, true))
-            .ShouldFit(OpenApiFile.Named("Status"));
-        HealthJson.Of(status, HealthReport.Of(status)).ShouldFit(OpenApiFile.Named("Health"));
-        NodesJson.Of("n1", NodeMessages.List(site, new(), null, "1.0")).ShouldFit(OpenApiFile.Named("NodeList"));
-        NodesJson.Of(HeatMap.Of(site, new(), "1.0")).ShouldFit(OpenApiFile.Named("HeatMap"));
+        StatusJson.Of(status, new(status), withLinks: true).ToJson().ShouldFit(OpenApiFile.Named("Status"));
+        HealthJson.Of(status, HealthReport.Of(status)).ToJson().ShouldFit(OpenApiFile.Named("Health"));
+        NodeListJson
+            .Of("n1", NodeMessages.List(site, new(), null, "1.0"))
+            .ToJson()
+            .ShouldFit(OpenApiFile.Named("NodeList"));
+        HeatMapJson.Of(HeatMap.Of(site, new(), "1.0")).ToJson().ShouldFit(OpenApiFile.Named("HeatMap"));
     }
 
     [Fact]
@@ -107,11 +76,4 @@ public sealed class OpenApiTests
     [InlineData("{}")]
     public void UndescribedMissingOrMistypedField_DoesNotFit(string json) =>
         Should.Throw<ShouldAssertException>(() => json.ShouldFit(OpenApiFile.Named("EndedMute")));
-
-    private static IEnumerable<string> Parameters(JsonNode operation) =>
-        operation["requestBody"] is { } body
-            ? OpenApiFile.SchemaOf(body)["properties"]!.AsObject().Select(member => member.Key)
-            : (operation["parameters"]?.AsArray() ?? [])
-                .Where(parameter => (string?)parameter!["in"] == "query")
-                .Select(parameter => (string)parameter!["name"]!);
 }

@@ -88,8 +88,7 @@ internal sealed class SampleIncident
     }
 
     /// <summary>The reply of /api/v1/incidents/ID.</summary>
-    public JsonNode Page =>
-        JsonNode.Parse(JsonLine.Of(json => IncidentJson.Write(json, Message, new(Api.Of(Status)))))!;
+    public JsonNode Page => JsonNode.Parse(IncidentJson.Of(Message, new(Api.Of(Status))).ToJson())!;
 
     private static NodeId Victim => Known.Node(2);
 

@@ -77,10 +77,11 @@ public sealed class WorkloadTests
         var view = WorkloadView.Of(incident, new RepeatSuspects(known.Status().State).Of(incident))!;
         (WorkloadView.IsRunning(view, "7"), WorkloadView.IsRunning(view, "8")).ShouldBe((true, false));
         ((string[])["7", "8", "9", "train", ""]).Where(name => Names(incident, name)).ShouldBe(["7", "8"]);
-        JsonLine
-            .Of(json => WorkloadJson.Write(json, view))
-            .ShouldStartWith(
-                $$"""{"running":{"command":"a.out","pid":312,"uid":1000,"cgroup":"{{Steps}}/job_7/step_0","kind":"job","id":"7","name":null,"title":"train","owner":"alice"},"lost_count":2,"lost":[{"kind":"job","id":"7","""
+        IncidentJson
+            .Of(new() { Workloads = view }, new(new()))
+            .ToJson()
+            .ShouldContain(
+                $$""","running":{"command":"a.out","pid":312,"uid":1000,"cgroup":"{{Steps}}/job_7/step_0","kind":"job","id":"7","name":null,"title":"train","owner":"alice"},"lost_count":2,"lost":[{"kind":"job","id":"7","""
             );
     }
 

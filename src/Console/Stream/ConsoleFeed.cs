@@ -79,10 +79,6 @@ public sealed class ConsoleFeed(ConsoleSource source, Moments moments, TimeProvi
         }
     }
 
-    public async Task<OverviewView> OverviewAsync() => Overview(await source.Read());
-
-    public async Task<LinksView> LinksAsync() => LinkViewBuilder.Of(await source.Read(), source.DescribeTransport);
-
     /// <inheritdoc />
     public async ValueTask DisposeAsync()
     {
@@ -128,13 +124,11 @@ public sealed class ConsoleFeed(ConsoleSource source, Moments moments, TimeProvi
         }
     }
 
-    private OverviewView Overview(NodeStatus status) =>
-        ClusterViewBuilder.Overview(status, source.Version, source.AheadOfMs);
-
     private void Take(NodeStatus status)
     {
         var now = Now;
-        Put("overview", Overview(status), ConsoleJson.Default.OverviewView);
+        var overview = ClusterViewBuilder.Overview(status, source.Version, source.AheadOfMs);
+        Put("overview", overview, ConsoleJson.Default.OverviewView);
         Put("topology", ClusterViewBuilder.Topology(status), ConsoleJson.Default.TopologyView);
         PutElections(status, now);
         if (clock.GetTimestamp() is var stamp && Due(stamp))

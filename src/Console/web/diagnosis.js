@@ -3,7 +3,7 @@ import { h } from "./preact.js";
 import { CloseIncident, NodeActions } from "./actions.js";
 import { bestTrace, bytes, dumpBadge, origin } from "./evidence.js";
 import { link } from "./route.js";
-import { changed, read, state } from "./store.js";
+import { changed, read, state, v1 } from "./store.js";
 import { signatureLink, triagePanel } from "./triage.js";
 import { badge, dateTime, duration, fact } from "./words.js";
 
@@ -31,7 +31,7 @@ const top = { sha256: "", frames: /** @type {string[]} */ ([]), retryAt: 0 };
 /** @param {string} sha256 Of a stack trace. */
 async function loadFrames(sha256) {
   Object.assign(top, { sha256, frames: [], retryAt: Infinity });
-  const frames = await read(`attachments/${sha256}/frames`).catch(() => null);
+  const frames = await read(v1(`attachments/${sha256}/frames`)).then((reply) => reply.frames, () => null);
   // The trace's own pane says why it cannot be loaded.
   if (top.sha256 === sha256) Object.assign(top, frames ? { frames } : { retryAt: performance.now() + retryMs });
   changed();

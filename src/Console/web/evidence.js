@@ -1,6 +1,6 @@
 import { h } from "./preact.js";
 import { label } from "./labels.js";
-import { changed, get, state } from "./store.js";
+import { changed, readText, state, v1 } from "./store.js";
 import { badge, table } from "./words.js";
 
 /**
@@ -51,9 +51,7 @@ export function bestTrace({ attachments: all, cause_source: source }) {
 async function load(pane, sha256) {
   Object.assign(pane, { sha256, error: "", source: state.source });
   try {
-    const answer = await get(`attachments/${sha256}`);
-    const text = await answer.text();
-    if (!answer.ok) throw new Error(text);
+    const text = await readText(v1(`attachments/${sha256}`));
     if (pane.sha256 === sha256) pane.text = text.replace(/(?![\t\n\r])[\p{Cc}\p{Cf}]/gu, "\ufffd");
   } catch (error) {
     if (pane.sha256 === sha256) pane.error = error instanceof Error ? error.message : "unknown error";

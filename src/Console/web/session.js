@@ -1,9 +1,9 @@
 import { h } from "./preact.js";
-import { consoles, leave, resume, state } from "./store.js";
+import { consoles, leave, refusalOf, resume, state } from "./store.js";
 import { currentTicket, setTicket } from "./ticket.js";
 
 /**
- * @typedef {{ name: string, role: string, canSignOut: boolean, proxyPath: string | null }} Session
+ * @typedef {{ name: string, role: string, can_sign_out: boolean, proxyPath: string | null }} Session
  * @typedef {{ message: string, proxyPath: string | null }} SignedOut
  */
 
@@ -16,8 +16,8 @@ import { currentTicket, setTicket } from "./ticket.js";
 async function askAny(method, headers) {
   for (const base of consoles()) {
     try {
-      const answer = await fetch(`${base}/api/session`, { method, headers, keepalive: true, signal: AbortSignal.timeout(8000) });
-      if (answer.status < 500) return { status: answer.status, text: (await answer.text()).trim() };
+      const answer = await fetch(`${base}/api/v1/session`, { method, headers, keepalive: true, signal: AbortSignal.timeout(8000) });
+      if (answer.status < 500) return { status: answer.status, text: answer.ok ? (await answer.text()).trim() : ((await refusalOf(answer)).message ?? "") };
     } catch {
       // The next one may be up.
     }
@@ -66,13 +66,13 @@ async function signOut(proxyPath) {
  * The signed-in user and the sign-out button.
  * @param {Session} session
  */
-export function sessionControls({ name, role, canSignOut, proxyPath }) {
+export function sessionControls({ name, role, can_sign_out, proxyPath }) {
   const user = `${name} (${role})`;
   return h(
     "div",
     { class: "session" },
     h("span", { title: user }, user),
-    canSignOut && h("button", { type: "button", onclick: () => signOut(proxyPath) }, "Sign out"),
+    can_sign_out && h("button", { type: "button", onclick: () => signOut(proxyPath) }, "Sign out"),
   );
 }
 

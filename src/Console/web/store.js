@@ -155,7 +155,7 @@ export class ApiError extends Error {
  * @param {Response} answer
  * @returns {Promise<{ error?: string, message?: string }>}
  */
-async function refusalOf(answer) {
+export async function refusalOf(answer) {
   const type = answer.headers.get("Content-Type") ?? "";
   if (type.startsWith("application/json")) return answer.json().catch(() => ({}));
   return type.startsWith("text/plain") ? { message: (await answer.text()).trim() } : {};
@@ -263,7 +263,7 @@ export async function post(path, values) {
 async function checkSession() {
   const signIn = signIns;
   try {
-    const answer = await get("session");
+    const answer = await get(v1("session"));
     const session = answer.ok && { ...(await answer.json()), proxyPath };
     if (session && signIn === signIns) state.session = session;
     changed();
@@ -341,7 +341,7 @@ function connect() {
     take(origin, name, data);
   };
   const listen = async () => {
-    const answer = await send(origin, withQuery("stream", { once, last: once && origin === state.source && lastEventId }), { signal: opened.signal });
+    const answer = await send(origin, v1("stream", { once, last: once && origin === state.source && lastEventId }), { signal: opened.signal });
     return answer.status === 503 ? (await refusalOf(answer)).message : readEvents(answer, onEvent);
   };
   const ended = (why) => {

@@ -150,22 +150,7 @@ internal sealed class ConditionOutput(
     }
 
     private void WriteJson(string host, ConditionEvent change) =>
-        surroundings.Out.WriteLine(
-            JsonLine.Of(json =>
-            {
-                var condition = change.Condition;
-                json.WriteString("event", change.Event);
-                json.WriteNumber("line", change.Line);
-                json.WriteString("type", condition.Type);
-                json.WriteString("subject", condition.Subject);
-                json.WriteString("severity", condition.SeverityName);
-                json.WriteString("reason", condition.Reason);
-                json.WriteNumber("count", condition.Count);
-                json.WriteString("rule", change.Rule);
-                json.WriteString("endedBy", change.EndedBy);
-                json.WriteString("host", host.Length > 0 ? host : null);
-            })
-        );
+        surroundings.Out.WriteLine(ConditionEventJson.Of(host, change).ToJson());
 
     private sealed record HostLog(string Name, ConditionReplay Replay)
     {

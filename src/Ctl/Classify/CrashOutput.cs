@@ -1,4 +1,3 @@
-using System.Text.Json;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Evidence.KernelLogs;
 
@@ -69,17 +68,6 @@ internal sealed class CrashOutput(
             || text.Contains(" [#1]", StringComparison.Ordinal)
         );
 
-    private static void WriteList(Utf8JsonWriter json, string name, IEnumerable<string> values)
-    {
-        json.WriteStartArray(name);
-        foreach (var value in values)
-        {
-            json.WriteStringValue(value);
-        }
-
-        json.WriteEndArray();
-    }
-
     private HostLog LogOf(string host)
     {
         if (!hosts.TryGetValue(host, out var log))
@@ -126,16 +114,15 @@ internal sealed class CrashOutput(
 
     private void WriteJson(string host, CrashReport crash) =>
         surroundings.Out.WriteLine(
-            JsonLine.Of(json =>
-            {
-                json.WriteString("cause", crash.Cause);
-                json.WriteString("signature", crash.Signature);
-                WriteList(json, "frames", crash.Frames);
-                json.WriteBoolean("panic", crash.IsPanic);
-                json.WriteString("note", crash.Note.Length > 0 ? crash.Note : null);
-                json.WriteString("host", host.Length > 0 ? host : null);
-                json.WriteString("trace", crash.Trace);
-            })
+            new ClassifiedCrashJson(
+                crash.Cause,
+                crash.Signature,
+                crash.Frames,
+                crash.IsPanic,
+                crash.Note.OrNull(),
+                host.OrNull(),
+                crash.Trace
+            ).ToJson()
         );
 
     private sealed record HostLog(string Name, CrashAnalyzer Analyzer)

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text.Json;
 using ClusterRas.Ctl.Asking;
 using ClusterRas.Ctl.Setup;
 using ClusterRas.Ctl.Text;
@@ -82,7 +81,7 @@ internal sealed class ConsoleCheckCommand(AskingOptions asking, Surroundings sur
         );
         if (asking.IsJson(parsed))
         {
-            surroundings.Out.WriteLine(JsonLine.Of(json => Write(json, consoles, findings)));
+            surroundings.Out.WriteLine(ConsoleCheckJson.Of(consoles, findings).ToJson());
         }
         else
         {
@@ -142,22 +141,5 @@ internal sealed class ConsoleCheckCommand(AskingOptions asking, Surroundings sur
                 "--server takes a host name or IPv4 address; the ports come from the files."
             );
         return await probe.RunAsync(path, conf, stop);
-    }
-
-    private static void Write(Utf8JsonWriter json, int consoles, List<ConsoleFinding> findings)
-    {
-        json.WriteNumber("consoles", consoles);
-        json.WriteStartArray("findings");
-        foreach (var finding in findings)
-        {
-            json.WriteStartObject();
-            json.WriteString("kind", finding.Kind);
-            json.WriteString("console", finding.Console);
-            json.WriteString("where", finding.Where);
-            json.WriteString("message", finding.Message);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
     }
 }

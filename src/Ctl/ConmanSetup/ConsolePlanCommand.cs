@@ -103,7 +103,7 @@ internal sealed class ConsolePlanCommand(AskingOptions asking, Surroundings surr
         var changes = new PlanChanges(shards, directory.Files, files);
         if (asking.IsJson(parsed))
         {
-            surroundings.Out.WriteLine(JsonLine.Of(changes.Write));
+            surroundings.Out.WriteLine(changes.Reply.ToJson());
             return;
         }
 

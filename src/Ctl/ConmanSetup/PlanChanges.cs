@@ -1,4 +1,3 @@
-using System.Text.Json;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Evidence.ConmanFiles;
 
@@ -60,6 +59,15 @@ internal sealed class PlanChanges
         ];
     }
 
+    public ConsolePlanJson Reply =>
+        new(
+            total,
+            added,
+            removed,
+            moved.Select(one => new MovedConsoleJson(one.Console, one.From, one.To)),
+            daemons.Select(one => new ConmandJson(one.Name, one.Port, one.Consoles, one.Action))
+        );
+
     public void Write(Page page)
     {
         var sheet = new Sheet("UNIT", "PORT", "CONSOLES", "ACTION");
@@ -73,35 +81,5 @@ internal sealed class PlanChanges
         {
             page.Line("Stop all changed units before starting any: a BMC allows one session.");
         }
-    }
-
-    public void Write(Utf8JsonWriter json)
-    {
-        json.WriteNumber("consoles", total);
-        json.WriteNumber("added", added);
-        json.WriteNumber("removed", removed);
-        json.WriteStartArray("moved");
-        foreach (var (console, from, to) in moved)
-        {
-            json.WriteStartObject();
-            json.WriteString("console", console);
-            json.WriteString("from", from);
-            json.WriteString("to", to);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-        json.WriteStartArray("daemons");
-        foreach (var (name, port, consoles, action) in daemons)
-        {
-            json.WriteStartObject();
-            json.WriteString("name", name);
-            json.WriteNumber("port", port);
-            json.WriteNumber("consoles", consoles);
-            json.WriteString("action", action);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
     }
 }

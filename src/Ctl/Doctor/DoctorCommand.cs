@@ -126,10 +126,7 @@ internal sealed class DoctorCommand(AskingOptions asking, Surroundings surroundi
                 : [await CheckHereAsync(parsed, skip, stop)];
         if (asking.IsJson(parsed))
         {
-            await surroundings.Out.WriteLineAsync(
-                JsonLine.Of(json => NodeReport.WriteMembers(json, reports)),
-                CancellationToken.None
-            );
+            await surroundings.Out.WriteLineAsync(ReadinessJson.Of(reports).ToJson(), CancellationToken.None);
         }
         else
         {

@@ -30,13 +30,7 @@ internal static class ProfileCommand
             var text = SysctlProfile.Text(profile);
             var path = parsed.GetValue(install) ? Install(profile, DoctorCommand.RootOf(parsed.GetValue(root))) : null;
             surroundings.Out.WriteLine(
-                asking.IsJson(parsed)
-                    ? JsonLine.Of(json =>
-                    {
-                        json.Word("profile", profile);
-                        json.Word("text", text);
-                        json.Word("installed", path);
-                    })
+                asking.IsJson(parsed) ? new ProfileJson(profile, text, path).ToJson()
                 : path is null ? text.TrimEnd()
                 : $"Wrote {Printable.Of(path)}. It takes effect at the next boot, or after sysctl --system."
             );

@@ -54,14 +54,14 @@ internal static class SelfTestCommand
         var targets = Enumerable.Range(0, status.Links.Length).Select(index => Describe(status, index, nameOf));
         if (isJson)
         {
-            surroundings.Out.WriteLine(Json(hasPassed, targets));
+            surroundings.Out.WriteLine(new SelfTestJson(hasPassed, targets).ToJson());
         }
         else
         {
             var sheet = new Sheet("PEER", "INTERFACE", "RESULT");
             foreach (var target in targets)
             {
-                var result = new Cell(Printable.Of(target.Result), target.HasPassed ? Tone.Good : Tone.Uneasy);
+                var result = new Cell(Printable.Of(target.Result), target.Passed ? Tone.Good : Tone.Uneasy);
                 sheet.Add(Printable.Of(target.Peer), Printable.Of(target.Interface), result);
             }
 
@@ -77,25 +77,7 @@ internal static class SelfTestCommand
         return hasPassed ? ExitCode.Done : ExitCode.Refused;
     }
 
-    private static string Json(bool hasPassed, IEnumerable<Target> targets) =>
-        JsonLine.Of(json =>
-        {
-            json.WriteBoolean("passed", hasPassed);
-            json.WriteStartArray("targets");
-            foreach (var target in targets)
-            {
-                json.WriteStartObject();
-                json.WriteString("peer", target.Peer);
-                json.WriteString("interface", target.Interface);
-                json.WriteBoolean("passed", target.HasPassed);
-                json.WriteString("result", target.Result);
-                json.WriteEndObject();
-            }
-
-            json.WriteEndArray();
-        });
-
-    private static Target Describe(ModuleStatus status, int index, Func<int, string> nameOf)
+    private static TargetJson Describe(ModuleStatus status, int index, Func<int, string> nameOf)
     {
         var test = status.Tests[index];
         var result = (status.Links[index], test.Outcome) switch
@@ -169,6 +151,4 @@ internal static class SelfTestCommand
 
     [DllImport("libc", EntryPoint = "if_indextoname")]
     private static extern nint IndexToName(int index, [Out] byte[] name);
-
-    private sealed record Target(string Peer, string Interface, bool HasPassed, string Result);
 }

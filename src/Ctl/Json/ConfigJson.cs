@@ -1,21 +1,50 @@
-using System.Text.Json;
 using ClusterRas.Ctl.TopologyFiles;
-using ClusterRas.Fabric;
+using ClusterRas.Options;
 
 namespace ClusterRas.Ctl.Json;
 
-/// <summary>Checked files for programs.</summary>
-internal static class ConfigJson
+/// <summary>What rasctl config check prints.</summary>
+internal sealed record ConfigCheckJson(
+    string Verdict,
+    IEnumerable<CheckedFileJson> Files,
+    IEnumerable<FileProblemJson> Problems
+) : ICtlReply
 {
-    public static void Write(Utf8JsonWriter json, IReadOnlyList<CheckedFile> files)
-    {
-        json.WriteString("verdict", ProblemJson.VerdictOf(files.Max(file => file.Worst)));
-        json.List("files", files, static (to, file) =>
-        {
-            to.WriteString("file", file.Path);
-            to.WriteString("is", file.Is);
-            to.WriteString("verdict", ProblemJson.VerdictOf(file.Worst));
-        });
-        json.List("problems", [.. files.SelectMany(file => file.Problems)], ProblemJson.Write);
-    }
+    public static ConfigCheckJson Of(IReadOnlyList<CheckedFile> files) =>
+        new(
+            TopologyCheckJson.VerdictOf(files.Max(file => file.Worst)),
+            files.Select(file => new CheckedFileJson(file.Path, file.Is, TopologyCheckJson.VerdictOf(file.Worst))),
+            files.SelectMany(file => file.Problems).Select(FileProblemJson.Of)
+        );
+}
+
+internal sealed record CheckedFileJson(string File, string Is, string Verdict);
+
+/// <summary>What rasctl config explain prints.</summary>
+internal sealed record OptionListJson(IEnumerable<OptionJson> Options) : ICtlReply;
+
+internal sealed record OptionJson(
+    string Name,
+    string Where,
+    bool OfTheCluster,
+    string What,
+    string Unit,
+    string Default,
+    string Range,
+    IEnumerable<string> Fits,
+    IEnumerable<string> Else
+)
+{
+    public static OptionJson Of(Explanation one) =>
+        new(
+            Name: one.Name,
+            Where: one.Where.TrimEnd(),
+            OfTheCluster: one.IsOfTheCluster,
+            What: one.What,
+            Unit: one.Unit,
+            Default: one.Default,
+            Range: one.Range,
+            Fits: one.Relations,
+            Else: one.Outside
+        );
 }

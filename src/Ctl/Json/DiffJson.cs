@@ -1,53 +1,31 @@
-using System.Text.Json;
 using ClusterRas.Fabric;
 
 namespace ClusterRas.Ctl.Json;
 
-/// <summary>The difference of two maps for programs.</summary>
-internal static class DiffJson
+/// <summary>What rasctl topology diff prints.</summary>
+internal record DiffJson(
+    string BeforeDigest,
+    string AfterDigest,
+    IEnumerable<ChangeJson> Changes,
+    IEnumerable<ChangedLinkJson> Links,
+    int LinksThatStay
+) : ICtlReply
 {
-    public static void Write(Utf8JsonWriter json, Topology before, Topology after, TopologyDiff diff)
-    {
-        json.WriteString("before_digest", before.Digest.ToString());
-        json.WriteString("after_digest", after.Digest.ToString());
-        json.List(
-            "changes",
-            diff.Cluster.Select(change => ((string?)null, change))
-                .Concat(diff.Nodes.SelectMany(node => node.Value.Select(change => ((string?)node.Key, change)))),
-            Write
+    public static DiffJson Of(Topology before, Topology after, TopologyDiff diff) =>
+        new(
+            before.Digest.ToString(),
+            after.Digest.ToString(),
+            diff.Cluster.Select(change => ChangeJson.Of(null, change))
+                .Concat(diff.Nodes.SelectMany(node => node.Value.Select(change => ChangeJson.Of(node.Key, change)))),
+            diff.Links.Where(link => link.Fate != LinkFate.Stays)
+                .Select(link => new ChangedLinkJson(
+                    [link.One, link.Other],
+                    PlannedLinkJson.DieOf(link.Die, link.Transport),
+                    PlannedLinkJson.WordOf(link.Transport),
+                    WordOf(link.Fate)
+                )),
+            diff.Links.Count(link => link.Fate == LinkFate.Stays)
         );
-        json.List("links", diff.Links.Where(link => link.Fate != LinkFate.Stays), static (to, link) =>
-        {
-            to.WordList("nodes", [link.One, link.Other]);
-            WriteWay(to, link.Die, link.Transport);
-            to.WriteString("fate", WordOf(link.Fate));
-        });
-        json.WriteNumber("links_that_stay", diff.Links.Count(link => link.Fate == LinkFate.Stays));
-    }
-
-    /// <summary>Fields <c>die</c> and <c>transport</c>; UVB has no rails.</summary>
-    public static void WriteWay(Utf8JsonWriter json, Die die, TransportKind transport)
-    {
-        json.Number("die", transport == TransportKind.Uvb ? null : (ulong)die.Value);
-        json.WriteString("transport", WordOf(transport));
-    }
-
-    /// <summary>As in proto files.</summary>
-    public static string WordOf(TransportKind transport) =>
-        transport switch
-        {
-            TransportKind.Urma => "urma",
-            TransportKind.Uvb => "uvb",
-            _ => "grpc",
-        };
-
-    private static void Write(Utf8JsonWriter json, (string? Node, TopologyChange Change) one)
-    {
-        json.Word("node", one.Node);
-        json.WriteString("what", one.Change.What);
-        json.Word("before", one.Change.Before);
-        json.Word("after", one.Change.After);
-    }
 
     private static string WordOf(LinkFate fate) =>
         fate switch
@@ -58,3 +36,22 @@ internal static class DiffJson
             _ => "stays",
         };
 }
+
+/// <summary>What rasctl topology apply prints. The inherited members follow its own.</summary>
+internal sealed record AppliedJson : DiffJson
+{
+    internal AppliedJson(ulong before, ulong? applied, DiffJson diff)
+        : base(diff) => (VersionBefore, Version) = (before, applied);
+
+    public ulong VersionBefore { get; }
+
+    public ulong? Version { get; }
+}
+
+internal sealed record ChangeJson(string? Node, string What, string? Before, string? After)
+{
+    public static ChangeJson Of(string? node, TopologyChange change) =>
+        new(node.OrNull(), change.What, change.Before.OrNull(), change.After.OrNull());
+}
+
+internal sealed record ChangedLinkJson(IEnumerable<string> Nodes, int? Die, string Transport, string Fate);

@@ -1,35 +1,45 @@
-using System.Text.Json;
 using ClusterRas.Fabric;
 using ClusterRas.Sentry.Stock;
 
 namespace ClusterRas.Ctl.Json;
 
-/// <summary>Two verdicts over each sentryctl command, for programs.</summary>
-internal static class JudgedJson
+/// <summary>Two verdicts on each sentryctl command: sysSentry's and ours.</summary>
+internal sealed record JudgedListJson(IEnumerable<JudgedJson> Commands) : ICtlReply;
+
+internal sealed record JudgedJson(
+    string File,
+    int Line,
+    string? Node,
+    IEnumerable<string> Words,
+    StockVerdictJson Theirs,
+    bool Taken,
+    IEnumerable<FileProblemJson> Problems,
+    string Difference,
+    string Why
+)
 {
-    public static void Write(Utf8JsonWriter json, IReadOnlyList<JudgedCommand> commands) =>
-        json.List("commands", commands, static (to, command) =>
-        {
-            to.WriteString("file", command.At.Text.Path);
-            to.WriteNumber("line", command.At.Line);
-            to.Word("node", command.Node);
-            to.WordList("words", command.Words);
-            to.WriteStartObject("theirs");
-            to.WriteBoolean("taken", command.Theirs.IsTaken);
-            to.WriteString("refused_by", WordOf(command.Theirs.RefusedBy));
-            to.WriteNumber("exit_code", command.Theirs.ExitCode);
-            to.WriteString("says", command.Theirs.Says);
-            to.WordList("reasons", [.. command.Theirs.Reasons.Select(reason => reason.Text)]);
-            to.WordList(
-                "written",
-                [.. command.Theirs.Writes.Where(write => write.Errno == 0).Select(write => write.File)]
-            );
-            to.WriteEndObject();
-            to.WriteBoolean("taken", command.IsTakenHere);
-            to.List("problems", command.Ours, ProblemJson.Write);
-            to.WriteString("difference", WordOf(command.Difference));
-            to.WriteString("why", command.Why);
-        });
+    public static JudgedJson Of(JudgedCommand command)
+    {
+        var theirs = command.Theirs;
+        return new(
+            File: command.At.Text.Path,
+            Line: command.At.Line,
+            Node: command.Node.OrNull(),
+            Words: command.Words,
+            Theirs: new(
+                theirs.IsTaken,
+                WordOf(theirs.RefusedBy),
+                theirs.ExitCode,
+                theirs.Says,
+                theirs.Reasons.Select(reason => reason.Text),
+                theirs.Writes.Where(write => write.Errno == 0).Select(write => write.File)
+            ),
+            Taken: command.IsTakenHere,
+            Problems: command.Ours.Select(FileProblemJson.Of),
+            Difference: WordOf(command.Difference),
+            Why: command.Why
+        );
+    }
 
     private static string WordOf(StockRefusal refusal) =>
         refusal switch
@@ -49,3 +59,12 @@ internal static class JudgedJson
             _ => "none",
         };
 }
+
+internal sealed record StockVerdictJson(
+    bool Taken,
+    string RefusedBy,
+    int ExitCode,
+    string Says,
+    IEnumerable<string> Reasons,
+    IEnumerable<string> Written
+);

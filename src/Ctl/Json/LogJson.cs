@@ -1,17 +1,12 @@
-using System.Text.Json;
 using ClusterRas.Ctl.Logs;
 
 namespace ClusterRas.Ctl.Json;
 
-/// <summary>Names of the log, for programs.</summary>
-internal static class LogJson
+/// <summary>What rasctl logs explain prints.</summary>
+internal sealed record LogNamesJson(IEnumerable<LogNameJson> Names) : ICtlReply
 {
-    public static void Write(Utf8JsonWriter json, IReadOnlyList<LogEvent> all) =>
-        json.List("names", all, static (to, one) =>
-        {
-            to.WriteString("name", one.Name);
-            to.WriteString("group", one.Group);
-            to.WriteString("means", one.Meaning);
-            to.WriteString("to_do", one.Action);
-        });
+    public static LogNamesJson Of(IEnumerable<LogEvent> all) =>
+        new(all.Select(one => new LogNameJson(one.Name, one.Group, one.Meaning, one.Action)));
 }
+
+internal sealed record LogNameJson(string Name, string Group, string Means, string ToDo);

@@ -1,36 +1,56 @@
-using System.Text.Json;
 using ClusterRas.Ctl.Probing;
 using ClusterRas.Fabric;
 
 namespace ClusterRas.Ctl.Json;
 
-/// <summary>A probe for programs.</summary>
-internal static class ProbeJson
+/// <summary>What rasctl topology probe prints.</summary>
+internal sealed record ProbeJson(
+    bool AsPlanned,
+    string TopologyDigest,
+    IEnumerable<ProbedNodeJson> Nodes,
+    IEnumerable<ProbedLinkJson> Links
+) : ICtlReply
 {
-    public static void Write(Utf8JsonWriter json, Probe probe)
+    public static ProbeJson Of(Probe probe) =>
+        new(
+            probe.IsAsPlanned,
+            probe.Topology.Digest.ToString(),
+            probe.Nodes.Select(ProbedNodeJson.Of),
+            probe.Links.Select(link => ProbedLinkJson.Of(probe.Topology, link))
+        );
+}
+
+internal sealed record ProbedNodeJson(
+    string Name,
+    string? TopologyDigest,
+    ulong? MapVersion,
+    IEnumerable<ProbedDieJson> Dies
+)
+{
+    public static ProbedNodeJson Of(ProbedNode node) =>
+        new(
+            node.Node.Name,
+            node.Status?.TopologyDigest.OrNull(),
+            node.Status?.MapVersion,
+            node.Dies.Select((found, die) => new ProbedDieJson(die, found.Length == 0, found.OrNull()))
+        );
+}
+
+internal sealed record ProbedDieJson(int Die, bool Answers, string? Found);
+
+internal sealed record ProbedLinkJson(
+    IEnumerable<string> Nodes,
+    int? Die,
+    string Transport,
+    string Finding,
+    ulong? RttUs,
+    string? Reason
+)
+{
+    public static ProbedLinkJson Of(Topology topology, ProbedLink link)
     {
-        json.WriteBoolean("as_planned", probe.IsAsPlanned);
-        json.WriteString("topology_digest", probe.Topology.Digest.ToString());
-        json.List("nodes", probe.Nodes, static (to, node) =>
-        {
-            to.WriteString("name", node.Node.Name);
-            to.Word("topology_digest", node.Status?.TopologyDigest);
-            to.Number("map_version", node.Status?.MapVersion);
-            to.List("dies", node.Dies.Index(), static (die, found) =>
-            {
-                die.WriteNumber("die", found.Index);
-                die.WriteBoolean("answers", found.Item.Length == 0);
-                die.Word("found", found.Item);
-            });
-        });
-        json.List("links", probe.Links, (to, link) =>
-        {
-            to.WordList("nodes", [probe.Topology[link.Link.Lower].Name, probe.Topology[link.Link.Higher].Name]);
-            DiffJson.WriteWay(to, link.Link.Die, link.Link.Transport);
-            to.WriteString("finding", WordOf(link.Finding));
-            to.Number("rtt_us", link.RttUs);
-            to.Word("reason", link.Reason);
-        });
+        var (nodes, die, transport) = PlannedLinkJson.Of(topology, link.Link);
+        return new(nodes, die, transport, WordOf(link.Finding), link.RttUs, link.Reason.OrNull());
     }
 
     private static string WordOf(LinkFinding finding) =>

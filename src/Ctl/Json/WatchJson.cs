@@ -1,68 +1,46 @@
+using System.Text.Json.Serialization;
 using ClusterRas.Wire.V1;
+using static System.Text.Json.Serialization.JsonIgnoreCondition;
 
 namespace ClusterRas.Ctl.Json;
 
-/// <summary>One update of a watch: who said it, when it came, and what.</summary>
-internal static class WatchJson
+/// <summary>One update of a watch: who said it, when it came, and one of the other members.</summary>
+/// <param name="Unknown">An update of a newer node. It is empty, so that a program can pass over it.</param>
+internal sealed record WatchJson(
+    string Asked,
+    long AtUnixMs,
+    ulong Sequence,
+    [property: JsonIgnore(Condition = WhenWritingNull)] WatchedStateJson? State,
+    [property: JsonIgnore(Condition = WhenWritingNull)] MemberJson? Member,
+    [property: JsonIgnore(Condition = WhenWritingNull)] MasterJson? Master,
+    [property: JsonIgnore(Condition = WhenWritingNull)] LinkJson? Link,
+    [property: JsonIgnore(Condition = WhenWritingNull)] IncidentJson? Incident,
+    [property: JsonIgnore(Condition = WhenWritingNull)] OwnStatusJson? Status,
+    [property: JsonIgnore(Condition = WhenWritingNull)] HandlerJson? Handler,
+    [property: JsonIgnore(Condition = WhenWritingNull)] Dictionary<string, string>? Unknown
+) : ICtlReply
 {
-    /// <summary>The line.</summary>
-    public static string Of(WatchUpdate update, string askedNode, NodeNames names, DateTimeOffset now) =>
-        JsonLine.Of(json =>
-        {
-            json.WriteString("asked", askedNode);
-            json.WriteNumber("at_unix_ms", now.ToUnixTimeMilliseconds());
-            json.WriteNumber("sequence", update.Sequence);
-            json.WriteStartObject(NameOf(update.UpdateCase));
-            switch (update.UpdateCase)
-            {
-                case WatchUpdate.UpdateOneofCase.State:
-                    json.WriteStartObject("status");
-                    StatusJson.Write(
-                        json,
-                        update.State.Status ?? new Status(),
-                        names,
-                        withLists: true,
-                        withLinks: true
-                    );
-                    json.WriteEndObject();
-                    json.List("incidents", update.State.Incidents, (to, one) => IncidentJson.Write(to, one, names));
-                    break;
-                case WatchUpdate.UpdateOneofCase.Member:
-                    StatusJson.WriteMember(json, update.Member);
-                    break;
-                case WatchUpdate.UpdateOneofCase.Master:
-                    StatusJson.WriteMaster(json, update.Master, names);
-                    break;
-                case WatchUpdate.UpdateOneofCase.Link:
-                    StatusJson.WriteLink(json, update.Link, names);
-                    break;
-                case WatchUpdate.UpdateOneofCase.Incident:
-                    IncidentJson.Write(json, update.Incident, names);
-                    break;
-                case WatchUpdate.UpdateOneofCase.Status:
-                    StatusJson.Write(json, update.Status, names, withLists: false, withLinks: false);
-                    break;
-                case WatchUpdate.UpdateOneofCase.Handler:
-                    StatusJson.WriteHandler(json, update.Handler, names);
-                    break;
-                default:
-                    break;
-            }
-
-            json.WriteEndObject();
-        });
-
-    private static string NameOf(WatchUpdate.UpdateOneofCase update) =>
-        update switch
-        {
-            WatchUpdate.UpdateOneofCase.State => "state",
-            WatchUpdate.UpdateOneofCase.Member => "member",
-            WatchUpdate.UpdateOneofCase.Master => "master",
-            WatchUpdate.UpdateOneofCase.Link => "link",
-            WatchUpdate.UpdateOneofCase.Incident => "incident",
-            WatchUpdate.UpdateOneofCase.Status => "status",
-            WatchUpdate.UpdateOneofCase.Handler => "handler",
-            // Of a newer node: empty, so that a program can pass over it.
-            _ => "unknown",
-        };
+    public static WatchJson Of(WatchUpdate update, string asked, NodeNames names, DateTimeOffset now) =>
+        new(
+            Asked: asked,
+            AtUnixMs: now.ToUnixTimeMilliseconds(),
+            Sequence: update.Sequence,
+            State: update.State is { } state
+                ? new(
+                    StatusJson.Of(state.Status ?? new(), names, withLinks: true),
+                    state.Incidents.Select(one => IncidentJson.Of(one, names))
+                )
+                : null,
+            Member: update.Member is { } member ? MemberJson.Of(member) : null,
+            Master: update.Master is { } master ? new(names.Of(master), master.Term) : null,
+            Link: update.Link is { } link ? LinkJson.Of(link, names) : null,
+            Incident: update.Incident is { } incident ? IncidentJson.Of(incident, names) : null,
+            Status: update.Status is { } status ? OwnStatusJson.Of(status, names) : null,
+            Handler: update.Handler is { } handler ? HandlerJson.Of(handler, names) : null,
+            Unknown: update.UpdateCase == WatchUpdate.UpdateOneofCase.None ? [] : null
+        );
 }
+
+internal sealed record WatchedStateJson(StatusJson Status, IEnumerable<IncidentJson> Incidents);
+
+internal sealed record MasterJson(string? Master, ulong Term);

@@ -169,24 +169,13 @@ internal sealed class SetupPlan(KdumpMachine machine)
     }
 
     private string Json(string diff, bool isApplied) =>
-        JsonLine.Of(json =>
-        {
-            json.WriteBoolean("applied", isApplied);
-            WriteArray("files", Files.Select(change => change.Path));
-            json.WriteString("diff", diff);
-            WriteArray("notes", Notes);
-            if (NeedsReboot is { } needsReboot)
-            {
-                WriteArray("commands", Steps.Select(step => step.ToString()));
-                json.WriteBoolean("reboot_required", needsReboot);
-                WriteArray("manual_parameters", ManualParameters);
-            }
-
-            void WriteArray(string name, IEnumerable<string> values)
-            {
-                json.WriteStartArray(name);
-                values.ToList().ForEach(json.WriteStringValue);
-                json.WriteEndArray();
-            }
-        });
+        new KdumpSetupJson(
+            isApplied,
+            Files.Select(change => change.Path),
+            diff,
+            Notes,
+            NeedsReboot is null ? null : Steps.Select(step => step.ToString()),
+            NeedsReboot,
+            NeedsReboot is null ? null : ManualParameters
+        ).ToJson();
 }

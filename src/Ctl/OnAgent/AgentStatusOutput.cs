@@ -40,26 +40,4 @@ internal static class AgentStatusOutput
 
         void Line(string text) => page.Line(Printable.Of(text));
     }
-
-    public static string Json(string name, AgentSelfStatus status) =>
-        JsonLine.Of(json =>
-        {
-            json.Word("node", name);
-            json.Word("role", "agent");
-            json.Word("version", status.Version);
-            json.Word("cluster", status.Cluster);
-            json.Word("master", status.Master);
-            json.List("servers", status.Servers, static (to, server) =>
-            {
-                to.Word("name", server.Name);
-                to.WordList("addresses", server.Addresses);
-                to.WriteBoolean("heard", server.Heard);
-            });
-            json.Word("capture", EnumNames.Word(AgentHealth.CaptureOf(status).Method));
-            json.Word("panic_reporting", EnumNames.Word(status.PanicReporting));
-            json.WriteNumber("spooled_reports", status.SpooledReports);
-            json.Number("token_expires_unix_ms", status.HasTokenExpiresUnixMs ? status.TokenExpiresUnixMs : null);
-            json.WordList("conditions", status.Conditions.Select(static one => ConditionEntries.Read(one).Summary));
-            HealthJson.WriteProblems(json, AgentHealth.Of(name, status));
-        });
 }

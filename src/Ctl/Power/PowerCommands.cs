@@ -55,8 +55,8 @@ internal static class PowerCommands
                 var mark = reading.Unverified ? " (unverified BMC)" : "";
                 surroundings.Out.WriteLine(
                     asking.IsJson(parsed)
-                        ? JsonOf(name, reading)
-                        : Printable.Of($"{name}: power {StateOf(reading)}{mark}")
+                        ? PowerJson.Of(name, reading).ToJson()
+                        : Printable.Of($"{name}: power {PowerJson.StateOf(reading)}{mark}")
                 );
                 await surroundings.Out.FlushAsync(stop);
                 if (!succeeds(reading) || reading is { On: false, ConfirmedOff: false })
@@ -71,20 +71,4 @@ internal static class PowerCommands
         );
         return command;
     }
-
-    private static string StateOf(PowerReading reading) =>
-        !reading.HasOn ? "unknown"
-        : reading.On ? "on"
-        : "off";
-
-    private static string JsonOf(string node, PowerReading reading) =>
-        JsonLine.Of(json =>
-        {
-            json.WriteString("node", node);
-            json.WriteString("power", StateOf(reading));
-            json.WriteBoolean("confirmed_off", reading.ConfirmedOff);
-            json.WriteString("reason", reading.Reason);
-            json.WriteString("bmc", reading.Bmc);
-            json.WriteBoolean("unverified", reading.Unverified);
-        });
 }

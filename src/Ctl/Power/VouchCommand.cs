@@ -57,11 +57,5 @@ internal static class VouchCommand
     }
 
     private static string JsonOf(VouchRequest request, string kind, VouchReply reply) =>
-        JsonLine.Of(json =>
-        {
-            json.WriteString("node", request.NodeName);
-            json.WriteString("kind", kind);
-            json.WriteString("target", reply.Target);
-            json.WriteBoolean("vouched", !request.Withdraw);
-        });
+        new VouchJson(request.NodeName, kind, reply.Target, !request.Withdraw).ToJson();
 }

@@ -73,32 +73,6 @@ internal sealed class SchedulerCommands(AskingOptions asking, Surroundings surro
         }
     }
 
-    private static string Json(SchedulerStatus status) =>
-        JsonLine.Of(json =>
-        {
-            json.Word("node", status.NodeName);
-            json.Word("scheduler", status.Scheduler);
-            json.WriteBoolean("dry_run", status.DryRun);
-            json.Number("planned_unix_ms", status.HasPlannedUnixMs ? status.PlannedUnixMs : null);
-            json.WordList("problems", status.Problems);
-            json.WriteNumber("known_count", status.KnownCount);
-            json.Word("unknown_hosts", status.UnknownHosts);
-            json.WriteNumber("drain_cap", status.DrainCap);
-            json.List("done", status.Done, WriteStep);
-            json.List("planned", status.Planned, WriteStep);
-            json.List("blocked", status.Blocked, WriteStep);
-            json.WriteNumber("omitted_count", status.OmittedCount);
-        });
-
-    private static void WriteStep(System.Text.Json.Utf8JsonWriter json, SchedulerStep step)
-    {
-        json.Word("node", step.NodeName);
-        json.Word("action", step.Action);
-        json.Number("incident", step.HasIncident ? step.Incident : null);
-        json.Word("detail", step.Detail);
-        json.Number("unix_ms", step.HasUnixMs ? step.UnixMs : null);
-    }
-
     private Command CreateStatus()
     {
         var command = new Command("status", "Show what the controller has done, what it plans and what it cannot do.");
@@ -114,7 +88,7 @@ internal sealed class SchedulerCommands(AskingOptions asking, Surroundings surro
                 );
                 if (asking.IsJson(parsed))
                 {
-                    await surroundings.Out.WriteLineAsync(Json(status), CancellationToken.None);
+                    await surroundings.Out.WriteLineAsync(SchedulerJson.Of(status).ToJson(), CancellationToken.None);
                 }
                 else
                 {

@@ -73,9 +73,7 @@ internal sealed class ConsoleTailCommand(AskingOptions asking, Surroundings surr
             )
             {
                 surroundings.Out.WriteLine(
-                    asking.IsJson(parsed)
-                        ? JsonLine.Of(json => json.WriteString("line", line))
-                        : SerialCalls.Shown(line)
+                    asking.IsJson(parsed) ? OneMemberJson.Of("line", line).ToJson() : SerialCalls.Shown(line)
                 );
             }
 

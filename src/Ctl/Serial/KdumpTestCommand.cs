@@ -231,13 +231,7 @@ internal sealed class KdumpTestCommand(AskingOptions asking, Surroundings surrou
 
         surroundings.Out.WriteLine(
             isJson
-                ? JsonLine.Of(json =>
-                {
-                    json.WriteString("stage", stage);
-                    json.WriteBoolean("ok", isOk);
-                    json.WriteNumber("elapsed_ms", clock.ElapsedMilliseconds);
-                    json.WriteString("detail", detail);
-                })
+                ? new KdumpStageJson(stage, isOk, clock.ElapsedMilliseconds, detail).ToJson()
                 : $"{clock.ElapsedMilliseconds / 1000, 4} s  {(isOk ? "ok" : "FAIL"), -4}  {stage, -12}  {Printable.Of(detail)}"
         );
         surroundings.Out.Flush();

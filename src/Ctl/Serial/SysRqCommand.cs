@@ -35,7 +35,7 @@ internal static class SysRqCommand
                 var reply = await options.SendAsync(parsed, asked, name, key, stop);
                 foreach (
                     var line in asking.IsJson(parsed)
-                        ? [JsonOf(reply)]
+                        ? [SysRqJson.Of(reply).ToJson()]
                         : SerialCalls.Lines(reply.Output).Select(SerialCalls.Shown)
                 )
                 {
@@ -63,17 +63,4 @@ internal static class SysRqCommand
                         .Select(key => $"\n  {(key.Key == '0' ? "0-9" : $"{key.Key}  ")} {key.Effect}")
                 )
         );
-
-    private static string JsonOf(SysRqReply reply) =>
-        JsonLine.Of(json =>
-        {
-            json.WriteString(
-                "status",
-                System.Text.Json.JsonNamingPolicy.SnakeCaseLower.ConvertName(reply.Status.ToString())
-            );
-            json.WriteString("summary", reply.Summary);
-            json.WriteString("via", reply.Via);
-            json.Number("incident", reply.HasIncident ? reply.Incident : null);
-            json.WriteString("output", reply.Output);
-        });
 }

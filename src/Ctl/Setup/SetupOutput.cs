@@ -10,39 +10,27 @@ internal sealed class SetupOutput(AskingOptions asking, Surroundings surrounding
 {
     /// <summary>Prints a message, or with --json one field.</summary>
     public void Done(ParseResult parsed, string field, string value, string message) =>
-        surroundings.Out.WriteLine(
-            asking.IsJson(parsed) ? JsonLine.Of(json => json.WriteString(field, value)) : message
-        );
+        surroundings.Out.WriteLine(asking.IsJson(parsed) ? OneMemberJson.Of(field, value).ToJson() : message);
 
     public void List(ParseResult parsed, IEnumerable<Issued> issued, HashSet<string> revoked)
     {
-        string[] fields = ["name", "role", "kind", "serial", "expires", "state"];
         var rows = issued.Select(one => Row(one, revoked)).ToList();
         if (!asking.IsJson(parsed))
         {
-            var sheet = new Sheet([.. fields.Select(field => field.ToUpperInvariant())]);
-            rows.ForEach(row => sheet.Add([.. row.Select(text => (Cell)Printable.Of(text))]));
+            var sheet = new Sheet("NAME", "ROLE", "KIND", "SERIAL", "EXPIRES", "STATE");
+            foreach (var (name, role, kind, serial, expires, state) in rows)
+            {
+                sheet.Add(Printable.Of(name), role, Printable.Of(kind), Printable.Of(serial), expires, state);
+            }
+
             Page.On(surroundings).Table(sheet);
             return;
         }
 
-        surroundings.Out.WriteLine(
-            JsonLine.Of(json =>
-            {
-                json.WriteStartArray("credentials");
-                foreach (var row in rows)
-                {
-                    json.WriteStartObject();
-                    fields.Zip(row).ToList().ForEach(cell => json.WriteString(cell.First, cell.Second));
-                    json.WriteEndObject();
-                }
-
-                json.WriteEndArray();
-            })
-        );
+        surroundings.Out.WriteLine(new CredentialListJson(rows).ToJson());
     }
 
-    private static string[] Row(Issued issued, HashSet<string> revoked)
+    private static CredentialJson Row(Issued issued, HashSet<string> revoked)
     {
         var (kind, credential, _) = issued;
         var left = credential.Expires - DateTimeOffset.UtcNow;
@@ -51,14 +39,13 @@ internal sealed class SetupOutput(AskingOptions asking, Surroundings surrounding
             : left < TimeSpan.Zero ? "expired"
             : left < issued.WarnBefore() ? "expiring"
             : "valid";
-        return
-        [
+        return new(
             credential.Name,
             credential.Role.Name(),
             kind,
             credential.Serial,
             $"{credential.Expires.UtcDateTime:s}Z",
-            state,
-        ];
+            state
+        );
     }
 }

@@ -2,7 +2,7 @@ using System.CommandLine;
 using ClusterRas.Ctl.Asking;
 using ClusterRas.Ctl.Commands;
 using ClusterRas.Ctl.Text;
-using ClusterRas.Wire;
+using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Stats;
@@ -72,11 +72,11 @@ internal sealed class StatsCommand(AskingOptions asking, Surroundings surroundin
 
         if (parsed.GetValue(csv) is { } table)
         {
-            await surroundings.Out.WriteAsync(StatsTables.Csv(report, table), CancellationToken.None);
+            await surroundings.Out.WriteAsync(StatsTables.Csv(StatsJson.Of(report), table), CancellationToken.None);
         }
         else if (asking.IsJson(parsed))
         {
-            var line = JsonLine.Of(json => StatsTables.WriteMembers(json, report));
+            var line = StatsJson.Of(report).ToJson();
             await surroundings.Out.WriteLineAsync(line, CancellationToken.None);
         }
         else

@@ -1,6 +1,6 @@
 using System.Globalization;
 using ClusterRas.Ctl.Text;
-using ClusterRas.Wire;
+using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Stats;

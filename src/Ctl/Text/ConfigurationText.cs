@@ -46,7 +46,7 @@ internal static class ConfigurationText
             var tone = check.Passed ? Tone.Good : Tone.Bad;
             sheet.Add(
                 Printable.Of(check.Name),
-                new Cell(ConfigurationJson.ResultOf(check), check.HasLastRunAgeMs ? tone : Tone.Uneasy),
+                new Cell(CheckJson.ResultOf(check), check.HasLastRunAgeMs ? tone : Tone.Uneasy),
                 check.HasLastRunAgeMs ? $"{Spans.OfMs(check.LastRunAgeMs + configuration.AgeMs)} ago" : "",
                 Spans.OfMs(check.IntervalSeconds * 1000UL),
                 Printable.Of(check.Reason)

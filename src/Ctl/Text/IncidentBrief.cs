@@ -71,7 +71,7 @@ internal sealed class IncidentBrief(Page page, NodeNames names, Incident inciden
     private void WriteBoot()
     {
         var boot = incident.BootDetails ?? new();
-        var flags = EvidenceJson.TaintFlags(boot);
+        var flags = BootDetailsJson.FlagsOf(boot);
         var uptime = boot.HasUptimeMs ? $"up {Spans.OfMs(boot.UptimeMs)}" : "";
         Rows("kernel", Joined(boot.Kernel, flags.Length > 0 ? $"tainted {flags}" : "", uptime));
         Rows("machine", Joined(boot.Model, boot.Firmware.Length > 0 ? $"firmware {boot.Firmware}" : ""));

@@ -16,7 +16,7 @@ internal static class RecoveryText
     {
         if (isJson)
         {
-            surroundings.Out.WriteLine(Json(asked, plan));
+            surroundings.Out.WriteLine(RecoveryPlanJson.Of(asked, plan).ToJson());
             return;
         }
 
@@ -57,21 +57,4 @@ internal static class RecoveryText
 
         return sheet;
     }
-
-    private static string Json(AskedSurvivors asked, PlanRecoveryReply plan) =>
-        JsonLine.Of(json =>
-        {
-            json.WriteNumber("epoch", plan.Epoch);
-            json.Word("chosen", plan.ChosenNodeName);
-            json.WordList("lost", plan.LostNodeNames);
-            json.Word("confirmation", plan.Confirmation);
-            json.List("survivors", asked.Request.Survivors, static (to, survivor) =>
-            {
-                to.Word("name", survivor.NodeName);
-                to.WriteNumber("last_index", survivor.LastIndex);
-                to.WriteNumber("last_term", survivor.LastTerm);
-                to.WriteNumber("commit_index", survivor.CommitIndex);
-                to.WriteBoolean("voter", survivor.Voters.Any(voter => voter.Node == survivor.Node));
-            });
-        });
 }

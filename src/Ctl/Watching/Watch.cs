@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using ClusterRas.Ctl.Asking;
-using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Wire.V1;
 using Grpc.Core;
@@ -102,7 +101,7 @@ internal sealed class Watch
                 return;
             }
 
-            surroundings.Out.WriteLine(WatchJson.Of(update, asked.Name, names, now));
+            surroundings.Out.WriteLine(WatchJson.Of(update, asked.Name, names, now).ToJson());
             return;
         }
 

@@ -6,7 +6,7 @@ namespace ClusterRas.Etcd.Fleet;
 /// <param name="Stale">The incident may have changed since its cluster last published.</param>
 public sealed record FleetEvent(string Cluster, bool Stale, FleetIncident Incident);
 
-/// <summary>Published incidents of all clusters: open ones first, then the newest.</summary>
+/// <summary>What rasctl fleet events prints: published incidents of all clusters, open ones first, then the newest.</summary>
 /// <param name="More">More of them match than were asked for.</param>
 /// <param name="OmittedIncidents">Incidents that did not fit in the summaries, and so were not searched.</param>
 /// <param name="IncompleteClusters">Those that are stale or invalid.</param>

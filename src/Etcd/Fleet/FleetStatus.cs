@@ -27,7 +27,7 @@ public sealed record FleetCrash(
     string KnownIssue
 );
 
-/// <summary>The fleet's health.</summary>
+/// <summary>The fleet's health, as rasctl fleet status prints it.</summary>
 /// <param name="Clusters">Those that need attention come first.</param>
 /// <param name="Crashes">The most widespread first.</param>
 /// <param name="OmittedCrashes">Older signatures that did not fit in their clusters' summaries.</param>

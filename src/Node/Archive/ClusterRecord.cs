@@ -45,14 +45,16 @@ internal sealed class ClusterRecord(NodeStatus status, ArchiveReader? archive)
         return new(found, last?.Id.Index.Value ?? 0, [.. warnings]);
     }
 
-    public RecordPage<Entry> Audit(long before, RecordScan<Entry> scan)
+    /// <param name="sinceUnixMs">The scan wants nothing older, so what was lost before needs no warning.</param>
+    public RecordPage<Entry> Audit(long before, RecordScan<Entry> scan, long sinceUnixMs = 0)
     {
         var current = state.Audit.Entries.Reverse().Where(entry => entry.Index.Value < before);
         var entries = Merged(current, archive?.AuditEntries(Math.Min(before, End)) ?? [], static entry =>
             entry.Index.Value
         );
         var (found, last) = scan.Run(entries);
-        return new(found, last?.Index.Value ?? 0, [.. Warnings(last?.UnixMs ?? 0, long.MaxValue).OfAudit()]);
+        var from = Math.Max(sinceUnixMs, last?.UnixMs ?? 0);
+        return new(found, last?.Index.Value ?? 0, [.. Warnings(from, long.MaxValue).OfAudit()]);
     }
 
     /// <summary>Null: no audit entry has this log index.</summary>

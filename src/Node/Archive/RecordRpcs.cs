@@ -136,6 +136,7 @@ internal sealed class RecordRpcs(StatusFeed feed, ArchiveAccess archive, SiteRul
     {
         var status = await feed.ReadAsync();
         var (before, count, search) = (BeforeOf(request.Before), CountOf(request.Count), SearchOf(request.Search));
+        var since = (long)Math.Min(request.SinceUnixMs, long.MaxValue);
         var (reply, warning) = await archive.TryReadAsync(status, ArchiveAccess.OverlapEntries, List, stop);
         reply.Warnings.Add(warning is null ? [] : [warning]);
         if (status.CopyAge is { } age)
@@ -153,10 +154,7 @@ internal sealed class RecordRpcs(StatusFeed feed, ArchiveAccess archive, SiteRul
                 new AuditRows(names, record.FindAuditEntry, record.Find),
                 new RecordSearch(search, status, names)
             );
-            var page = record.Audit(
-                before,
-                new(count, search.IsEmpty ? null : entry => matcher.Matches(entry, rows), stop)
-            );
+            var page = record.Audit(before, new(count, search.IsEmpty && since == 0 ? null : Matches, stop), since);
             return new()
             {
                 Acts = { page.Items.Select(rows.Of) },
@@ -164,6 +162,13 @@ internal sealed class RecordRpcs(StatusFeed feed, ArchiveAccess archive, SiteRul
                 NextBefore = (ulong)page.NextBefore,
                 Warnings = { page.Warnings },
             };
+
+            // An older entry does not end the scan, because a master's clock may have been wrong for a while.
+            bool Matches(Entry entry) =>
+                (since == 0 || TimeOf(entry) >= since) && (search.IsEmpty || matcher.Matches(entry, rows));
+
+            long? TimeOf(Entry entry) =>
+                AuditView.Of(entry, names) is { HasSaidUnixMs: true } shown ? (long)shown.SaidUnixMs : entry.UnixMs;
         }
     }
 

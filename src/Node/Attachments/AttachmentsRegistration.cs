@@ -1,11 +1,8 @@
 using System.Threading.Channels;
-using ClusterRas.Console;
 using ClusterRas.Evidence;
 using ClusterRas.Local;
 using ClusterRas.Node.Sources.KernelModule;
 using ClusterRas.Protocol;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Http;
 
 namespace ClusterRas.Node.Attachments;
 
@@ -16,7 +13,7 @@ internal static class AttachmentsRegistration
     // Long enough for the election and the acks that follow the loss of a node.
     private static readonly TimeSpan RepairDelay = TimeSpan.FromSeconds(3);
 
-    /// <summary>The sink for collectors, the text store, and its RPCs and route.</summary>
+    /// <summary>The sink for collectors, the text store, and its RPCs.</summary>
     public static IServiceCollection AddAttachments(this IServiceCollection services)
     {
         var due = Channel.CreateBounded<bool>(1);
@@ -29,11 +26,6 @@ internal static class AttachmentsRegistration
             .AddSingleton<IEvidenceSink, EvidenceSink>()
             .AddSingleton<ILocalEvidenceSink, MemberEvidenceSink>()
             .AddSingleton<AttachmentsService>()
-            .AddSingleton(provider => new ConsoleRoutes(routes =>
-                routes.MapGet("/api/attachments/{sha256}", context =>
-                    ServeAsync(context, provider.GetRequiredService<AttachmentTexts>())
-                )
-            ))
             .AddSingleton(
                 new CoreObserver("repair of attachments", diagnostic =>
                     _ =
@@ -62,19 +54,5 @@ internal static class AttachmentsRegistration
             await storm.WaitAsync(stop);
             await texts.RepairAsync(stop);
         }
-    }
-
-    private static async Task ServeAsync(HttpContext context, AttachmentTexts texts)
-    {
-        var (response, stop) = (context.Response, context.RequestAborted);
-        response.ContentType = "text/plain; charset=utf-8";
-        if (await texts.ReadAsync(context.Request.RouteValues["sha256"] as string ?? "", stop) is { } text)
-        {
-            await response.Body.WriteAsync(text, stop);
-            return;
-        }
-
-        response.StatusCode = StatusCodes.Status404NotFound;
-        await response.WriteAsync(AttachmentsService.NotFound + "\n", stop);
     }
 }

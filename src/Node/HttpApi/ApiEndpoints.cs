@@ -16,9 +16,14 @@ internal static class ApiEndpoints
     {
         foreach (var route in all)
         {
-            routes
-                .MapMethods(ApiRoute.Prefix + route.Path, [route.Method], http => ServeAsync(http, route, repeated))
-                .WithMetadata(route);
+            RequestDelegate serve = route.IsDirect
+                ? http => ServeDirectAsync(http, route)
+                : http => ServeAsync(http, route, repeated);
+            routes.MapMethods(ApiRoute.Prefix + route.Path, [route.Method], serve).WithMetadata(route);
+            if (route.IsAlsoUnversioned)
+            {
+                routes.MapMethods("/api" + route.Path, [route.Method], serve).WithMetadata(route);
+            }
         }
 
         // Routing prefers the endpoints above, which name their method.
@@ -88,6 +93,19 @@ internal static class ApiEndpoints
             { HasTicket: false } when ConsoleLogin.IsCrossSite(http) => "the request comes from another site's page",
             _ => null,
         };
+
+    private static async Task ServeDirectAsync(HttpContext http, ApiRoute route)
+    {
+        try
+        {
+            var given = ApiParameters.ReadQuery(http.Request, route.ParameterNames);
+            await route.Answer(new(http, given, http.RequestAborted));
+        }
+        catch (RpcException error)
+        {
+            await ApiError.WriteAsync(http.Response, error.StatusCode, error.Status.Detail);
+        }
+    }
 
     private static async Task DescribeAsync(HttpContext http)
     {

@@ -29,11 +29,6 @@ internal static class ApiError
     {
         var (status, word) = Of(code);
         (response.StatusCode, response.ContentType) = (status, JsonType);
-        var body = JsonLine.Of(json =>
-        {
-            json.WriteString("error", word);
-            json.WriteString("message", message);
-        });
-        return response.WriteAsync(body + "\n");
+        return response.WriteAsync(new ErrorJson(word, message).ToJson() + "\n");
     }
 }

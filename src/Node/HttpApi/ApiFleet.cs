@@ -3,11 +3,12 @@ using ClusterRas.Etcd.Fleet;
 using ClusterRas.Fabric;
 using ClusterRas.Local;
 using Grpc.Core;
+using static ClusterRas.Node.HttpApi.ApiRoute;
 
 namespace ClusterRas.Node.HttpApi;
 
 /// <summary>The routes about all clusters on this cluster's etcd. Their callers share one read of etcd every two seconds.</summary>
-internal sealed class ApiFleet(NodeOptions options) : IDisposable
+internal sealed class ApiFleet(NodeOptions options) : IApiRoutes, IDisposable
 {
     private const int IncidentsMax = 100;
 
@@ -19,27 +20,35 @@ internal sealed class ApiFleet(NodeOptions options) : IDisposable
 
     public ApiRoute[] Routes =>
         [
-            new("GET", "/fleet", LikeRpc, "", StatusAsync),
-            new("GET", "/fleet/incidents", LikeRpc, "signature", IncidentsAsync),
+            Get("/fleet", LikeRpc, given => given, GetFleetAsync, (_, reply) => reply.ToJson()),
+            Get(
+                "/fleet/incidents",
+                LikeRpc,
+                given => new IncidentsQuery(given),
+                ListFleetIncidentsAsync,
+                (_, reply) => reply.ToJson()
+            ),
         ];
 
     public void Dispose() => etcd?.Dispose();
 
-    private async Task<string> StatusAsync(ApiRequest request) => FleetStatus.Of(await ReadAsync(request)).ToJson();
+    /// <summary>Show all clusters that share this cluster's etcd. The status is 404 without etcd.</summary>
+    private async Task<FleetStatus> GetFleetAsync(ApiValues _, ApiRequest request) =>
+        FleetStatus.Of(await ReadAsync(request));
 
-    private async Task<string> IncidentsAsync(ApiRequest request)
+    /// <summary>List up to 100 incidents of those clusters, open ones first.</summary>
+    private async Task<FleetEvents> ListFleetIncidentsAsync(IncidentsQuery query, ApiRequest request)
     {
-        var signature = request.Text("signature");
-        if (SignatureFilter.Refusal(signature) is { } refusal)
+        if (SignatureFilter.Refusal(query.Signature) is { } refusal)
         {
             throw ApiError.Invalid(refusal);
         }
 
         var clusters = await ReadAsync(request);
-        return FleetEvents.Of(clusters, HasSignature, IncidentsMax).ToJson();
+        return FleetEvents.Of(clusters, HasSignature, IncidentsMax);
 
         bool HasSignature(FleetIncident incident) =>
-            incident.Signature.StartsWith(signature, StringComparison.OrdinalIgnoreCase);
+            incident.Signature.StartsWith(query.Signature, StringComparison.OrdinalIgnoreCase);
     }
 
     private async Task<IReadOnlyList<PublishedCluster>> ReadAsync(ApiRequest request)
@@ -57,5 +66,10 @@ internal sealed class ApiFleet(NodeOptions options) : IDisposable
         {
             throw new RpcException(new(StatusCode.Unavailable, error.Message));
         }
+    }
+
+    private sealed class IncidentsQuery(ApiValues given)
+    {
+        public string Signature { get; } = given.Text(About.Signature);
     }
 }

@@ -12,7 +12,12 @@ internal sealed class ApiFreshness(StatusFeed feed)
     private static readonly TimeSpan SyncWithin = TimeSpan.FromSeconds(5);
 
     public ApiRoute Guard(ApiRoute route) =>
-        route.Path is "/health" or "/status" ? route : route with { Answer = request => AnswerAsync(route, request) };
+        route is { IsDirect: true } or { Path: "/health" or "/status" }
+            ? route
+            : route with
+            {
+                Answer = request => AnswerAsync(route, request),
+            };
 
     private static RpcException Unavailable(NodeStatus status, string consequence)
     {

@@ -1,4 +1,3 @@
-using ClusterRas.Evidence.Doctor;
 using ClusterRas.Fabric;
 using ClusterRas.Node.Collectors.Serial;
 using ClusterRas.Node.Reloading;
@@ -7,6 +6,7 @@ using ClusterRas.Views;
 using ClusterRas.Views.Json;
 using ClusterRas.Wire.V1;
 using static ClusterRas.Node.HttpApi.ApiError;
+using static ClusterRas.Node.HttpApi.ApiRoute;
 
 namespace ClusterRas.Node.HttpApi;
 
@@ -17,25 +17,28 @@ internal sealed class ApiNodes(
     ConfigurationsService configurations,
     SerialConsolesService consoles,
     ReadinessService readiness
-)
+) : IApiRoutes
 {
+    private const string AboutSearch =
+        "Words that must all match: a part of a name, label value, kernel release or condition; KEY=VALUE; a host list; a state or a fact.";
+    private const string AboutFacts = "Only nodes to which all of these facts apply.";
+
     public ApiRoute[] Routes =>
         [
-            new(
-                "GET",
-                "/nodes",
-                "Nodes/ListNodes",
-                "hosts search is state role label panic_reporting capture problem severity type after count",
-                request => ListAsync(request, default)
+            Get("/nodes", "Nodes/ListNodes", given => new NodesQuery(given), ListNodesAsync),
+            Get("/conditions", "Nodes/ListNodes", given => new ConditionsQuery(given), ListConditionsAsync),
+            Get("/heat-map", "Nodes/GetHeatMap", given => new HeatMapQuery(given), GetHeatMapAsync),
+            Get("/refused-joins", "Nodes/ListRefusedJoins", given => new JoinsQuery(given), ListRefusedJoinsAsync),
+            Get("/nodes/{name}/history", "Nodes/GetNodeHistory", GetNodeHistoryAsync),
+            Get("/nodes/{name}/configuration", "Configurations/GetConfiguration", GetNodeConfigurationAsync),
+            Get(
+                "/nodes/{name}/serial",
+                "SerialConsoles/ReadConsole",
+                given => new SerialQuery(given),
+                ReadSerialConsoleAsync
             ),
-            new("GET", "/conditions", "Nodes/ListNodes", "hosts label severity type after count", request =>
-                ListAsync(request, ConditionSeverity.Info)
-            ),
-            new("GET", "/heat-map", "Nodes/GetHeatMap", "search is by", HeatMapAsync),
-            new("GET", "/nodes/{name}/history", "Nodes/GetNodeHistory", "", HistoryAsync),
-            new("GET", "/nodes/{name}/configuration", "Configurations/GetConfiguration", "", ConfigurationAsync),
-            new("GET", "/nodes/{name}/serial", "SerialConsoles/ReadConsole", "cursor", SerialAsync),
-            new("GET", "/readiness", "Readiness/CheckCluster", "node", ReadinessAsync),
+            Get("/nodes/{name}/power", "SerialConsoles/ReadPower", ReadPowerAsync),
+            Get("/readiness", "Readiness/CheckCluster", given => new ReadinessQuery(given), CheckReadinessAsync),
         ];
 
     private static NodeLabel LabelFilter(string text) =>
@@ -43,71 +46,141 @@ internal sealed class ApiNodes(
             ? new() { Key = parts[0], Value = parts.ElementAtOrDefault(1) ?? "" }
             : throw Invalid($"label takes KEY or KEY=VALUE, not {Spelling.Shown(text)}");
 
-    private async Task<string> ListAsync(ApiRequest request, ConditionSeverity leastSeverity)
-    {
-        var filter = new ListNodesRequest
+    private static ListNodesRequest FilterOf(ConditionsQuery query, ConditionSeverity leastSeverity) =>
+        new()
         {
-            Hosts = request.Text("hosts"),
-            Search = request.Text("search"),
-            Facts = { request.Texts("is") },
-            States = { request.Choices<Wire.V1.NodeState>("state") },
-            Role = request.Choice<NodeRole>("role") ?? default,
-            Labels = { request.Texts("label").Select(LabelFilter) },
-            PanicReporting = { request.Choices<PanicReportingState>("panic_reporting") },
-            Capture = { request.Choices<CaptureMethod>("capture") },
-            Problem = request.OneOf("problem", [.. AgentFaultViewBuilder.All.Select(static known => known.Code)]),
-            Severity = request.Choice<ConditionSeverity>("severity") ?? leastSeverity,
-            ConditionType = request.Text("type"),
-            After = request.Text("after"),
+            Hosts = query.Hosts,
+            Labels = { query.Label.Select(LabelFilter) },
+            Severity = query.Severity ?? leastSeverity,
+            ConditionType = query.Type,
+            After = query.After,
             Strict = true,
-            Count = (uint)(request.Number("count", NodeQuery.CountMax) ?? 100),
+            Count = query.Count,
         };
-        return NodesJson.Of(options.Node.Name, await nodes.ListNodes(filter, request.Call));
+
+    /// <summary>List servers and agents by name.</summary>
+    private async Task<NodeListJson> ListNodesAsync(NodesQuery query, ApiRequest request)
+    {
+        var filter = FilterOf(query, default);
+        (filter.Search, filter.Role, filter.Problem) = (query.Search, query.Role ?? default, query.Problem);
+        filter.Facts.Add(query.Is);
+        filter.States.Add(query.State);
+        filter.PanicReporting.Add(query.PanicReporting);
+        filter.Capture.Add(query.Capture);
+        return NodeListJson.Of(options.Node.Name, await nodes.ListNodes(filter, request.Call));
     }
 
-    private async Task<string> HeatMapAsync(ApiRequest request)
+    /// <summary>List the nodes that have an active condition.</summary>
+    private async Task<NodeListJson> ListConditionsAsync(ConditionsQuery query, ApiRequest request) =>
+        NodeListJson.Of(
+            options.Node.Name,
+            await nodes.ListNodes(FilterOf(query, ConditionSeverity.Info), request.Call)
+        );
+
+    /// <summary>Group the matching nodes by a label, with one digit for each node.</summary>
+    private async Task<HeatMapJson> GetHeatMapAsync(HeatMapQuery query, ApiRequest request)
     {
         var filter = new GetHeatMapRequest
         {
-            Search = request.Text("search"),
-            Facts = { request.Texts("is") },
-            By = request.Text("by"),
+            Search = query.Search,
+            Facts = { query.Is },
+            By = query.By,
         };
-        return NodesJson.Of(await nodes.GetHeatMap(filter, request.Call));
+        return HeatMapJson.Of(await nodes.GetHeatMap(filter, request.Call));
     }
 
-    private async Task<string> HistoryAsync(ApiRequest request) =>
+    /// <summary>List the machines that ask to join and are refused.</summary>
+    private async Task<RefusedJoinListJson> ListRefusedJoinsAsync(JoinsQuery query, ApiRequest request)
+    {
+        // The master keeps a limited number of them, so one reply can hold all.
+        var joins = new List<RefusedJoin>();
+        ListRefusedJoinsReply page;
+        do
+        {
+            var after = joins.LastOrDefault()?.Name ?? "";
+            page = await nodes.ListRefusedJoins(new() { Hosts = query.Hosts, After = after }, request.Call);
+            joins.AddRange(page.Joins);
+        } while (page is { More: true, Joins.Count: > 0 });
+
+        return new(joins.Select(RefusedJoinJson.Of));
+    }
+
+    /// <summary>Show one node with its boots and incidents. It may have been removed.</summary>
+    private async Task<NodeHistoryJson> GetNodeHistoryAsync(ApiRequest request) =>
         NodeHistoryJson.Of(await nodes.GetNodeHistory(new() { Name = request.InPath("name") }, request.Call));
 
-    private async Task<string> ConfigurationAsync(ApiRequest request)
+    /// <summary>Show a node's health checks and the digests of what it has loaded.</summary>
+    private async Task<NodeConfigurationJson> GetNodeConfigurationAsync(ApiRequest request)
     {
         var asked = new GetConfigurationRequest { Node = request.InPath("name") };
-        var configuration = await configurations.GetConfiguration(asked, request.Call);
-        return JsonLine.Of(json => ConfigurationJson.Write(json, configuration));
+        return new(ConfigurationJson.Of(await configurations.GetConfiguration(asked, request.Call)));
     }
 
-    private async Task<string> SerialAsync(ApiRequest request)
+    /// <summary>Read the newest output of a node's serial console, at most 32 KiB.</summary>
+    private async Task<SerialOutputJson> ReadSerialConsoleAsync(SerialQuery query, ApiRequest request)
     {
-        var asked = new ReadConsoleRequest
-        {
-            NodeName = request.InPath("name"),
-            Cursor = (long)(request.Number("cursor") ?? 0),
-        };
-        var reply = await consoles.ReadConsole(asked, request.Call);
-        return JsonLine.Of(json =>
-        {
-            json.WriteString("text", reply.Text);
-            json.WriteNumber("cursor", reply.Cursor);
-            json.WriteBoolean("gap", reply.Gap);
-            json.Word("location", reply.Location);
-            json.Word("problem", reply.Problem);
-        });
+        var asked = new ReadConsoleRequest { NodeName = request.InPath("name"), Cursor = (long)query.Cursor };
+        return SerialOutputJson.Of(await consoles.ReadConsole(asked, request.Call));
     }
 
-    private async Task<string> ReadinessAsync(ApiRequest request)
+    /// <summary>Ask a node's BMC whether it is powered on.</summary>
+    private async Task<PowerJson> ReadPowerAsync(ApiRequest request)
     {
-        var stop = request.Call.CancellationToken;
-        var reports = await readiness.ReportAsync(request.Text("node"), stop);
-        return JsonLine.Of(json => NodeReport.WriteMembers(json, reports));
+        var name = request.InPath("name");
+        return PowerJson.Of(name, await consoles.ReadPower(new() { NodeName = name }, request.Call));
+    }
+
+    /// <summary>Run the doctor's checks. A node that does not answer takes 15 seconds.</summary>
+    private async Task<ReadinessJson> CheckReadinessAsync(ReadinessQuery query, ApiRequest request) =>
+        ReadinessJson.Of(await readiness.ReportAsync(query.Node, request.Call.CancellationToken));
+
+    private class ConditionsQuery(ApiValues given)
+    {
+        public string Hosts { get; } = given.Text(About.HostFilter);
+        public string[] Label { get; } = given.Texts("Only nodes with all of these labels, each KEY or KEY=VALUE.");
+        public ConditionSeverity? Severity { get; } =
+            given.Choice<ConditionSeverity>("Only nodes with a condition that is at least this severe.");
+        public string Type { get; } = given.Text("Only nodes with a condition of this type.");
+        public string After { get; } = given.Text("The last name of the previous page.");
+        public uint Count { get; } = given.Count(100, NodeQuery.CountMax, "The most nodes in a page.");
+    }
+
+    private sealed class NodesQuery(ApiValues given) : ConditionsQuery(given)
+    {
+        private static readonly string[] Codes = [.. AgentFaultViewBuilder.All.Select(static known => known.Code)];
+
+        public string Search { get; } = given.Text(AboutSearch);
+        public string[] Is { get; } = given.Facts(AboutFacts);
+        public List<Wire.V1.NodeState> State { get; } =
+            given.Choices<Wire.V1.NodeState>("Only nodes in any of these states.");
+        public NodeRole? Role { get; } = given.Choice<NodeRole>("Only servers or only agents.");
+        public List<PanicReportingState> PanicReporting { get; } =
+            given.Choices<PanicReportingState>("Only nodes in any of these panic reporting states.");
+        public List<CaptureMethod> Capture { get; } =
+            given.Choices<CaptureMethod>("Only nodes with any of these capture methods.");
+        public string Problem { get; } = given.OneOf(Codes, "Only agents that report this health code.");
+    }
+
+    private sealed class HeatMapQuery(ApiValues given)
+    {
+        public string Search { get; } = given.Text(AboutSearch);
+        public string[] Is { get; } = given.Facts(AboutFacts);
+        public string By { get; } =
+            given.Text("The key of the label. If no node has it: the rack, or else the most common label.");
+    }
+
+    private sealed class JoinsQuery(ApiValues given)
+    {
+        public string Hosts { get; } = given.Text(About.HostFilter);
+    }
+
+    private sealed class SerialQuery(ApiValues given)
+    {
+        public ulong Cursor { get; } = given.Number("From the previous reply, to read on from there.");
+    }
+
+    private sealed class ReadinessQuery(ApiValues given)
+    {
+        public string Node { get; } = given.Text("Only this server or agent.");
     }
 }

@@ -18,18 +18,36 @@ internal static class ApiParameters
         CancellationToken stop
     )
     {
-        var isPost = HttpMethods.IsPost(request.Method);
-        if (isPost && request.Query.Count > 0)
+        if (!HttpMethods.IsPost(request.Method))
         {
-            throw Invalid("an action takes its parameters in the JSON body, not in the query");
+            return ReadQuery(request, known);
         }
 
-        var given = isPost
-            ? await ReadBodyAsync(request, stop)
-            : request.Query.ToDictionary(
+        return request.Query.Count > 0
+            ? throw Invalid("an action takes its parameters in the JSON body, not in the query")
+            : Checked(await ReadBodyAsync(request, stop), known);
+    }
+
+    public static Dictionary<string, string[]> ReadQuery(HttpRequest request, string[] known) =>
+        Checked(
+            request.Query.ToDictionary(
                 static pair => pair.Key,
                 static pair => pair.Value.Select(static value => value ?? "").ToArray()
-            );
+            ),
+            known
+        );
+
+    /// <summary>The near match, or else all choices.</summary>
+    public static string Advice(string word, IReadOnlyCollection<string> choices) =>
+        (Spelling.Closest(word, choices), choices.Count) switch
+        {
+            ({ } near, _) => $"did you mean {near}?",
+            (_, 0) => "this request takes none",
+            _ => $"expected one of: {string.Join(", ", choices)}",
+        };
+
+    private static Dictionary<string, string[]> Checked(Dictionary<string, string[]> given, string[] known)
+    {
         foreach (var (name, values) in given)
         {
             if (!known.Contains(name))
@@ -45,15 +63,6 @@ internal static class ApiParameters
 
         return given;
     }
-
-    /// <summary>The near match, or else all choices.</summary>
-    public static string Advice(string word, IReadOnlyCollection<string> choices) =>
-        (Spelling.Closest(word, choices), choices.Count) switch
-        {
-            ({ } near, _) => $"did you mean {near}?",
-            (_, 0) => "this request takes none",
-            _ => $"expected one of: {string.Join(", ", choices)}",
-        };
 
     private static async Task<Dictionary<string, string[]>> ReadBodyAsync(HttpRequest request, CancellationToken stop)
     {

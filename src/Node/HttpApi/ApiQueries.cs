@@ -1,154 +1,69 @@
-using ClusterRas.Fabric;
+using ClusterRas.Node.Schedulers;
 using ClusterRas.Node.Services;
-using ClusterRas.Node.Stats;
-using ClusterRas.Views;
+using ClusterRas.Node.Sources;
 using ClusterRas.Views.Json;
-using ClusterRas.Wire;
-using ClusterRas.Wire.V1;
-using static ClusterRas.Node.HttpApi.ApiError;
+using static ClusterRas.Node.HttpApi.ApiRoute;
 
 namespace ClusterRas.Node.HttpApi;
 
-/// <summary>The routes that read. Each calls the RPC that rasctl calls, and writes the reply with rasctl's code.</summary>
-internal sealed class ApiQueries(ClusterService cluster, StatsService stats)
+/// <summary>The routes that read the present state of the cluster or of this server. Each calls the RPC that rasctl calls.</summary>
+internal sealed class ApiQueries(
+    NodeOptions options,
+    ClusterService cluster,
+    SchedulerService scheduler,
+    SentryDriversService sentry
+) : IApiRoutes
 {
-    // With all its evidence an incident has about 10 KB.
-    private const int IncidentsMax = 100;
-
     public ApiRoute[] Routes =>
         [
-            Get("/health", "Cluster/GetStatus", "", HealthAsync),
-            Get("/status", "Cluster/GetStatus", "links", StatusAsync),
-            Get(
-                "/incidents",
-                "Cluster/ListIncidents",
-                "hosts search ongoing state kind signature job since until before count",
-                IncidentsAsync
-            ),
-            Get("/incidents/{id}", "Cluster/GetIncident", "", IncidentAsync),
-            Get("/mutes", "Cluster/ListMutes", "", MutesAsync),
-            Get("/audit", "Cluster/ListActs", "search before count", AuditAsync),
-            Get("/stats", "Statistics/GetStats", "hosts since until count csv", StatsAsync),
+            Get("/health", "Cluster/GetStatus", GetHealthAsync),
+            Get("/status", "Cluster/GetStatus", given => new StatusQuery(given), GetStatusAsync),
+            Get("/mutes", "Cluster/ListMutes", ListMutesAsync),
+            Get("/topology", "Cluster/GetTopology", GetTopologyAsync),
+            Get("/scheduler", "Scheduler/GetScheduler", GetSchedulerAsync),
+            Get("/sentry", "SentryDrivers/GetSettings", GetSentrySettingsAsync),
+            Get("/sentry/monitor", "SentryDrivers/GetMonitorStatus", GetSentryMonitorAsync),
         ];
 
-    public async Task<string> JsonAsync(Incident incident, ApiRequest request, bool? changed = null)
+    /// <summary>Check the health of the cluster. The status is 200 whatever the result.</summary>
+    private async Task<HealthJson> GetHealthAsync(ApiRequest request)
     {
-        var names = new NodeNames(await StatusOfAsync(request));
-        return JsonLine.Of(json =>
-        {
-            IncidentJson.Write(json, incident, names);
-            if (changed is { } value)
-            {
-                json.WriteBoolean("changed", value);
-            }
-        });
-    }
-
-    private static ApiRoute Get(string path, string rpc, string parameters, Func<ApiRequest, Task<string>> answer) =>
-        new("GET", path, rpc, parameters, answer);
-
-    private Task<Status> StatusOfAsync(ApiRequest request) => cluster.GetStatus(new(), request.Call);
-
-    private async Task<string> HealthAsync(ApiRequest request)
-    {
-        var status = await StatusOfAsync(request);
+        var status = await cluster.GetStatus(new(), request.Call);
         return HealthJson.Of(status, HealthReport.Of(status));
     }
 
-    private async Task<string> StatusAsync(ApiRequest request)
+    /// <summary>Show the master, the servers and the handlers.</summary>
+    private async Task<StatusJson> GetStatusAsync(StatusQuery query, ApiRequest request)
     {
-        var withLinks = request.Flag("links");
-        var status = await StatusOfAsync(request);
-        return JsonLine.Of(json => StatusJson.Write(json, status, new(status), withLists: true, withLinks));
+        var status = await cluster.GetStatus(new(), request.Call);
+        return StatusJson.Of(status, new(status), query.Links);
     }
 
-    private async Task<string> IncidentsAsync(ApiRequest request)
+    /// <summary>List the active mutes and maintenance windows.</summary>
+    private async Task<MuteListJson> ListMutesAsync(ApiRequest request) =>
+        MuteListJson.Of(options.Node.Name, await cluster.ListMutes(new(), request.Call));
+
+    /// <summary>Show the active topology.</summary>
+    private async Task<ActiveTopologyJson> GetTopologyAsync(ApiRequest request) =>
+        ActiveTopologyJson.Of(await cluster.GetTopology(new(), request.Call));
+
+    /// <summary>Show what the controller for Slurm or Kubernetes has done, what it plans and what it cannot do.</summary>
+    private async Task<SchedulerJson> GetSchedulerAsync(ApiRequest request) =>
+        SchedulerJson.Of(await scheduler.GetScheduler(new(), request.Call));
+
+    /// <summary>Show the state and settings of the answering server's sysSentry drivers. The status is 409 if rasd does not arm them.</summary>
+    private async Task<SentrySettingsJson> GetSentrySettingsAsync(ApiRequest request)
     {
-        var filter = new ListIncidentsRequest
-        {
-            Search = request.Text("search"),
-            VictimNodeName = request.Text("hosts"),
-            Kinds = { request.Choices<EventKind>("kind") },
-            Signature = request.Text("signature"),
-            Job = request.Text("job"),
-            Before = request.Number("before") ?? 0,
-            Count = (uint)(request.Number("count", IncidentsMax) ?? 20),
-        };
-        if (request.Choice<IncidentState>("state") is { } state)
-        {
-            filter.State = state;
-        }
-
-        if (request.Text("ongoing").Length > 0)
-        {
-            filter.Ongoing = request.Flag("ongoing");
-        }
-
-        if (request.Time("since") is { } since)
-        {
-            filter.SinceUnixMs = (ulong)since;
-        }
-
-        if (request.Time("until") is { } until)
-        {
-            filter.UntilUnixMs =
-                (ulong)until >= filter.SinceUnixMs ? (ulong)until : throw Invalid("since is later than until");
-        }
-
-        var reply = await cluster.ListIncidents(filter, request.Call);
-        var status = await StatusOfAsync(request);
-        return IncidentJson.Of(status.NodeName, reply, new(status));
+        var reply = await sentry.GetSettings(new(), request.Call);
+        return SentrySettingsJson.Of(options.Node.Name, reply, SentrySettingsJson.Chosen(reply, module: null));
     }
 
-    private async Task<string> IncidentAsync(ApiRequest request)
+    /// <summary>Check that the answering server reads the events of its sysSentry drivers.</summary>
+    private async Task<SentryMonitorJson> GetSentryMonitorAsync(ApiRequest request) =>
+        SentryMonitorJson.Of(options.Node.Name, await sentry.GetMonitorStatus(new(), request.Call));
+
+    private sealed class StatusQuery(ApiValues given)
     {
-        var incident = await cluster.GetIncident(new() { Id = request.Id }, request.Call);
-        return await JsonAsync(incident, request);
-    }
-
-    private async Task<string> MutesAsync(ApiRequest request)
-    {
-        var reply = await cluster.ListMutes(new(), request.Call);
-        return MuteJson.Of((await StatusOfAsync(request)).NodeName, reply);
-    }
-
-    private async Task<string> AuditAsync(ApiRequest request)
-    {
-        var page = new ListActsRequest
-        {
-            Search = request.Text("search"),
-            Before = request.Number("before") ?? 0,
-            Count = (uint)(request.Number("count", Archive.RecordRpcs.CountMax) ?? 0),
-        };
-        var reply = await cluster.ListActs(page, request.Call);
-        return AuditJson.Of((await StatusOfAsync(request)).NodeName, reply);
-    }
-
-    private async Task<string> StatsAsync(ApiRequest request)
-    {
-        var table = request.OneOf("csv", StatsTables.Names);
-        var period = new GetStatsRequest
-        {
-            Hosts = request.Text("hosts"),
-            Top = (int)(request.Number("count", StatsTables.TopMax) ?? StatsTables.TopMax),
-        };
-        if (request.Time("since") is { } since)
-        {
-            period.SinceUnixMs = since;
-        }
-
-        if (request.Time("until") is { } until)
-        {
-            period.UntilUnixMs = until;
-        }
-
-        var report = await stats.GetStats(period, request.Call);
-        if (table.Length == 0)
-        {
-            return JsonLine.Of(json => StatsTables.WriteMembers(json, report));
-        }
-
-        request.ReplyType = "text/csv; charset=utf-8";
-        return StatsTables.Csv(report, table);
+        public bool Links { get; } = given.Flag("Include the answering server's peer links.");
     }
 }

@@ -7,11 +7,14 @@ internal static class HttpApiRegistration
     /// <summary>The JSON API under <c>/api/v1</c>, on the console's server.</summary>
     public static IServiceCollection AddHttpApi(this IServiceCollection services) =>
         services
-            .AddSingleton<ApiQueries>()
-            .AddSingleton<ApiNodes>()
-            .AddSingleton<ApiFleet>()
-            .AddSingleton<ApiActions>()
-            .AddSingleton<ApiTriage>()
+            .AddSingleton<IApiRoutes, ApiQueries>()
+            .AddSingleton<IApiRoutes, ApiRecords>()
+            .AddSingleton<IApiRoutes, ApiNodes>()
+            .AddSingleton<IApiRoutes, ApiFleet>()
+            .AddSingleton<IApiRoutes, ApiAttachments>()
+            .AddSingleton<IApiRoutes, ApiStream>()
+            .AddSingleton<IApiRoutes, ApiActions>()
+            .AddSingleton<IApiRoutes, ApiTriage>()
             .AddSingleton<ApiFreshness>()
             .AddSingleton<RepeatedActions>()
             .AddSingleton(provider => new ConsoleRoutes(routes =>
@@ -20,11 +23,8 @@ internal static class HttpApiRegistration
                     provider.GetRequiredService<RepeatedActions>(),
                     [
                         .. provider
-                            .GetRequiredService<ApiQueries>()
-                            .Routes.Concat(provider.GetRequiredService<ApiActions>().Routes)
-                            .Concat(provider.GetRequiredService<ApiNodes>().Routes)
-                            .Concat(provider.GetRequiredService<ApiFleet>().Routes)
-                            .Concat(provider.GetRequiredService<ApiTriage>().Routes)
+                            .GetServices<IApiRoutes>()
+                            .SelectMany(static part => part.Routes)
                             .Select(provider.GetRequiredService<ApiFreshness>().Guard),
                     ]
                 )

@@ -42,6 +42,8 @@ internal static class AccessRules
             ["clusterras.v1.Attachments", "AttachLog"] => AccessRole.Operator,
             ["clusterras.v1.Attachments", "StoreText" or "StoreTexts"] => AccessRole.Node,
             ["clusterras.v1.Configurations", "GetConfiguration"] => AccessRole.Viewer,
+            // Only the HTTP API has this one.
+            ["clusterras.v1.Console", "Session"] => AccessRole.Viewer,
             ["clusterras.v1.DumpAnalysis", "AnalyzeDump"] => AccessRole.Operator,
             ["clusterras.v1.DumpAnalysis", "RelayAnalysis"] => AccessRole.Node,
             ["clusterras.v1.Link", "Open" or "Bulk"] => AccessRole.Node,
@@ -72,9 +74,8 @@ internal static class AccessRules
             ["grpc.health.v1.Health", _] or [_, "ServerReflectionInfo"] => AccessRole.Viewer,
             // These only describe the HTTP API, or refuse a path or method.
             ["api", "v1", ..] => AccessRole.Viewer,
-            ["api", "session"] => AccessRole.Viewer,
             ["metrics"] when HttpMethods.IsGet(context.Request.Method) => AccessRole.Metrics,
-            ["api", ..] or ["{file?}"] when HttpMethods.IsGet(context.Request.Method) => AccessRole.Viewer,
+            ["{file?}"] when HttpMethods.IsGet(context.Request.Method) => AccessRole.Viewer,
             _ => null,
         };
 
@@ -108,7 +109,7 @@ internal static class AccessRules
             // These are the same in every cluster.
             [_, "ServerReflectionInfo"] or ["{file?}"] => true,
             // A ticket can do no more than its token, and signing out must always work.
-            ["api", "session"] => true,
+            ["clusterras.v1.Console", "Session"] => true,
             // It refuses the token itself, once it has noted that the node is alive.
             ["clusterras.v1.Agents", "Join"] => true,
             _ => false,

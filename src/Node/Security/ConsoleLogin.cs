@@ -1,7 +1,8 @@
-using System.Text.Json.Nodes;
 using ClusterRas.Console;
 using ClusterRas.Fabric;
+using ClusterRas.Node.HttpApi;
 using ClusterRas.Security;
+using ClusterRas.Views.Json;
 using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -15,8 +16,15 @@ internal sealed class ConsoleLogin(
     SessionTickets tickets,
     SignOuts signOuts,
     NodeOptions options
-) : IConsoleAccess
+) : IConsoleAccess, IApiRoutes
 {
+    public ApiRoute[] Routes =>
+        [
+            Session("GET", GetSessionAsync, typeof(SessionJson)),
+            Session("POST", SignInAsync, typeof(TicketJson)),
+            Session("DELETE", SignOutAsync, reply: null),
+        ];
+
     public void AddServices(IServiceCollection services) => services.AddAccessRules();
 
     public void Protect(WebApplication app)
@@ -26,13 +34,17 @@ internal sealed class ConsoleLogin(
         app.UseAuthorization();
         app.Use(RequireShownNameAsync);
         app.MapGet("/login", RedirectBookmarkAsync).AllowAnonymous();
-        app.MapGet("/api/session", DescribeAsync);
-        app.MapPost("/api/session", SignInAsync);
-        app.MapDelete("/api/session", SignOutAsync);
     }
 
     internal static bool IsCrossSite(HttpContext context) =>
         context.Request.Headers["Sec-Fetch-Site"].ToString() is "cross-site" or "same-site";
+
+    private static ApiRoute Session(string method, Func<ApiRequest, Task> handler, Type? reply) =>
+        ApiRoute.Direct(method, "/session", "Console/Session", handler) with
+        {
+            Reply = reply,
+            IsAlsoUnversioned = true,
+        };
 
     private static Task RedirectBookmarkAsync(HttpContext context)
     {
@@ -52,10 +64,10 @@ internal sealed class ConsoleLogin(
             )
             : next(context);
 
-    private static Task WriteAsync(HttpContext context, JsonObject body)
+    private static Task WriteAsync(HttpContext context, IReply reply)
     {
-        context.Response.ContentType = "application/json; charset=utf-8";
-        return context.Response.WriteAsync(body.ToJsonString());
+        context.Response.ContentType = ApiError.JsonType;
+        return context.Response.WriteAsync(reply.ToJson() + "\n");
     }
 
     /// <summary>Also with a refusal, so that the user can try another account.</summary>
@@ -69,28 +81,23 @@ internal sealed class ConsoleLogin(
         return next(context);
     }
 
-    private static Task DescribeAsync(HttpContext context)
+    /// <summary>Name the caller. The status is 404 without TLS.</summary>
+    private static Task GetSessionAsync(ApiRequest request)
     {
-        if (Caller.Of(context) is not { Credential: { } credential } caller)
+        if (Caller.Of(request.Http) is not { Credential: { } credential } caller)
         {
-            context.Response.StatusCode = StatusCodes.Status404NotFound;
-            return Task.CompletedTask;
+            throw new RpcException(new(StatusCode.NotFound, "a request without TLS has no session"));
         }
 
-        return WriteAsync(
-            context,
-            new()
-            {
-                ["name"] = caller.Name,
-                ["role"] = (caller.IsLocalRoot ? AccessRole.Admin : credential.Role).Name(),
-                ["canSignOut"] = caller.Session is not null,
-            }
-        );
+        var role = caller.IsLocalRoot ? AccessRole.Admin : credential.Role;
+        return WriteAsync(request.Http, new SessionJson(caller.Name, role.Name(), caller.Session is not null));
     }
 
-    /// <summary>A ticket cannot get a new one, so no session outlasts its lifetime.</summary>
-    private Task SignInAsync(HttpContext context)
+    /// <summary>Exchange a bearer token for the ticket of a console session.</summary>
+    /// <remarks>A ticket cannot get a new one, so no session outlasts its lifetime.</remarks>
+    private Task SignInAsync(ApiRequest request)
     {
+        var context = request.Http;
         if (Caller.Of(context) is not { Credential: { } credential, Token: { } token })
         {
             return Refusals.WriteAsync(
@@ -102,11 +109,15 @@ internal sealed class ConsoleLogin(
 
         var longest = ClusterTime.Now + options.SessionLifetime;
         var expires = credential.Expires < longest ? credential.Expires : longest;
-        return WriteAsync(context, new() { ["ticket"] = tickets.Create(token, expires) });
+        return WriteAsync(context, new TicketJson(tickets.Create(token, expires)));
     }
 
-    private async Task SignOutAsync(HttpContext context)
+    /// <summary>End the caller's session.</summary>
+    /// <response code="204">The end is committed.</response>
+    /// <response code="202">Only this server has ended it so far. The body is a text that says why.</response>
+    private async Task SignOutAsync(ApiRequest request)
     {
+        var context = request.Http;
         if (Caller.Of(context) is not { Session: { } session, Name: { } name })
         {
             await Refusals.WriteAsync(context, StatusCode.PermissionDenied, "this request has no session to end");
@@ -120,9 +131,12 @@ internal sealed class ConsoleLogin(
             return;
         }
 
-        context.Response.StatusCode = result.IsEndedHere
-            ? StatusCodes.Status202Accepted
-            : StatusCodes.Status429TooManyRequests;
+        if (!result.IsEndedHere)
+        {
+            throw new RpcException(new(StatusCode.ResourceExhausted, reason));
+        }
+
+        context.Response.StatusCode = StatusCodes.Status202Accepted;
         context.Response.ContentType = "text/plain; charset=utf-8";
         await context.Response.WriteAsync(reason + "\n");
     }

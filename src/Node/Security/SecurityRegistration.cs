@@ -33,6 +33,7 @@ internal static class SecurityRegistration
                 )
                 .AddSingleton<ILinkSecurity, PeerSecurity>()
                 .AddSingleton<IConsoleAccess, ConsoleLogin>()
+                .AddSingleton<HttpApi.IApiRoutes, ConsoleLogin>()
                 .AddAccessRules()
                 .AddProblemSource(provider =>
                     status => TlsProblems.Of(status.OwnName(), provider.GetRequiredService<CertificateWatcher>())

@@ -79,7 +79,7 @@ internal sealed class StatsService(
         var invalid =
             until < 0 ? "until must not be before 1970"
             : since >= until ? "since must be in the past, and before until"
-            : request.Top is < 0 or > Wire.StatsTables.TopMax ? $"top must be 1 to {Wire.StatsTables.TopMax}"
+            : request.Top is < 0 or > Views.StatsTables.TopMax ? $"top must be 1 to {Views.StatsTables.TopMax}"
             : null;
         if (invalid is not null)
         {

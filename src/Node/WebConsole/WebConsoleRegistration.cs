@@ -2,8 +2,6 @@ using ClusterRas.Console;
 using ClusterRas.Console.Stream;
 using ClusterRas.Console.View;
 using ClusterRas.Local;
-using ClusterRas.Node.Attachments;
-using Microsoft.AspNetCore.Builder;
 
 namespace ClusterRas.Node;
 
@@ -16,12 +14,6 @@ internal static class WebConsoleRegistration
         return services
             .AddSingleton(new CoreObserver("web console", moments.Note))
             .AddSingleton<SiteNames>()
-            .AddSingleton(provider => new ConsoleRoutes(routes =>
-            {
-                routes.MapGet("/api/attachments/{sha256}/frames", context =>
-                    FramesEndpoint.GetAsync(context, provider.GetRequiredService<AttachmentTexts>())
-                );
-            }))
             .AddSingleton(provider =>
             {
                 var feed = provider.GetRequiredService<StatusFeed>();

@@ -1,40 +1,30 @@
+using System.Text.Json.Serialization;
 using ClusterRas.Wire.V1;
+using static System.Text.Json.Serialization.JsonIgnoreCondition;
 
 namespace ClusterRas.Views.Json;
 
-/// <summary>The results of an operator's actions for programs.</summary>
-public static class ActionJson
+/// <summary>The nodes that an action has changed. Those that were already in that state are left out.</summary>
+/// <param name="Hosts">A host list.</param>
+/// <param name="Order">Of a quarantine, release or clear that changed something: the log index of its audit entry.</param>
+public sealed record ChangedNodesJson(
+    string Hosts,
+    ulong Count,
+    [property: JsonIgnore(Condition = WhenWritingNull)] ulong? Order
+) : IReply
 {
-    public static string MuteEnded(ulong id, UnmuteReply reply) =>
-        JsonLine.Of(json =>
-        {
-            json.WriteNumber("ended", id);
-            if (reply.Hosts.Length > 0)
-            {
-                json.Word("hosts", reply.Hosts);
-                json.Word("remaining", reply.Rest?.NodeName);
-            }
-        });
+    public static ChangedNodesJson Of(string hosts, uint count, ulong order = 0) => new(hosts, count, order.OrNull());
 
-    public static string Of(ReleaseActionsReply reply) =>
-        JsonLine.Of(json =>
-        {
-            json.WriteStartArray("released");
-            foreach (var id in reply.Incidents)
-            {
-                json.WriteNumberValue(id);
-            }
+    public static ChangedNodesJson Of(ChangedNodes reply) => Of(reply.Hosts, reply.Count, reply.Order);
+}
 
-            json.WriteEndArray();
-        });
+/// <summary>The incidents whose actions were released.</summary>
+public sealed record ReleasedIncidentsJson(IEnumerable<ulong> Released) : IReply;
 
-    public static string Of(string node, bool isOff, DrainReply reply) =>
-        JsonLine.Of(json =>
-        {
-            json.Word("node", node);
-            json.WriteBoolean("draining", !isOff);
-            json.WordList("voters", reply.VoterNodeNames);
-            json.Word("master", reply.MasterNodeName);
-            json.WriteNumber("term", reply.Term);
-        });
+/// <summary>The voters after a drain.</summary>
+public sealed record DrainJson(string? Node, bool Draining, IEnumerable<string> Voters, string? Master, ulong Term)
+    : IReply
+{
+    public static DrainJson Of(string node, bool isOff, DrainReply reply) =>
+        new(node.OrNull(), !isOff, reply.VoterNodeNames, reply.MasterNodeName.OrNull(), reply.Term);
 }

@@ -1,52 +1,74 @@
+using System.Text.Json.Serialization;
 using ClusterRas.Wire.V1;
+using static System.Text.Json.Serialization.JsonIgnoreCondition;
 
 namespace ClusterRas.Views.Json;
 
-/// <summary>The audit log for programs.</summary>
-public static class AuditJson
+/// <summary>What rasctl audit prints.</summary>
+/// <param name="Node">The server that answered.</param>
+/// <param name="AgeMs">How long ago that server was last in sync with the master. Null: it knows no master, so the reply may be out of date.</param>
+/// <param name="More">Older ones match too, or have not been searched.</param>
+/// <param name="NextBefore">With more: the value of before for the next page. It is the last log_index, unless a search ran out of time.</param>
+/// <param name="Warnings">Why records may be missing from the period that this page covers. For people; empty: none are.</param>
+/// <param name="Acts">Newest first.</param>
+public sealed record AuditJson(
+    string? Node,
+    ulong? AgeMs,
+    bool More,
+    [property: JsonIgnore(Condition = WhenWritingNull)] ulong? NextBefore,
+    IEnumerable<string> Warnings,
+    IEnumerable<AuditEntryJson> Acts
+) : IReply
 {
-    public static string Of(string node, ListActsReply reply) =>
-        JsonLine.Of(json =>
-        {
-            json.Word("node", node);
-            json.Number("age_ms", reply.HasAgeMs ? reply.AgeMs : null);
-            if (reply.HasMore)
-            {
-                json.WriteBoolean("more", reply.More);
-            }
+    public static AuditJson Of(string node, ListActsReply reply) =>
+        new(
+            Node: node.OrNull(),
+            AgeMs: reply.HasAgeMs ? reply.AgeMs : null,
+            More: reply.More,
+            NextBefore: reply.NextBefore.OrNull(),
+            Warnings: reply.Warnings,
+            Acts: reply.Acts.Select(AuditEntryJson.Of)
+        );
+}
 
-            if (reply.NextBefore > 0)
-            {
-                json.WriteNumber("next_before", reply.NextBefore);
-            }
+/// <summary>One action.</summary>
+/// <param name="SaidUnixMs">When it was requested.</param>
+/// <param name="Text">For people: what the operator did, such as: quarantined cn[1-8]. It includes untrusted text.</param>
+public sealed record AuditEntryJson(
+    ulong LogIndex,
+    ulong Term,
+    string? Act,
+    string? Node,
+    ulong? Incident,
+    string? By,
+    string? Why,
+    IEnumerable<string> Lost,
+    ulong? MapVersion,
+    ulong? UntilUnixMs,
+    ulong? Mute,
+    ulong? SaidUnixMs,
+    string Text,
+    [property: JsonIgnore(Condition = WhenWritingNull)] TextOrNull? Detail
+)
+{
+    public static AuditEntryJson Of(Act entry) =>
+        new(
+            LogIndex: entry.LogIndex,
+            Term: entry.Term,
+            Act: AuditView.Word(entry).OrNull(),
+            Node: entry.NodeName.OrNull(),
+            Incident: entry.HasIncident ? entry.Incident : null,
+            By: entry.By.OrNull(),
+            Why: entry.Why.OrNull(),
+            Lost: entry.LostNodeNames,
+            MapVersion: entry.MapVersion.OrNull(),
+            UntilUnixMs: entry.UntilUnixMs.OrNull(),
+            Mute: entry.Mute.OrNull(),
+            SaidUnixMs: entry.HasSaidUnixMs ? entry.SaidUnixMs : null,
+            Text: AuditText.Sentence(entry),
+            Detail: HasDetail(entry.Kind) ? new(entry.Detail) : null
+        );
 
-            json.WordList("warnings", reply.Warnings);
-            json.List("acts", reply.Acts, static (to, entry) =>
-            {
-                to.WriteNumber("log_index", entry.LogIndex);
-                to.WriteNumber("term", entry.Term);
-                to.Word("act", AuditView.Word(entry));
-                to.Word("node", entry.NodeName);
-                to.Number("incident", entry.HasIncident ? entry.Incident : null);
-                to.Word("by", entry.By);
-                to.Word("why", entry.Why);
-                to.WordList("lost", entry.LostNodeNames);
-                to.Number("map_version", entry.MapVersion > 0 ? entry.MapVersion : null);
-                to.Number("until_unix_ms", entry.UntilUnixMs > 0 ? entry.UntilUnixMs : null);
-                to.Number("mute", entry.Mute > 0 ? entry.Mute : null);
-                to.Number("said_unix_ms", entry.HasSaidUnixMs ? entry.SaidUnixMs : null);
-                to.WriteString("text", AuditText.Sentence(entry));
-                if (
-                    entry.Kind
-                    is ActKind.Revoke
-                        or ActKind.NodeAction
-                        or ActKind.Release
-                        or ActKind.Label
-                        or ActKind.Triage
-                )
-                {
-                    to.Word("detail", entry.Detail);
-                }
-            });
-        });
+    private static bool HasDetail(ActKind kind) =>
+        kind is ActKind.Revoke or ActKind.NodeAction or ActKind.Release or ActKind.Label or ActKind.Triage;
 }

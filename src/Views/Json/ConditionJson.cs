@@ -1,35 +1,51 @@
-using System.Text.Json;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Views.Json;
 
-/// <summary>Conditions for programs.</summary>
-internal static class ConditionJson
+/// <summary>A fault of a running node. See docs/guides/conditions.md.</summary>
+/// <param name="Subject">Such as a device.</param>
+/// <param name="Severity">A Severity.</param>
+/// <param name="Count">How often it has occurred.</param>
+/// <param name="Clears">What ends it: reboot, quiet_time, check or operator.</param>
+/// <param name="Location">The path of a core dump.</param>
+public sealed record ConditionJson(
+    string Type,
+    string Subject,
+    string? Severity,
+    string Reason,
+    ulong Count,
+    ulong? SinceUnixMs,
+    string? Clears,
+    ulong Incident,
+    string? Signature,
+    string? Location,
+    bool Active,
+    ulong? ClearedUnixMs,
+    string? ClearedBy
+)
 {
-    public static void Write(Utf8JsonWriter json, Wire.V1.ConditionGroup group)
-    {
-        json.WriteString("type", group.Latest.Type);
-        json.Word("severity", EnumNames.Word(group.Latest.Severity));
-        json.WriteNumber("count", group.Count);
-        json.WriteString("hosts", group.Hosts);
-        json.WriteString("latest_reason", group.Latest.Reason);
-    }
+    public static ConditionJson Of(ConditionView view) =>
+        new(
+            Type: view.Condition.Type,
+            Subject: view.Condition.Subject,
+            Severity: view.Condition.Severity.Word(),
+            Reason: view.Condition.Reason,
+            Count: view.Condition.Count,
+            SinceUnixMs: view.HasSinceUnixMs ? view.SinceUnixMs : null,
+            Clears: view.Condition.Clearing.Word(),
+            Incident: view.Incident,
+            Signature: view.Condition.Signature.OrNull(),
+            Location: view.Condition.Location.OrNull(),
+            Active: view.Active,
+            ClearedUnixMs: view.HasClearedUnixMs ? view.ClearedUnixMs : null,
+            ClearedBy: view.ClearedBy.OrNull()
+        );
+}
 
-    public static void Write(Utf8JsonWriter json, ConditionView view)
-    {
-        var one = view.Condition;
-        json.WriteString("type", one.Type);
-        json.WriteString("subject", one.Subject);
-        json.Word("severity", EnumNames.Word(one.Severity));
-        json.WriteString("reason", one.Reason);
-        json.WriteNumber("count", one.Count);
-        json.Number("since_unix_ms", view.HasSinceUnixMs ? view.SinceUnixMs : null);
-        json.Word("clears", EnumNames.Word(one.Clearing));
-        json.WriteNumber("incident", view.Incident);
-        json.Word("signature", one.Signature);
-        json.Word("location", one.Location);
-        json.WriteBoolean("active", view.Active);
-        json.Number("cleared_unix_ms", view.HasClearedUnixMs ? view.ClearedUnixMs : null);
-        json.Word("cleared_by", view.ClearedBy);
-    }
+/// <summary>The nodes with an active condition of one type.</summary>
+/// <param name="Severity">A Severity.</param>
+public sealed record ConditionGroupJson(string Type, string? Severity, ulong Count, string Hosts, string LatestReason)
+{
+    public static ConditionGroupJson Of(Wire.V1.ConditionGroup group) =>
+        new(group.Latest.Type, group.Latest.Severity.Word(), group.Count, group.Hosts, group.Latest.Reason);
 }

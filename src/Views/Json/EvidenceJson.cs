@@ -1,91 +1,75 @@
-using System.Text.Json;
+using System.Text.Json.Serialization;
 using ClusterRas.Wire.V1;
+using static System.Text.Json.Serialization.JsonIgnoreCondition;
 
 namespace ClusterRas.Views.Json;
 
-/// <summary>The members of an incident that come from its attachments.</summary>
-public static class EvidenceJson
+/// <summary>A piece of evidence. See docs/guides/evidence.md.</summary>
+/// <param name="Sha256">If set, /api/v1/attachments/SHA256 returns the text.</param>
+public sealed record AttachmentJson(
+    string Type,
+    string Source,
+    string? Name,
+    ulong UnixMs,
+    string Summary,
+    string? State,
+    ulong Size,
+    string? Sha256,
+    string? Location,
+    string? Cause,
+    string? Signature,
+    string? Note,
+    bool Unauthenticated,
+    string Collector
+)
 {
-    public static void Write(Utf8JsonWriter json, Incident incident, NodeNames names)
-    {
-        json.Word("cause", incident.Cause);
-        json.Word("cause_source", incident.CauseSource);
-        json.WriteBoolean("cause_unauthenticated", incident.CauseUnauthenticated);
-        json.Word("signature", incident.Signature);
-        TriageJson.WriteIssue(json, incident.KnownIssue, incident.Issue);
-        json.WriteBoolean("dumping", incident.Dumping);
-        if (incident.UnauthenticatedPanic)
-        {
-            json.WriteBoolean("unauthenticated_panic", true);
-        }
+    public static AttachmentJson Of(Attachment one, NodeNames names) =>
+        new(
+            Type: one.Type,
+            Source: one.Source,
+            Name: one.Name.OrNull(),
+            UnixMs: one.UnixMs,
+            Summary: one.Summary,
+            State: one.State.OrNull(),
+            Size: one.Size,
+            Sha256: one.Sha256.OrNull(),
+            Location: one.Location.OrNull(),
+            Cause: one.Cause.OrNull(),
+            Signature: one.Signature.OrNull(),
+            Note: one.Note.OrNull(),
+            Unauthenticated: one.Unauthenticated,
+            Collector: names.Of(one.Collector)
+        );
+}
 
-        json.List("attachments", incident.Attachments, (to, attachment) => Write(to, attachment, names));
-        json.WordList("missing", incident.Missing.Select(missing => missing.Type));
-        json.Number("downtime_ms", IncidentAccount.DowntimeMs(incident));
-        if (incident.NextStep.Length > 0)
-        {
-            json.WriteString("next_step", incident.NextStep);
-            json.Word("next_command", incident.NextCommand);
-            json.List("preceding_conditions", incident.PrecedingConditions, ConditionJson.Write);
-        }
+/// <summary>Evidence that was expected, and how to get it next time.</summary>
+/// <param name="Hint">For people.</param>
+public sealed record MissingHintJson(string Type, string Hint);
 
-        WorkloadJson.Write(json, incident.Workloads);
-        if (incident.SameCrash is { } group)
-        {
-            json.WriteStartObject("same_crash");
-            Write(json, group);
-            json.Word("kernel", group.Kernel);
-            json.Word("model", group.Model);
-            json.WriteEndObject();
-        }
+/// <summary>The top frames of a stack trace.</summary>
+public sealed record FramesJson(IEnumerable<string> Frames) : IReply;
 
-        if (incident.BootDetails is { } boot)
-        {
-            json.WriteStartObject("boot_details");
-            json.Word("kernel", boot.Kernel);
-            json.WriteNumber("taint", boot.Taint);
-            json.Word("taint_flags", TaintFlags(boot));
-            json.Word("model", boot.Model);
-            json.Word("firmware", boot.Firmware);
-            if (boot.HasUptimeMs)
-            {
-                json.WriteNumber("uptime_ms", boot.UptimeMs);
-            }
+/// <summary>The boot in which the incident began.</summary>
+public sealed record BootDetailsJson(
+    string? Kernel,
+    ulong Taint,
+    string? TaintFlags,
+    string? Model,
+    string? Firmware,
+    [property: JsonIgnore(Condition = WhenWritingNull)] ulong? UptimeMs
+)
+{
+    public static BootDetailsJson? Of(BootDetails? boot) =>
+        boot is null
+            ? null
+            : new(
+                Kernel: boot.Kernel.OrNull(),
+                Taint: boot.Taint,
+                TaintFlags: FlagsOf(boot).OrNull(),
+                Model: boot.Model.OrNull(),
+                Firmware: boot.Firmware.OrNull(),
+                UptimeMs: boot.HasUptimeMs ? boot.UptimeMs : null
+            );
 
-            json.WriteEndObject();
-        }
-    }
-
-    public static string TaintFlags(BootDetails boot) => new Protocol.BootDetails("", boot.Taint, "", "").TaintFlags;
-
-    public static void Write(Utf8JsonWriter json, CrashGroup group)
-    {
-        json.WriteNumber("count", group.Count);
-        json.WordList("nodes", group.NodeNames);
-        json.WriteStartArray("incidents");
-        foreach (var id in group.Incidents)
-        {
-            json.WriteNumberValue(id);
-        }
-
-        json.WriteEndArray();
-    }
-
-    private static void Write(Utf8JsonWriter json, Attachment attachment, NodeNames names)
-    {
-        json.WriteString("type", attachment.Type);
-        json.WriteString("source", attachment.Source);
-        json.Word("name", attachment.Name);
-        json.WriteNumber("unix_ms", attachment.UnixMs);
-        json.WriteString("summary", attachment.Summary);
-        json.Word("state", attachment.State);
-        json.WriteNumber("size", attachment.Size);
-        json.Word("sha256", attachment.Sha256);
-        json.Word("location", attachment.Location);
-        json.Word("cause", attachment.Cause);
-        json.Word("signature", attachment.Signature);
-        json.Word("note", attachment.Note);
-        json.WriteBoolean("unauthenticated", attachment.Unauthenticated);
-        json.WriteString("collector", names.Of(attachment.Collector, ""));
-    }
+    public static string FlagsOf(BootDetails boot) => new Protocol.BootDetails("", boot.Taint, "", "").TaintFlags;
 }

@@ -1,160 +1,175 @@
-using System.Text.Json;
+using System.Text.Json.Serialization;
 using ClusterRas.Wire.V1;
+using static System.Text.Json.Serialization.JsonIgnoreCondition;
 
 namespace ClusterRas.Views.Json;
 
-/// <summary>The status and what it is made of.</summary>
-public static class StatusJson
+/// <summary>The status without its lists, which a watch sends one item at a time.</summary>
+/// <param name="Node">The server that answered.</param>
+/// <param name="Cluster">The cluster id.</param>
+/// <param name="Role">follower, pre_candidate, candidate or leader.</param>
+/// <param name="AgeMs">How long ago this server was last in sync with the master. Null: it knows no master, or is still catching up.</param>
+/// <param name="Storage">sound or stalled.</param>
+/// <param name="OutboxCount">Reports that are not committed yet.</param>
+/// <param name="PendingReports">The failures among them: the oldest 20, one for each node and kind.</param>
+/// <param name="OutReason">Why this server is excluded from the cluster.</param>
+/// <param name="FirstStartWaits">What a new cluster waits for.</param>
+/// <param name="MapVersion">The version of the topology.</param>
+/// <param name="MapFile">How the topology file compares with the cluster's: in_force, outdated, unknown, removed or leaving.</param>
+/// <param name="Mutes">The first 64 active mutes and maintenance windows. Long host lists are shortened.</param>
+/// <param name="MuteCount">The number of all.</param>
+public record OwnStatusJson(
+    string? Node,
+    string? Cluster,
+    BootJson? Life,
+    string? Role,
+    string? Master,
+    ulong? Term,
+    ulong CommitIndex,
+    ulong? AgeMs,
+    string? Storage,
+    string? StorageReason,
+    ulong OutboxCount,
+    IEnumerable<PendingReportJson> PendingReports,
+    string? OutReason,
+    string? FirstStartWaits,
+    [property: JsonIgnore(Condition = WhenWritingNull)] EtcdJson? Etcd,
+    string? TopologyDigest,
+    ulong MapVersion,
+    string? MapFile,
+    string? Version,
+    ulong? FeatureLevel,
+    ulong? SupportedFeatureLevel,
+    IEnumerable<string> FeatureLevelHeldBackBy,
+    [property: JsonIgnore(Condition = WhenWritingNull)] AgentsJson? Agents,
+    [property: JsonIgnore(Condition = WhenWritingNull)] CoverageJson? Coverage,
+    IEnumerable<ConditionGroupJson> Conditions,
+    IEnumerable<MuteJson> Mutes,
+    ulong MuteCount
+)
 {
-    /// <summary>All fields of a status.</summary>
-    /// <param name="withLists">Members and handlers too; a watch's own numbers have none.</param>
-    /// <param name="withLinks">The table of links too.</param>
-    public static void Write(Utf8JsonWriter json, Status status, NodeNames names, bool withLists, bool withLinks)
+    public static OwnStatusJson Of(Status status, NodeNames names) =>
+        new(
+            Node: (status.HasNode ? names.Of(status.Node, status.NodeName) : status.NodeName).OrNull(),
+            Cluster: status.Cluster.OrNull(),
+            Life: BootJson.Of(status.Life),
+            Role: status.Role.Word(),
+            Master: names.Of(status.Master),
+            Term: status.Master?.Term,
+            CommitIndex: status.CommitIndex,
+            AgeMs: status.HasAgeMs ? status.AgeMs : null,
+            Storage: status.Storage.Word(),
+            StorageReason: status.StorageReason.OrNull(),
+            OutboxCount: status.OutboxCount,
+            PendingReports: status.PendingReports.Select(PendingReportJson.Of),
+            OutReason: status.OutReason.OrNull(),
+            FirstStartWaits: status.FirstStartWaits.OrNull(),
+            Etcd: status.Etcd is { } etcd ? new(etcd.Problem.OrNull()) : null,
+            TopologyDigest: status.TopologyDigest.OrNull(),
+            MapVersion: status.MapVersion,
+            MapFile: status.MapFile.Word(),
+            Version: status.Version.OrNull(),
+            FeatureLevel: status.FeatureLevel?.Level,
+            SupportedFeatureLevel: status.FeatureLevel?.Supported,
+            FeatureLevelHeldBackBy: status.FeatureLevel?.HeldBackByNodeNames ?? [],
+            Agents: AgentsJson.Of(status.Agents),
+            Coverage: CoverageJson.Of(status.Coverage),
+            Conditions: status.Conditions.Select(ConditionGroupJson.Of),
+            Mutes: status.Mutes.Select(MuteJson.Of),
+            MuteCount: status.MuteCount
+        );
+}
+
+/// <summary>What rasctl status prints.</summary>
+public sealed record StatusJson : OwnStatusJson, IReply
+{
+    private StatusJson(Status status, NodeNames names, bool withLinks)
+        : base(OwnStatusJson.Of(status, names))
     {
-        json.Word("node", status.HasNode ? names.Of(status.Node, status.NodeName) : status.NodeName);
-        json.Word("cluster", status.Cluster);
-        WriteBoot(json, status.Life);
-        json.Word("role", EnumNames.Word(status.Role));
-        WriteMaster(json, status.Master, names);
-        json.WriteNumber("commit_index", status.CommitIndex);
-        json.Number("age_ms", status.HasAgeMs ? status.AgeMs : null);
-        json.Word("storage", EnumNames.Word(status.Storage));
-        json.Word("storage_reason", status.StorageReason);
-        json.WriteNumber("outbox_count", status.OutboxCount);
-        json.List("pending_reports", status.PendingReports, WritePending);
-        json.Word("out_reason", status.OutReason);
-        json.Word("first_start_waits", status.FirstStartWaits);
-        if (status.Etcd is { } etcd)
-        {
-            json.WriteStartObject("etcd");
-            json.Word("problem", etcd.Problem);
-            json.WriteEndObject();
-        }
-
-        json.Word("topology_digest", status.TopologyDigest);
-        json.WriteNumber("map_version", status.MapVersion);
-        json.Word("map_file", EnumNames.Word(status.MapFile));
-        json.Word("version", status.Version);
-        json.Number("feature_level", status.FeatureLevel?.Level);
-        json.Number("supported_feature_level", status.FeatureLevel?.Supported);
-        json.WordList("feature_level_held_back_by", status.FeatureLevel?.HeldBackByNodeNames ?? []);
-        NodesJson.Write(json, status.Agents);
-        NodesJson.Write(json, status.Coverage);
-        json.List("conditions", status.Conditions, ConditionJson.Write);
-        json.List("mutes", status.Mutes, MuteJson.Write);
-        json.WriteNumber("mute_count", status.MuteCount);
-        if (withLists)
-        {
-            json.List("members", status.Members, WriteMember);
-            json.List("handlers", status.Handlers, (to, handler) => WriteHandler(to, handler, names));
-            WriteGroup(json, status.Group, names);
-        }
-
-        if (withLinks)
-        {
-            json.List("links", status.Links, (to, link) => WriteLink(to, link, names));
-        }
+        Members = status.Members.Select(MemberJson.Of);
+        Handlers = status.Handlers.Select(handler => HandlerJson.Of(handler, names));
+        Group = VoterChangeJson.Of(status.Group, names);
+        Links = withLinks ? status.Links.Select(link => LinkJson.Of(link, names)) : null;
     }
 
-    /// <summary>Fields <c>master</c> and <c>term</c>.</summary>
-    public static void WriteMaster(Utf8JsonWriter json, MasterView? master, NodeNames names)
+    // Without an order, these would be written before the inherited members.
+    [JsonPropertyOrder(1)]
+    public IEnumerable<MemberJson> Members { get; }
+
+    [JsonPropertyOrder(2)]
+    public IEnumerable<HandlerJson> Handlers { get; }
+
+    [JsonPropertyOrder(3)]
+    public VoterChangeJson? Group { get; }
+
+    /// <summary>Only with links=true.</summary>
+    [JsonPropertyOrder(4), JsonIgnore(Condition = WhenWritingNull)]
+    public IEnumerable<LinkJson>? Links { get; }
+
+    public static StatusJson Of(Status status, NodeNames names, bool withLinks) => new(status, names, withLinks);
+}
+
+/// <summary>One boot of a node.</summary>
+/// <param name="Boot">The kernel's boot id.</param>
+/// <param name="Tag">The boot counter.</param>
+public sealed record BootJson(string? Boot, ulong Tag)
+{
+    public static BootJson? Of(LifeView? boot) => boot is null ? null : new(boot.Boot.OrNull(), boot.Tag);
+}
+
+/// <summary>Present if the cluster runs on etcd.</summary>
+/// <param name="Problem">Why this server cannot use etcd.</param>
+public sealed record EtcdJson(string? Problem);
+
+/// <summary>A failure that this server holds until a master records it.</summary>
+/// <param name="Victim">Null: the report names no node of this cluster.</param>
+/// <param name="Kind">An EventKind.</param>
+/// <param name="Title">For people.</param>
+/// <param name="AgeMs">How long ago it happened, at least.</param>
+public sealed record PendingReportJson(string? Victim, string? Kind, bool Drill, string Title, ulong AgeMs)
+{
+    public static PendingReportJson Of(PendingReport one) =>
+        new(one.VictimNodeName.OrNull(), one.Kind.Word(), one.Drill, IncidentAccount.TitleOf(one), one.AgeMs);
+}
+
+/// <summary>The last change of the voters.</summary>
+/// <param name="Seated">The node became a voter.</param>
+public sealed record VoterChangeJson(ulong LogIndex, string? Cause, string Node, bool Seated, ulong? Incident)
+{
+    public static VoterChangeJson? Of(GroupView? group, NodeNames names) =>
+        group is null
+            ? null
+            : new(
+                group.LogIndex,
+                group.Cause.Word(),
+                names.Of(group.Node, group.NodeName),
+                group.Seated,
+                group.HasIncident ? group.Incident : null
+            );
+}
+
+/// <summary>A declared handler.</summary>
+public sealed record HandlerJson(
+    string Name,
+    IEnumerable<string> Kinds,
+    ulong DeadlineMs,
+    bool Required,
+    bool Idempotent,
+    bool NeedsSilence,
+    IEnumerable<string> ConnectedAtNodes
+)
+{
+    public static HandlerJson Of(HandlerView handler, NodeNames names)
     {
-        json.Word("master", names.Of(master));
-        json.Number("term", master?.Term);
-    }
-
-    private static void WritePending(Utf8JsonWriter json, PendingReport report)
-    {
-        json.Word("victim", report.VictimNodeName);
-        json.Word("kind", EnumNames.Word(report.Kind));
-        json.WriteBoolean("drill", report.Drill);
-        json.WriteString("title", IncidentAccount.TitleOf(report));
-        json.WriteNumber("age_ms", report.AgeMs);
-    }
-
-    private static void WriteGroup(Utf8JsonWriter json, GroupView? group, NodeNames names)
-    {
-        if (group is null)
-        {
-            json.WriteNull("group");
-            return;
-        }
-
-        json.WriteStartObject("group");
-        json.WriteNumber("log_index", group.LogIndex);
-        json.Word("cause", EnumNames.Word(group.Cause));
-        json.Word("node", names.Of(group.Node, group.NodeName));
-        json.WriteBoolean("seated", group.Seated);
-        json.Number("incident", group.HasIncident ? group.Incident : null);
-        json.WriteEndObject();
-    }
-
-    public static void WriteBoot(Utf8JsonWriter json, LifeView? boot)
-    {
-        if (boot is null)
-        {
-            json.WriteNull("life");
-            return;
-        }
-
-        json.WriteStartObject("life");
-        json.Word("boot", boot.Boot);
-        json.WriteNumber("tag", boot.Tag);
-        json.WriteEndObject();
-    }
-
-    public static void WriteMember(Utf8JsonWriter json, MemberView member)
-    {
-        json.WriteString("name", member.NodeName);
-        json.Word("health", EnumNames.Word(member.Health));
-        WriteBoot(json, member.Life);
-        json.List("rails", member.Rails, static (to, rail) =>
-        {
-            to.WriteNumber("die", rail.Die);
-            to.Number("heard_ago_ms", rail.HasHeardAgoMs ? rail.HeardAgoMs : null);
-            to.WriteBoolean("refused", rail.Refused);
-        });
-        json.WriteBoolean("voter", member.Voter);
-        json.WriteBoolean("draining", member.Draining);
-        json.WriteBoolean("data_replaced", member.DataReplaced);
-        json.Number("open_incident", member.HasOpenIncident ? member.OpenIncident : null);
-        json.Number("map_version", member.HasMapVersion ? member.MapVersion : null);
-        json.WriteString("version", member.HasVersion ? member.Version : null);
-        json.Number("supported_feature_level", member.HasSupportedFeatureLevel ? member.SupportedFeatureLevel : null);
-        json.WriteStartObject("panic_reporting");
-        json.Word("state", EnumNames.Word(member.PanicReporting?.State ?? PanicReportingState.Unknown));
-        json.Word("reason", member.PanicReporting?.Reason);
-        json.Word("fix", member.PanicReporting?.Fix);
-        json.Word("capture", EnumNames.Word(member.PanicReporting?.Capture ?? default));
-        json.Number("self_test_unix_ms", member.HasSelfTestUnixMs ? member.SelfTestUnixMs : null);
-        json.WriteEndObject();
-    }
-
-    public static void WriteLink(Utf8JsonWriter json, LinkView link, NodeNames names)
-    {
-        json.WriteString("peer", names.Of(link.Peer));
-        json.WriteNumber("die", link.Die);
-        json.Word("transport", EnumNames.Word(link.Transport));
-        json.Word("condition", EnumNames.Word(link.Condition));
-        json.Number("rtt_us", link.HasRttUs ? link.RttUs : null);
-        json.Number("jitter_us", link.HasJitterUs ? link.JitterUs : null);
-        json.WriteNumber("loss_permille", link.LossPermille);
-        json.Word("reason", link.Reason);
-        if (link.Wire.Length > 0)
-        {
-            json.WriteString("wire", link.Wire);
-        }
-    }
-
-    public static void WriteHandler(Utf8JsonWriter json, HandlerView handler, NodeNames names)
-    {
-        var declaration = handler.Declaration ?? new HandlerDeclaration();
-        json.WriteString("name", declaration.Name);
-        json.WordList("kinds", declaration.Kinds.Select(EnumNames.Word));
-        json.WriteNumber("deadline_ms", declaration.DeadlineMs);
-        json.WriteBoolean("required", declaration.Required);
-        json.WriteBoolean("idempotent", declaration.Idempotent);
-        json.WriteBoolean("needs_silence", declaration.NeedsSilence);
-        json.WordList("connected_at_nodes", handler.ConnectedAtNodes.Select(node => names.Of(node)));
+        var declared = handler.Declaration ?? new();
+        return new(
+            Name: declared.Name,
+            Kinds: declared.Kinds.Select(EnumNames.Word),
+            DeadlineMs: declared.DeadlineMs,
+            Required: declared.Required,
+            Idempotent: declared.Idempotent,
+            NeedsSilence: declared.NeedsSilence,
+            ConnectedAtNodes: handler.ConnectedAtNodes.Select(node => names.Of(node))
+        );
     }
 }

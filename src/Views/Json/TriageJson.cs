@@ -1,57 +1,75 @@
-using System.Text.Json;
+using System.Text.Json.Serialization;
 using ClusterRas.Wire.V1;
+using static System.Text.Json.Serialization.JsonIgnoreCondition;
 
 namespace ClusterRas.Views.Json;
 
-/// <summary>Notes and known issues for programs.</summary>
-public static class TriageJson
+/// <summary>What rasctl issues prints.</summary>
+public sealed record KnownIssueListJson(IEnumerable<string> Warnings, IEnumerable<KnownIssueJson> Issues) : IReply
 {
-    public static string Of(ListKnownIssuesReply reply) =>
-        JsonLine.Of(json =>
-        {
-            json.WordList("warnings", reply.Warnings);
-            json.List("issues", reply.Issues, Write);
-        });
+    public static KnownIssueListJson Of(ListKnownIssuesReply reply) =>
+        new(reply.Warnings, reply.Issues.Select(one => KnownIssueJson.Of(one)));
+}
 
-    public static string Of(ChangeIssueReply reply) =>
-        JsonLine.Of(json =>
-        {
-            Write(json, reply.Issue);
-            json.WriteBoolean("changed", reply.Changed);
-        });
+/// <summary>A crash signature that an operator has marked.</summary>
+/// <param name="State">known, fixed, or regression if it has crashed a node since it was fixed.</param>
+/// <param name="Note">Untrusted text.</param>
+/// <param name="Pages">An IssuePaging.</param>
+/// <param name="By">Who changed it last.</param>
+/// <param name="Crashes">In this server's archive.</param>
+/// <param name="Changed">Only in the reply to an action. False: it made no audit entry.</param>
+public sealed record KnownIssueJson(
+    string Signature,
+    string State,
+    string Note,
+    string? Link,
+    string Pages,
+    string By,
+    ulong UnixMs,
+    ulong Crashes,
+    ulong? LastIncident,
+    [property: JsonIgnore(Condition = WhenWritingNull)] bool? Changed
+) : IReply
+{
+    public static KnownIssueJson Of(ListedIssue listed, bool? changed = null) =>
+        new(
+            Signature: listed.Issue.Details.Signature,
+            State: EnumNames.Word(listed.Issue.State),
+            Note: listed.Issue.Details.Note,
+            Link: listed.Issue.Details.Link.OrNull(),
+            Pages: EnumNames.Word(listed.Issue.Details.Paging),
+            By: listed.Issue.By,
+            UnixMs: listed.Issue.UnixMs,
+            Crashes: listed.CrashCount,
+            LastIncident: listed.LastIncident.OrNull(),
+            Changed: changed
+        );
 
-    /// <summary>The members of an incident or a crash group about its known issue.</summary>
-    public static void WriteIssue(Utf8JsonWriter json, string note, KnownIssueView? issue)
-    {
-        json.Word("known_issue", note);
-        json.Word("known_issue_link", issue?.Details.Link);
-        json.Word("known_issue_state", TriageView.StateOf(issue, note));
-    }
+    public static KnownIssueJson Of(ChangeIssueReply reply) => Of(reply.Issue, reply.Changed);
+}
 
-    public static void WriteNotes(Utf8JsonWriter json, Incident incident)
-    {
-        json.Word("owner", incident.Owner);
-        json.List("notes", incident.Notes, static (to, note) =>
-        {
-            to.WriteNumber("log_index", note.LogIndex);
-            to.WriteString("kind", EnumNames.Word(note.Kind));
-            to.WriteString("by", note.By);
-            to.Word("text", note.Text);
-            to.WriteNumber("unix_ms", note.UnixMs);
-        });
-    }
+/// <summary>The known issue that an operator has marked for this crash.</summary>
+/// <param name="Pages">An IssuePaging.</param>
+/// <param name="Standing">For people: who has marked it, and how.</param>
+/// <param name="Order">The log index of its last change.</param>
+public sealed record IncidentIssueJson(string Signature, string Pages, string Standing, ulong Order)
+{
+    public static IncidentIssueJson? Of(KnownIssueView? issue) =>
+        issue is null
+            ? null
+            : new(
+                issue.Details.Signature,
+                EnumNames.Word(issue.Details.Paging),
+                TriageView.Standing(issue),
+                issue.Order
+            );
+}
 
-    private static void Write(Utf8JsonWriter json, ListedIssue listed)
-    {
-        var (issue, details) = (listed.Issue, listed.Issue.Details);
-        json.WriteString("signature", details.Signature);
-        json.WriteString("state", EnumNames.Word(issue.State));
-        json.WriteString("note", details.Note);
-        json.Word("link", details.Link);
-        json.WriteString("pages", EnumNames.Word(details.Paging));
-        json.WriteString("by", issue.By);
-        json.WriteNumber("unix_ms", issue.UnixMs);
-        json.WriteNumber("crashes", listed.CrashCount);
-        json.Number("last_incident", listed.LastIncident > 0 ? listed.LastIncident : null);
-    }
+/// <summary>An operator's note, or a change of an incident's owner.</summary>
+/// <param name="Kind">note, take or untake.</param>
+/// <param name="Text">Untrusted text.</param>
+public sealed record NoteJson(ulong LogIndex, string Kind, string By, string? Text, ulong UnixMs)
+{
+    public static NoteJson Of(NoteView note) =>
+        new(note.LogIndex, EnumNames.Word(note.Kind), note.By, note.Text.OrNull(), note.UnixMs);
 }

@@ -1,60 +1,51 @@
-using System.Text.Json;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Views.Json;
 
-/// <summary>The members running, repeat_suspect, lost and on_node of an incident. Each is left out if it is unknown.</summary>
-internal static class WorkloadJson
+/// <summary>A Slurm job, pod or systemd unit. See docs/guides/jobs.md.</summary>
+public sealed record WorkloadJson(string? Kind, string? Id, string? Name, string? Title, string? Owner)
 {
-    public static void Write(Utf8JsonWriter json, IncidentWorkloads? workloads)
-    {
-        if (workloads?.Task is { } task)
-        {
-            json.WriteStartObject("running");
-            json.WriteString("command", task.Command);
-            json.WriteNumber("pid", task.Pid);
-            if (task.Uid == Protocol.RunningTask.UnknownUid)
-            {
-                json.WriteNull("uid");
-            }
-            else
-            {
-                json.WriteNumber("uid", task.Uid);
-            }
+    public static WorkloadJson Of(Workload one) =>
+        new(one.Kind.OrNull(), one.Id.OrNull(), one.Name.OrNull(), one.Title.OrNull(), one.Owner.OrNull());
+}
 
-            json.Word("cgroup", task.Cgroup);
-            WriteMembers(json, workloads.Running ?? new());
-            json.WriteEndObject();
-        }
+/// <summary>The process that was running, with its job, pod or unit.</summary>
+public sealed record RunningTaskJson(
+    string Command,
+    ulong Pid,
+    ulong? Uid,
+    string? Cgroup,
+    string? Kind,
+    string? Id,
+    string? Name,
+    string? Title,
+    string? Owner
+)
+{
+    public static RunningTaskJson Of(RunningTask task, Workload workload) =>
+        new(
+            Command: task.Command,
+            Pid: task.Pid,
+            Uid: task.Uid == Protocol.RunningTask.UnknownUid ? null : task.Uid,
+            Cgroup: task.Cgroup.OrNull(),
+            Kind: workload.Kind.OrNull(),
+            Id: workload.Id.OrNull(),
+            Name: workload.Name.OrNull(),
+            Title: workload.Title.OrNull(),
+            Owner: workload.Owner.OrNull()
+        );
+}
 
-        if (workloads?.Repeat is { } repeat)
-        {
-            json.WriteStartObject("repeat_suspect");
-            json.WriteString("kind", repeat.Workload.Kind);
-            json.WriteString("id", repeat.Workload.Id);
-            json.WriteNumber("node_count", repeat.NodeCount);
-            json.WriteEndObject();
-        }
+/// <summary>A workload that was running in failures of several nodes.</summary>
+public sealed record RepeatSuspectJson(string Kind, string Id, ulong NodeCount);
 
-        if (workloads?.Lost is { } lost)
-        {
-            json.WriteNumber("lost_count", lost.Count);
-            json.List("lost", lost.Listed, WriteMembers);
-        }
-
-        if (workloads?.OnNode is { } onNode)
-        {
-            json.WriteNumber("on_node_count", onNode.Count);
-            json.List("on_node", onNode.Listed, WriteMembers);
-        }
-    }
-
-    private static void WriteMembers(Utf8JsonWriter json, Workload workload)
-    {
-        json.Word("kind", workload.Kind);
-        json.Word("id", workload.Id);
-        json.Word("name", workload.Name);
-        json.Word("title", workload.Title);
-        json.Word("owner", workload.Owner);
-    }
+/// <summary>The jobs or pods of an incident, for people.</summary>
+/// <param name="Label">running, killed, repeat, lost or on node.</param>
+/// <param name="Text">Untrusted text.</param>
+public sealed record WorkloadLineJson(string Label, string Text)
+{
+    public static IEnumerable<WorkloadLineJson> AllOf(Incident incident) =>
+        WorkloadView
+            .Lines(incident.Workloads, incident.Kind == EventKind.OutOfMemory)
+            .Select(line => new WorkloadLineJson(line.Label, line.Text));
 }

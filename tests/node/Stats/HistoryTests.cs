@@ -336,8 +336,11 @@ public sealed class HistoryTests : IDisposable
     [InlineData("6.10", "'6.10")]
     [InlineData("001234e56789", "'001234e56789")]
     public void Csv_KeepsTextAsText(string name, string cell) =>
-        Wire
-            .StatsTables.Csv(new() { Kernels = { new Wire.V1.GroupStats { Name = name } } }, "kernels")
+        Views
+            .StatsTables.Csv(
+                Views.Json.StatsJson.Of(new() { Kernels = { new Wire.V1.GroupStats { Name = name } } }),
+                "kernels"
+            )
             .Split('\n')[1]
             .ShouldBe($"\"{cell}\",0,0,,0,0,,0,1970-01-01 00:00:00,false");
 

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using ClusterRas.Ctl.Asking;
 using ClusterRas.Ctl.Commands.Topologies;
-using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Ctl.TopologyFiles;
 using ClusterRas.Fabric;
@@ -26,7 +25,7 @@ internal static class ConfigCheckCommand
             var read = NodeFiles.Read(parsed.GetValue(files)!, TopologyArguments.LimitOf(parsed, limit));
             if (asking.IsJson(parsed))
             {
-                surroundings.Out.WriteLine(JsonLine.Of(json => ConfigJson.Write(json, read)));
+                surroundings.Out.WriteLine(ConfigCheckJson.Of(read).ToJson());
             }
             else
             {

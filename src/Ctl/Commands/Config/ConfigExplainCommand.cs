@@ -1,6 +1,5 @@
 using System.CommandLine;
 using ClusterRas.Ctl.Asking;
-using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Fabric;
 using ClusterRas.Options;
@@ -23,7 +22,7 @@ internal static class ConfigExplainCommand
             IReadOnlyList<Explanation> found = parsed.GetValue(name) is { } one ? [Find(one)] : Explanation.All;
             if (asking.IsJson(parsed))
             {
-                surroundings.Out.WriteLine(JsonLine.Of(json => ExplanationJson.Write(json, found)));
+                surroundings.Out.WriteLine(new OptionListJson(found.Select(OptionJson.Of)).ToJson());
             }
             else if (found.Count == 1)
             {

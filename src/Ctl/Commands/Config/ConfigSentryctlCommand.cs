@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Text;
 using ClusterRas.Ctl.Asking;
-using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Ctl.TopologyFiles;
 using ClusterRas.Fabric;
@@ -46,7 +45,7 @@ internal static class ConfigSentryctlCommand
 
             if (asking.IsJson(parsed))
             {
-                surroundings.Out.WriteLine(JsonLine.Of(json => JudgedJson.Write(json, judged)));
+                surroundings.Out.WriteLine(new JudgedListJson(judged.Select(JudgedJson.Of)).ToJson());
             }
             else
             {

@@ -37,7 +37,7 @@ internal static class HandlersDropCommand
     {
         if (isJson)
         {
-            surroundings.Out.WriteLine(JsonLine.Of(json => json.Word("dropped", name)));
+            surroundings.Out.WriteLine(OneMemberJson.Of("dropped", name).ToJson());
             return;
         }
 

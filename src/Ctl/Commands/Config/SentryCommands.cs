@@ -59,7 +59,7 @@ internal static class SentryCommands
                 var reply = await node.ChangeAsync(node.Sentry.SetSettingsAsync, request, advice, stop, Longer);
                 if (asking.IsJson(parsed))
                 {
-                    WriteJson(surroundings, node.Name, reply, reply.Settings);
+                    surroundings.Out.WriteLine(SentrySettingsJson.Of(node.Name, reply, reply.Settings).ToJson());
                 }
 
                 foreach (var problem in reply.Problems)
@@ -106,12 +106,10 @@ internal static class SentryCommands
 
                 var request = new GetSentrySettingsRequest();
                 var reply = await node.ReadAsync(node.Sentry.GetSettingsAsync, request, Advice, stop, Longer);
-                var settings = reply
-                    .Settings.Where(one => one.Module == (parsed.GetValue(module) ?? one.Module))
-                    .OrderBy(one => one.Module, StringComparer.Ordinal);
+                var settings = SentrySettingsJson.Chosen(reply, parsed.GetValue(module));
                 if (asking.IsJson(parsed))
                 {
-                    WriteJson(surroundings, node.Name, reply, settings);
+                    surroundings.Out.WriteLine(SentrySettingsJson.Of(node.Name, reply, settings).ToJson());
                 }
                 else
                 {
@@ -136,12 +134,7 @@ internal static class SentryCommands
 
         // The text is sysSentry's, which its users search for RUNNING.
         var text = reply.Running ? "status: RUNNING" : "status: FAILED";
-        var line = JsonLine.Of(json =>
-        {
-            json.Word("node", node.Name);
-            json.WriteBoolean("running", reply.Running);
-            json.Word("problem", reply.Problem);
-        });
+        var line = SentryMonitorJson.Of(node.Name, reply).ToJson();
         await surroundings.Out.WriteLineAsync(isJson ? line : text, CancellationToken.None);
         return reply.Running ? ExitCode.Done : throw RefusedException.No(Printable.Of(reply.Problem));
     }
@@ -188,31 +181,4 @@ internal static class SentryCommands
         page.Line();
         page.Table(sheet);
     }
-
-    private static void WriteJson(
-        Surroundings surroundings,
-        string node,
-        SentrySettings reply,
-        IEnumerable<SentrySetting> settings
-    ) =>
-        surroundings.Out.WriteLine(
-            JsonLine.Of(json =>
-            {
-                json.Word("node", node);
-                json.Word("state", reply.State);
-                json.WordList("problems", reply.Problems);
-                json.WriteStartArray("settings");
-                foreach (var one in settings)
-                {
-                    json.WriteStartObject();
-                    json.Word("module", one.Module);
-                    json.Word("option", one.Option);
-                    json.Word("value", one.Value);
-                    json.Word("source", one.Source);
-                    json.WriteEndObject();
-                }
-
-                json.WriteEndArray();
-            })
-        );
 }

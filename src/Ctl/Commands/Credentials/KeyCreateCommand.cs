@@ -29,7 +29,7 @@ internal static class KeyCreateCommand
                 .ResultWriter(path, surroundings)
                 .WriteLine(
                     asking.IsJson(parsed)
-                        ? JsonLine.Of(json => json.WriteString("file", path))
+                        ? OneMemberJson.Of("file", path).ToJson()
                         : $"Created {Printable.Of(path)}. Copy it to every node and keep its mode 0600."
                 );
             return ExitCode.Done;

@@ -57,12 +57,7 @@ internal static class TokenRevokeCommand
         if (isJson)
         {
             surroundings.Out.WriteLine(
-                JsonLine.Of(json =>
-                {
-                    json.Word("holder", request.Holder);
-                    json.Word("serial", request.Serial);
-                    json.WriteBoolean("changed", reply.Order > 0);
-                })
+                new RevokedJson(request.Holder.OrNull(), request.Serial.OrNull(), reply.Order > 0).ToJson()
             );
             return;
         }

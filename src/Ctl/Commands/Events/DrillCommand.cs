@@ -97,16 +97,7 @@ internal static class DrillCommand
     {
         if (isJson)
         {
-            surroundings.Out.WriteLine(
-                JsonLine.Of(json =>
-                {
-                    json.Number("incident", reply.HasIncident ? reply.Incident : null);
-                    json.Word("verdict", EnumNames.Word(reply.Verdict));
-                    json.WriteNumber("result", reply.Result);
-                    json.Number("window_left_ms", reply.HasWindowLeftMs ? reply.WindowLeftMs : null);
-                    json.WriteString("asked", asked.Name);
-                })
-            );
+            surroundings.Out.WriteLine(DrillJson.Of(reply, asked.Name).ToJson());
         }
 
         if (reply.Verdict == Verdict.UnknownVictim)

@@ -72,13 +72,7 @@ internal static class EventsCatCommand
         if (isJson)
         {
             output.WriteLine(
-                JsonLine.Of(json =>
-                {
-                    json.WriteString("type", attachment.Type);
-                    json.WriteString("source", attachment.Source);
-                    json.Word("name", attachment.Name);
-                    json.WriteString("text", text);
-                })
+                new AttachmentTextJson(attachment.Type, attachment.Source, attachment.Name.OrNull(), text).ToJson()
             );
             return;
         }

@@ -45,14 +45,16 @@ internal static class EventsCrashesCommand
                 }
 
                 surroundings.Warn(reply.Warnings);
-                var groups = crashes.OrderByDescending(crash => (crash.Group.Count, crash.Group.Incidents[0])).ToList();
                 if (asking.IsJson(parsed))
                 {
-                    await surroundings.Out.WriteLineAsync(Json(groups, reply.Warnings), CancellationToken.None);
+                    await surroundings.Out.WriteLineAsync(
+                        CrashListJson.Of(crashes, reply.Warnings).ToJson(),
+                        CancellationToken.None
+                    );
                 }
                 else
                 {
-                    Write(Page.On(surroundings), groups);
+                    Write(Page.On(surroundings), [.. CrashListJson.Ranked(crashes)]);
                 }
 
                 return ExitCode.Done;
@@ -60,19 +62,6 @@ internal static class EventsCrashesCommand
         );
         return command;
     }
-
-    private static string Json(List<Crash> groups, IList<string> warnings) =>
-        JsonLine.Of(json =>
-        {
-            json.WordList("warnings", warnings);
-            json.List("crashes", groups, static (to, crash) =>
-            {
-                to.WriteString("signature", crash.Signature);
-                to.Word("cause", crash.Cause);
-                TriageJson.WriteIssue(to, crash.KnownIssue, crash.Issue);
-                EvidenceJson.Write(to, crash.Group);
-            });
-        });
 
     private static void Write(Page page, List<Crash> groups)
     {

@@ -64,13 +64,7 @@ internal static class EventsExportCommand
 
                 var path = parsed.GetValue(output) ?? $"{archive.Directory}.tar.gz";
                 var answer = asking.IsJson(parsed)
-                    ? JsonLine.Of(json =>
-                    {
-                        json.WriteString("path", path);
-                        json.WordList("files", archive.Names);
-                        json.WordList("unavailable", unavailable);
-                        json.WriteString("notice", Notification);
-                    })
+                    ? new ExportJson(path, archive.Names, unavailable, Notification).ToJson()
                     : $"wrote {(pipe is null ? Printable.Of(path) : "the archive")} ({crash?.Summary ?? $"{archive.Names.Count} files"}). {Notification}";
                 if (pipe is null)
                 {

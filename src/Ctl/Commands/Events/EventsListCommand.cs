@@ -41,11 +41,17 @@ internal static class EventsListCommand
                 "Only incidents in which this Slurm job, pod or systemd unit was running, lost or on the node",
             HelpName = "ID",
         };
+        var search = new Option<string?>("--search")
+        {
+            Description = "Only incidents that match all these words: parts of names, labels, causes, notes or owners",
+            HelpName = "WORDS",
+        };
         var command = new Command(word, description)
         {
             open,
             closed,
             victim,
+            search,
             kind,
             signature,
             job,
@@ -67,6 +73,7 @@ internal static class EventsListCommand
                 var request = Between(parsed.GetValue(since), parsed.GetValue(until));
                 request.Kinds.Add(KindOption.Read(parsed, kind));
                 request.VictimNodeName = parsed.GetValue(victim) ?? "";
+                request.Search = parsed.GetValue(search) ?? "";
                 request.Signature = parsed.GetValue(signature) ?? "";
                 request.Job = parsed.GetValue(job) is { } name ? JobArgument.Parse(name) : "";
                 if (parsed.GetValue(open) || parsed.GetValue(closed))
@@ -137,14 +144,14 @@ internal static class EventsListCommand
             all.Warnings.Add(part.Warnings);
             all.UndatedCount = Math.Max(all.UndatedCount, part.UndatedCount);
             all.PartlyListedCount = Math.Max(all.PartlyListedCount, part.PartlyListedCount);
-            all.More = part.More && part.Incidents.Count > 0;
+            all.More = part.NextBefore > 0;
             if (part.HasAgeMs)
             {
                 all.AgeMs = part.AgeMs;
             }
 
-            all.NextBefore = part.NextBefore;
-            request.Before = part.Incidents.Count > 0 ? part.Incidents[^1].Id : request.Before;
+            // A search that runs out of time gives a short or empty page, so the last id does not say where to go on.
+            request.Before = all.NextBefore = part.NextBefore;
         } while (all.More && all.Incidents.Count < wanted);
 
         return all;
@@ -183,7 +190,7 @@ internal static class EventsListCommand
         surroundings.Warn(reply.Warnings);
         if (isJson)
         {
-            surroundings.Out.WriteLine(IncidentJson.Of(asked.Name, reply, names));
+            surroundings.Out.WriteLine(IncidentListJson.Of(asked.Name, reply, names).ToJson());
             return;
         }
 

@@ -86,12 +86,6 @@ internal static class EventsNoteCommands
             return;
         }
 
-        surroundings.Out.WriteLine(
-            JsonLine.Of(json =>
-            {
-                IncidentJson.Write(json, reply.Incident, new NodeNames(asked.Status));
-                json.WriteBoolean("changed", reply.Changed);
-            })
-        );
+        surroundings.Out.WriteLine(IncidentJson.Of(reply.Incident, new(asked.Status), reply.Changed).ToJson());
     }
 }

@@ -65,6 +65,6 @@ internal static class EventsReleaseCommand
             return;
         }
 
-        surroundings.Out.WriteLine(ActionJson.Of(reply));
+        surroundings.Out.WriteLine(new ReleasedIncidentsJson(reply.Incidents).ToJson());
     }
 }

@@ -47,7 +47,7 @@ internal static class EventsShowCommand
         var names = new NodeNames(asked.Status);
         if (isJson)
         {
-            surroundings.Out.WriteLine(JsonLine.Of(json => IncidentJson.Write(json, incident, names)));
+            surroundings.Out.WriteLine(IncidentJson.Of(incident, names).ToJson());
         }
         else
         {

@@ -61,7 +61,10 @@ internal static class IssuesCommands
                 surroundings.Warn(reply.Warnings);
                 if (asking.IsJson(parsed))
                 {
-                    await surroundings.Out.WriteLineAsync(TriageJson.Of(reply), CancellationToken.None);
+                    await surroundings.Out.WriteLineAsync(
+                        KnownIssueListJson.Of(reply).ToJson(),
+                        CancellationToken.None
+                    );
                 }
                 else
                 {
@@ -119,7 +122,7 @@ internal static class IssuesCommands
                 var reply = await asked.ChangeAsync(rpc(asked.Triage), request, "check rasctl issues", stop);
                 if (asking.IsJson(parsed))
                 {
-                    await surroundings.Out.WriteLineAsync(TriageJson.Of(reply), CancellationToken.None);
+                    await surroundings.Out.WriteLineAsync(KnownIssueJson.Of(reply).ToJson(), CancellationToken.None);
                 }
                 else
                 {

@@ -93,17 +93,7 @@ internal static class ReportCommand
         var acked = reply.Ending == ReportEnding.Acked && reply.HasIncident;
         if (isJson)
         {
-            surroundings.Out.WriteLine(
-                JsonLine.Of(json =>
-                {
-                    json.WriteString("node", node);
-                    json.WriteBoolean("acked", acked);
-                    json.Number("incident", reply.HasIncident ? reply.Incident : null);
-                    json.Word("verdict", EnumNames.Word(reply.Verdict));
-                    json.WriteNumber("result", reply.Result);
-                    json.Number("window_left_ms", reply.HasWindowLeftMs ? reply.WindowLeftMs : null);
-                })
-            );
+            surroundings.Out.WriteLine(ReportedJson.Of(node, acked, reply).ToJson());
         }
         else if (reply.HasIncident)
         {

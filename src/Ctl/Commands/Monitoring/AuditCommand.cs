@@ -22,17 +22,26 @@ internal static class AuditCommand
             Description = "Only entries that match all these words: parts of names, labels, actions or reasons",
             HelpName = "WORDS",
         };
-        var command = new Command("audit", "List operator actions, newest first.") { search, count };
+        var since = TimeOption.Create("--since", "Only actions at or after this time", surroundings.Clock);
+        var command = new Command("audit", "List operator actions, newest first.") { search, since, count };
         command.SetAction(
             async (parsed, stop) =>
             {
+                TimeOption.RequireRange(parsed, since, null, surroundings.Clock);
                 using var asked = await asking.ConnectToReadAsync(parsed, surroundings, stop);
-                var request = new ListActsRequest { Search = parsed.GetValue(search) ?? "" };
+                var request = new ListActsRequest
+                {
+                    Search = parsed.GetValue(search) ?? "",
+                    SinceUnixMs = (ulong)Math.Max(0, parsed.GetValue(since)?.ToUnixTimeMilliseconds() ?? 0),
+                };
                 var reply = await ListAsync(asked, request, parsed.GetValue(count) ?? CountDefault, stop);
                 surroundings.Warn(reply.Warnings);
                 if (asking.IsJson(parsed))
                 {
-                    await surroundings.Out.WriteLineAsync(AuditJson.Of(asked.Name, reply), CancellationToken.None);
+                    await surroundings.Out.WriteLineAsync(
+                        AuditJson.Of(asked.Name, reply).ToJson(),
+                        CancellationToken.None
+                    );
                 }
                 else
                 {

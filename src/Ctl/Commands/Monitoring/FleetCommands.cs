@@ -120,7 +120,7 @@ internal sealed class FleetCommands(AskingOptions asking, Surroundings surroundi
 
                 await PrintAsync(
                     parsed,
-                    () => JsonLine.Of(json => json.WriteString("forgotten", name)),
+                    () => OneMemberJson.Of("forgotten", name).ToJson(),
                     page => page.Line($"removed {name} from the fleet")
                 );
             }

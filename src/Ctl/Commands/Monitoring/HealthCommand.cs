@@ -48,7 +48,10 @@ internal static class HealthCommand
                 var level = problems.Count == 0 ? HealthLevel.Ok : problems[0].Level;
                 if (asking.IsJson(parsed))
                 {
-                    await surroundings.Out.WriteLineAsync(HealthJson.Of(status, problems), CancellationToken.None);
+                    await surroundings.Out.WriteLineAsync(
+                        HealthJson.Of(status, problems).ToJson(),
+                        CancellationToken.None
+                    );
                 }
                 else
                 {
@@ -68,14 +71,13 @@ internal static class HealthCommand
         if (isJson)
         {
             surroundings.Out.WriteLine(
-                JsonLine.Of(json =>
-                {
-                    json.Word("health", level.ToString().ToLowerInvariant());
-                    json.Word("node", name);
-                    json.Word("role", "agent");
-                    json.Word("master", status.Master);
-                    HealthJson.WriteProblems(json, problems);
-                })
+                new AgentHealthJson(
+                    ProblemJson.WordOf(level),
+                    name.OrNull(),
+                    "agent",
+                    status.Master.OrNull(),
+                    problems.Select(ProblemJson.Of)
+                ).ToJson()
             );
         }
         else if (problems.Count == 0)

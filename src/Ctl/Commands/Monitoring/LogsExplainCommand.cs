@@ -1,6 +1,5 @@
 using System.CommandLine;
 using ClusterRas.Ctl.Asking;
-using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Logs;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Fabric;
@@ -23,7 +22,7 @@ internal static class LogsExplainCommand
             IReadOnlyList<LogEvent> found = parsed.GetValue(name) is { } one ? [Find(one)] : LogCatalog.All;
             if (asking.IsJson(parsed))
             {
-                surroundings.Out.WriteLine(JsonLine.Of(json => LogJson.Write(json, found)));
+                surroundings.Out.WriteLine(LogNamesJson.Of(found).ToJson());
             }
             else if (found.Count == 1)
             {

@@ -20,7 +20,7 @@ internal static class StatusCommand
                     var reply = await agent.StatusAsync(asking.Within(parsed), stop);
                     if (asking.IsJson(parsed))
                     {
-                        surroundings.Out.WriteLine(AgentStatusOutput.Json(reply.Name, reply.Status));
+                        surroundings.Out.WriteLine(AgentStatusJson.Of(reply.Name, reply.Status).ToJson());
                     }
                     else
                     {
@@ -34,8 +34,7 @@ internal static class StatusCommand
                 var withLinks = parsed.GetValue(links);
                 if (asking.IsJson(parsed))
                 {
-                    var names = new NodeNames(asked.Status);
-                    var line = JsonLine.Of(json => StatusJson.Write(json, asked.Status, names, true, withLinks));
+                    var line = StatusJson.Of(asked.Status, new(asked.Status), withLinks).ToJson();
                     await surroundings.Out.WriteLineAsync(line, CancellationToken.None);
                 }
                 else

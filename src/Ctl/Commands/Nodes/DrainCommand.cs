@@ -49,7 +49,7 @@ internal static class DrainCommand
     {
         if (isJson)
         {
-            surroundings.Out.WriteLine(ActionJson.Of(node, isOff, reply));
+            surroundings.Out.WriteLine(DrainJson.Of(node, isOff, reply).ToJson());
             return;
         }
 

@@ -66,17 +66,6 @@ internal sealed class NodesAddCommand(AskingOptions asking, Surroundings surroun
         }
     }
 
-    private static string Json(V1.ChangedNodes added, V1.ChangedNodes labelled, V1.ChangedNodes readdressed) =>
-        JsonLine.Of(json =>
-        {
-            json.WriteString("hosts", added.Hosts);
-            json.WriteNumber("count", added.Count);
-            json.WriteString("labelled_hosts", labelled.Hosts);
-            json.WriteNumber("labelled_count", labelled.Count);
-            json.WriteString("readdressed_hosts", readdressed.Hosts);
-            json.WriteNumber("readdressed_count", readdressed.Count);
-        });
-
     private async Task<int> RunAsync(ParseResult parsed, CancellationToken stop)
     {
         var common = (parsed.GetValue(labels) ?? []).Select(InventoryFile.LabelOf).ToList();
@@ -107,7 +96,7 @@ internal sealed class NodesAddCommand(AskingOptions asking, Surroundings surroun
     {
         if (isJson)
         {
-            surroundings.Out.WriteLine(Json(added, labelled, readdressed));
+            surroundings.Out.WriteLine(AddedNodesJson.Of(added, labelled, readdressed).ToJson());
             return;
         }
 

@@ -272,7 +272,7 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
     private int Write(ParseResult parsed, string done, string hosts, uint count, ulong order = 0)
     {
         surroundings.Out.WriteLine(
-            asking.IsJson(parsed) ? NodesJson.Of(hosts, count, order)
+            asking.IsJson(parsed) ? ChangedNodesJson.Of(hosts, count, order).ToJson()
             : count == 0 ? "nothing changed"
             : $"{done} {NodesText.Counted(count, "node")}: {Printable.Of(hosts)}"
         );

@@ -178,7 +178,7 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
         {
             var list = HostList.Compress(reply.Nodes.Select(static node => node.Name));
             surroundings.Out.WriteLine(
-                asking.IsJson(parsed) ? NodesJson.Of(list, (uint)reply.Nodes.Count) : Printable.Of(list)
+                asking.IsJson(parsed) ? ChangedNodesJson.Of(list, (uint)reply.Nodes.Count).ToJson() : Printable.Of(list)
             );
             if (reply.Nodes.Count == 0)
             {
@@ -187,7 +187,7 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
         }
         else if (asking.IsJson(parsed))
         {
-            surroundings.Out.WriteLine(NodesJson.Of(asked.Name, reply));
+            surroundings.Out.WriteLine(NodeListJson.Of(asked.Name, reply).ToJson());
         }
         else if (listsConditions)
         {

@@ -45,7 +45,7 @@ internal static class NodesShowCommand
                 if (asking.IsJson(parsed))
                 {
                     surroundings.Out.WriteLine(
-                        NodesJson.Of(asked.Name, reply, json => ConfigurationJson.Write(json, configuration))
+                        new ShownNodeJson(NodeListJson.Of(asked.Name, reply), configuration).ToJson()
                     );
                     return ExitCode.Done;
                 }

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text.Json;
 using ClusterRas.Ctl.Asking;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Views;
@@ -23,18 +22,6 @@ internal sealed class RefusedJoinsCommand(AskingOptions asking, Surroundings sur
         var command = new Command("refused", "List the machines that ask to join and are refused.") { hosts };
         command.SetAction(RunAsync);
         return command;
-    }
-
-    private static void Write(Utf8JsonWriter json, RefusedJoin join)
-    {
-        json.WriteString("name", join.Name);
-        json.WriteString("source", join.Source);
-        json.Word("cause", EnumNames.Word(join.Cause));
-        json.WriteString("reason", join.Reason);
-        json.Number("since_unix_ms", join.SinceUnixMs == 0 ? null : join.SinceUnixMs);
-        json.WriteBoolean("approvable", join.Approvable);
-        json.WriteBoolean("approved", join.Approved);
-        json.WordList("bound_addresses", join.BoundAddresses);
     }
 
     internal static void Write(Page page, List<RefusedJoin> joins)
@@ -88,7 +75,7 @@ internal sealed class RefusedJoinsCommand(AskingOptions asking, Surroundings sur
 
         if (asking.IsJson(parsed))
         {
-            surroundings.Out.WriteLine(JsonLine.Of(json => json.List("refused", joins, Write)));
+            surroundings.Out.WriteLine(new RefusedJoinListJson(joins.Select(RefusedJoinJson.Of)).ToJson());
         }
         else
         {

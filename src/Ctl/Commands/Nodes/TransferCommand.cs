@@ -55,14 +55,7 @@ internal static class TransferCommand
     {
         if (isJson)
         {
-            surroundings.Out.WriteLine(
-                JsonLine.Of(json =>
-                {
-                    json.Word("master", master);
-                    json.WriteNumber("term", term);
-                    json.Word("was", was);
-                })
-            );
+            surroundings.Out.WriteLine(new TransferJson(master.OrNull(), term, was.OrNull()).ToJson());
             return;
         }
 

@@ -130,12 +130,7 @@ internal sealed class MaintenanceCommand(AskingOptions asking, Surroundings surr
         if (isJson)
         {
             surroundings.Out.WriteLine(
-                JsonLine.Of(json =>
-                {
-                    json.List("ended", ending.Select(static one => one.Mute), MuteJson.Write);
-                    json.List("mutes", kept, MuteJson.Write);
-                    json.List("covering", covering, MuteJson.Write);
-                })
+                EndedMaintenanceJson.Of(ending.Select(static one => one.Mute), kept, covering).ToJson()
             );
         }
         else

@@ -82,7 +82,10 @@ internal static class MuteCommands
                 var reply = await asked.ListMutesAsync(stop);
                 if (asking.IsJson(parsed))
                 {
-                    await surroundings.Out.WriteLineAsync(MuteJson.Of(asked.Name, reply), CancellationToken.None);
+                    await surroundings.Out.WriteLineAsync(
+                        MuteListJson.Of(asked.Name, reply).ToJson(),
+                        CancellationToken.None
+                    );
                 }
                 else
                 {
@@ -116,7 +119,7 @@ internal static class MuteCommands
                 if (asking.IsJson(parsed))
                 {
                     await surroundings.Out.WriteLineAsync(
-                        ActionJson.MuteEnded(request.Id, reply),
+                        EndedMuteJson.Of(request.Id, reply).ToJson(),
                         CancellationToken.None
                     );
                 }
@@ -152,7 +155,7 @@ internal static class MuteCommands
         var started = await asked.MuteAsync(mute, stop);
         if (isJson)
         {
-            await surroundings.Out.WriteLineAsync(MuteJson.Of(started), CancellationToken.None);
+            await surroundings.Out.WriteLineAsync(MuteJson.Of(started).ToJson(), CancellationToken.None);
         }
         else
         {

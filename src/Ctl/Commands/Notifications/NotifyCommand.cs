@@ -28,7 +28,7 @@ internal static class NotifyCommand
                 var result = Printable.Of($"a test notification to {request.Channel}: {reply.Detail}");
                 if (asking.IsJson(parsed))
                 {
-                    surroundings.Out.WriteLine(ToJson(node.Name, request.Channel, reply));
+                    surroundings.Out.WriteLine(ChannelTestJson.Of(node.Name, request.Channel, reply).ToJson());
                 }
                 else if (reply.Delivered)
                 {
@@ -44,19 +44,6 @@ internal static class NotifyCommand
         );
         return new Command("notify", "Test notification channels.") { test };
     }
-
-    private static string ToJson(string node, string channel, TestChannelReply reply) =>
-        JsonLine.Of(json =>
-        {
-            json.WriteString("node", node);
-            json.WriteString("channel", channel);
-            json.WriteBoolean("delivered", reply.Delivered);
-            json.WriteString("detail", reply.Detail);
-            if (reply.Response.Length > 0)
-            {
-                json.WriteString("response", reply.Response);
-            }
-        });
 
     private static string Quote(string response) =>
         string.Concat(

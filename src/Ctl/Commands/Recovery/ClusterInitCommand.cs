@@ -116,11 +116,7 @@ internal static class ClusterInitCommand
         if (isJson)
         {
             surroundings.Out.WriteLine(
-                JsonLine.Of(json =>
-                {
-                    json.Word("cluster", reply.Cluster);
-                    json.Word("master", reply.MasterNodeName);
-                })
+                new NewClusterJson(reply.Cluster.OrNull(), reply.MasterNodeName.OrNull()).ToJson()
             );
             return;
         }

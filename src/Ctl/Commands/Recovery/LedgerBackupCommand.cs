@@ -89,7 +89,7 @@ internal static class LedgerBackupCommand
             .ResultWriter(saved.Path, surroundings)
             .WriteLine(
                 isJson
-                    ? LedgerOutput.ToJson(saved.Ledger, saved.Missing, node, saved.Path)
+                    ? LedgerJson.Of(saved.Ledger, saved.Missing, node, saved.Path).ToJson()
                     : Printable.Of($"Saved the ledger of {node} to {saved.Path}: {LedgerOutput.Summary(saved.Ledger)}.")
             );
         if (saved.Missing.IsEmpty)

@@ -102,7 +102,7 @@ internal static class LedgerCommands
                 var subject = Printable.Of(path ?? $"The ledger of {node?.Name}");
                 surroundings.Out.WriteLine(
                     asking.IsJson(parsed)
-                        ? LedgerOutput.ToJson(result, missing, node?.Name, path)
+                        ? LedgerJson.Of(result, missing, node?.Name, path).ToJson()
                         : $"{subject} is {LedgerOutput.Verdict(result, missing, advice)}"
                 );
                 return result.Damage is null && missing.IsEmpty ? ExitCode.Done : ExitCode.Refused;

@@ -44,13 +44,7 @@ internal static class LedgerMigrateCommand
                 var incidents = source.Log.Entries.Count(entry => entry.Payload is EntryPayload.Opened);
                 surroundings.Out.WriteLine(
                     asking.IsJson(parsed)
-                        ? JsonLine.Of(json =>
-                        {
-                            json.Word("path", source.Path);
-                            json.Word("prefix", log.Directory);
-                            json.WriteNumber("last_index", source.Log.LastIndex.Value);
-                            json.WriteNumber("incidents", incidents);
-                        })
+                        ? new MigratedJson(source.Path, log.Directory, source.Log.LastIndex.Value, incidents).ToJson()
                         : $"Copied {Printable.Of(source.Path)} to {log.Directory} in etcd, up to entry {source.Log.LastIndex} (incidents: {incidents}).\n"
                             + "  next: set etcd on every node, then start rasd"
                 );

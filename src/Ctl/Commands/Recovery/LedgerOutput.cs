@@ -31,29 +31,4 @@ internal static class LedgerOutput
             _ =>
                 $"; with the archive and {contents.TextCount} of {contents.TextCount + contents.MissingTextCount} attachment texts",
         };
-
-    public static string ToJson(LedgerVerification ledger, MissingData missing, string? node, string? path) =>
-        JsonLine.Of(json =>
-        {
-            var isIntact = ledger.Damage is null;
-            json.Word("node", node);
-            json.Word("path", path);
-            json.WriteBoolean("intact", isIntact);
-            json.Word("damage", ledger.Damage);
-            json.WriteBoolean("complete", isIntact && missing.IsEmpty);
-            json.WriteStartArray("missing");
-            foreach (var clause in missing.Describe())
-            {
-                json.WriteStringValue(clause);
-            }
-
-            json.WriteEndArray();
-            json.Word("cluster", ledger.Cluster);
-            json.Number("term", isIntact ? (ulong)ledger.Term : null);
-            json.Number("commit_index", isIntact ? (ulong)ledger.CommitIndex : null);
-            json.Number("last_index", isIntact ? (ulong)ledger.LastIndex : null);
-            json.WriteBoolean("history", ledger.Contents?.HasHistory ?? false);
-            json.Number("text_count", (ulong?)ledger.Contents?.TextCount);
-            json.Number("missing_text_count", (ulong?)ledger.Contents?.MissingTextCount);
-        });
 }

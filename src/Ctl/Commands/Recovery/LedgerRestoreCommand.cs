@@ -80,16 +80,7 @@ internal static class LedgerRestoreCommand
 
                 surroundings.Out.WriteLine(
                     isJson
-                        ? JsonLine.Of(json =>
-                        {
-                            json.Word("path", path);
-                            json.WriteNumber("last_index", target.LastIndex);
-                            json.WriteBoolean("dry_run", isDryRun);
-                            json.WriteBoolean("already_restored", wasRestored);
-                            json.WriteStartArray("missing");
-                            missing.ForEach(json.WriteStringValue);
-                            json.WriteEndArray();
-                        })
+                        ? new RestoredJson(path, target.LastIndex, isDryRun, wasRestored, missing).ToJson()
                         : Result(isDryRun, wasRestored)
                 );
                 return ExitCode.Done;

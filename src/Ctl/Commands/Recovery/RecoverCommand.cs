@@ -102,12 +102,7 @@ internal static class RecoverCommand
         if (isJson)
         {
             surroundings.Out.WriteLine(
-                JsonLine.Of(json =>
-                {
-                    json.WriteNumber("epoch", plan.Epoch);
-                    json.Word("master", reply.MasterNodeName);
-                    json.WriteNumber("term", reply.Term);
-                })
+                new RecoveredJson(plan.Epoch, reply.MasterNodeName.OrNull(), reply.Term).ToJson()
             );
             return;
         }

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using ClusterRas.Ctl.Asking;
-using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Setup;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Ctl.TopologyFiles;
@@ -169,12 +168,7 @@ internal static class TopologyApplyCommand
         if (isJson)
         {
             surroundings.Out.WriteLine(
-                JsonLine.Of(json =>
-                {
-                    json.WriteNumber("version_before", change.Version);
-                    json.Number("version", applied);
-                    DiffJson.Write(json, change.Before, change.After, change.Diff);
-                })
+                new AppliedJson(change.Version, applied, DiffJson.Of(change.Before, change.After, change.Diff)).ToJson()
             );
             return;
         }

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using ClusterRas.Ctl.Asking;
-using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Ctl.TopologyFiles;
 using ClusterRas.Fabric;
@@ -20,7 +19,7 @@ internal static class TopologyCheckCommand
             var topologies = TopologyLoader.Read(parsed.GetValue(files)!, TopologyArguments.LimitOf(parsed, limit));
             if (asking.IsJson(parsed))
             {
-                surroundings.Out.WriteLine(JsonLine.Of(json => ProblemJson.Write(json, topologies)));
+                surroundings.Out.WriteLine(TopologyCheckJson.Of(topologies).ToJson());
             }
             else
             {

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using ClusterRas.Ctl.Asking;
-using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Ctl.TopologyFiles;
 using ClusterRas.Fabric;
@@ -22,7 +21,7 @@ internal static class TopologyDiffCommand
             var diff = TopologyDiff.Between(old, next);
             if (asking.IsJson(parsed))
             {
-                surroundings.Out.WriteLine(JsonLine.Of(json => DiffJson.Write(json, old, next, diff)));
+                surroundings.Out.WriteLine(DiffJson.Of(old, next, diff).ToJson());
             }
             else
             {

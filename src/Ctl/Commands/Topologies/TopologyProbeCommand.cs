@@ -1,6 +1,5 @@
 using System.CommandLine;
 using ClusterRas.Ctl.Asking;
-using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Probing;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Ctl.TopologyFiles;
@@ -32,10 +31,7 @@ internal static class TopologyProbeCommand
                 );
                 if (asking.IsJson(parsed))
                 {
-                    await surroundings.Out.WriteLineAsync(
-                        JsonLine.Of(json => ProbeJson.Write(json, probe)),
-                        CancellationToken.None
-                    );
+                    await surroundings.Out.WriteLineAsync(ProbeJson.Of(probe).ToJson(), CancellationToken.None);
                 }
                 else
                 {

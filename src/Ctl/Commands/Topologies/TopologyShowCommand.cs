@@ -1,6 +1,5 @@
 using System.CommandLine;
 using ClusterRas.Ctl.Asking;
-using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Pictures;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Ctl.TopologyFiles;
@@ -37,7 +36,7 @@ internal static class TopologyShowCommand
             }
             else if (asking.IsJson(parsed))
             {
-                surroundings.Out.WriteLine(JsonLine.Of(json => TopologyJson.Write(json, topology)));
+                surroundings.Out.WriteLine(TopologyJson.Of(topology).ToJson());
             }
             else
             {
