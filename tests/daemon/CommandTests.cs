@@ -29,23 +29,23 @@ public sealed class CommandTests : IDisposable
         cluster.Nodes.ToList().ForEach(node => node.Kill());
         await cluster.StartAsync();
         (await RasctlAsync("command", "lost")).Out.ShouldStartWith("never: ");
-        (await RasctlAsync("command", "one")).Out.ShouldStartWith("done: ");
+        (await RasctlAsync("command", "o/ne")).Out.ShouldStartWith("done: ");
         (await RasctlAsync("nodes", "conditions")).Out.ShouldNotContain("quarantine");
     }
 
     private async Task RetriesGetTheFirstReplyAsync()
     {
         const string Body = """{"hosts": "n2", "why": "fans"}""";
-        var first = await PostAsync(1, "nodes/quarantine", Body, "one");
+        var first = await PostAsync(1, "nodes/quarantine", Body, "o/ne");
         (await PostAsync(2, "nodes/release", Body, "two")).Result.ShouldBe("done");
 
-        (await PostAsync(3, "nodes/quarantine", Body, "one")).ShouldBe(first);
+        (await PostAsync(3, "nodes/quarantine", Body, "o/ne")).ShouldBe(first);
         (await PostAsync(3, "nodes/release", Body, "three")).Result.ShouldBe("unchanged");
-        (await PostAsync(3, "nodes/release", Body, "one")).Text.ShouldContain("another request has used");
+        (await PostAsync(3, "nodes/release", Body, "o/ne")).Text.ShouldContain("another request has used");
         var window = await PostAsync(1, "maintenance", """{"hosts": "n2", "for": "1s"}""", "window");
         (await PostAsync(2, "maintenance", """{"hosts": "n2", "for": "1s"}""", "window")).ShouldBe(window);
 
-        var found = JsonNode.Parse(await http.GetStringAsync(Url(2, "commands/one")))!;
+        var found = JsonNode.Parse(await http.GetStringAsync(Url(2, "commands/o%2Fne")))!;
         ((string?)found["result"], (long?)found["log_index"]).ShouldBe(
             ("done", (long?)JsonNode.Parse(first.Text)!["order"])
         );

@@ -9,7 +9,7 @@ namespace ClusterRas.Node.HttpApi;
 internal sealed class ApiFreshness(StatusFeed feed)
 {
     public ApiRoute Guard(ApiRoute route) =>
-        route is { Method: "POST" } or { Path: "/health" or "/status" or "/commands/{id}" }
+        route is { IsDirect: true } or { Method: "POST" } or { Path: "/health" or "/status" or "/commands/{key}" }
             ? route
             : route with
             {

@@ -61,7 +61,10 @@ internal static class IssuesCommands
                 surroundings.Warn(reply.Warnings);
                 if (asking.IsJson(parsed))
                 {
-                    await surroundings.Out.WriteLineAsync(TriageJson.Of(reply), CancellationToken.None);
+                    await surroundings.Out.WriteLineAsync(
+                        KnownIssueListJson.Of(reply).ToJson(),
+                        CancellationToken.None
+                    );
                 }
                 else
                 {
@@ -123,7 +126,7 @@ internal static class IssuesCommands
                 );
                 if (asking.IsJson(parsed))
                 {
-                    await surroundings.Out.WriteLineAsync(TriageJson.Of(reply), CancellationToken.None);
+                    await surroundings.Out.WriteLineAsync(KnownIssueJson.Of(reply).ToJson(), CancellationToken.None);
                 }
                 else
                 {

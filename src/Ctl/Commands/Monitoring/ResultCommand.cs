@@ -34,7 +34,7 @@ internal static class ResultCommand
                     stop
                 );
                 var entry = reply.LogIndex > 0 ? $" (audit entry {reply.LogIndex})" : "";
-                surroundings.Out.WriteLine($"{EnumNames.Word(reply.Result)}: {Printable.Of(reply.Message)}{entry}");
+                surroundings.Out.WriteLine(asking.IsJson(parsed) ? CommandJson.Of(reply).ToJson() : $"{EnumNames.Word(reply.Result)}: {Printable.Of(reply.Message)}{entry}");
                 return reply.Result is CommandState.Done or CommandState.Unchanged ? ExitCode.Done : ExitCode.Refused;
             }
         );
