@@ -101,6 +101,17 @@ public sealed class EventsTests : IAsyncLifetime
         some.Error.ShouldBe("rasctl: showing the newest 3; use --count N for more.\n");
     }
 
+    [Fact]
+    public async Task Search_GoesOnAfterAnEmptyPage()
+    {
+        node.Incidents.Add(Samples.Drill(130));
+
+        var run = await AskAsync("events", "list", "--search", "rack=r1 oops");
+
+        run.Out.ShouldContain("130");
+        node.Requests.Cast<ListIncidentsRequest>().Select(one => one.Search).ShouldBe(["rack=r1 oops", "rack=r1 oops"]);
+    }
+
     [Theory]
     [InlineData(null, "of unknown age (no master)")]
     [InlineData(75_000UL, "1 min 15 s old")]

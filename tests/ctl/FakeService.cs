@@ -34,8 +34,18 @@ internal sealed class FakeService(FakeNode node) : Cluster.ClusterBase
             found.RemoveAll(incident => incident.OpenedUnixMs < request.SinceUnixMs || incident.OpenedUnixMs > until);
         }
 
-        reply.More = found.Count > request.Count;
-        reply.Incidents.AddRange(found.Take(request.Count == 0 ? found.Count : (int)request.Count));
+        if (request is { Search.Length: > 0, Before: 0 })
+        {
+            // The first page of a search runs out of time before it has found anything.
+            (reply.More, reply.NextBefore) = (true, long.MaxValue);
+        }
+        else
+        {
+            reply.Incidents.AddRange(found.Take(request.Count == 0 ? found.Count : (int)request.Count));
+            reply.More = found.Count > reply.Incidents.Count;
+            reply.NextBefore = reply.More ? reply.Incidents[^1].Id : 0;
+        }
+
         if (node.ListAgeMs is { } age)
         {
             reply.AgeMs = age;
@@ -128,7 +138,7 @@ internal sealed class FakeService(FakeNode node) : Cluster.ClusterBase
     public override Task<ListActsReply> ListActs(ListActsRequest request, ServerCallContext context)
     {
         node.Requests.Add(request);
-        var reply = new ListActsReply { AgeMs = 12 };
+        var reply = new ListActsReply { AgeMs = 12, More = false };
         reply.Acts.AddRange(node.Acts);
         return Task.FromResult(reply);
     }

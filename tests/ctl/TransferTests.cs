@@ -114,12 +114,15 @@ public sealed class TransferTests : IAsyncLifetime
             """
         );
         json.Out.ShouldBe(
-            """{"node":"n01","age_ms":12,"warnings":[],"acts":[{"log_index":131,"term":3,"act":"transfer","node":"n02","incident":null,"""
+            """{"node":"n01","age_ms":12,"more":false,"warnings":[],"acts":[{"log_index":131,"term":3,"act":"transfer","node":"n02","incident":null,"""
                 + "\"by\":\"anna\",\"why\":\"new\\nmemory\",\"lost\":[],\"map_version\":null,\"until_unix_ms\":null,\"mute\":null,\"said_unix_ms\":1763640000123,\"text\":\"requested a master transfer to n02\"},"
                 + """{"log_index":125,"term":2,"act":"close","node":null,"incident":118,"by":"bob","why":null,"lost":[],"map_version":null,"until_unix_ms":null,"mute":null,"said_unix_ms":null,"text":"closed incident 118"}]}"""
                 + "\n"
         );
         node.Requests[1].ShouldBe(new ListActsRequest { Count = 2 });
+
+        await AskAsync("audit", "--since", "2025-11-20T12:00:00Z");
+        node.Requests[^1].ShouldBe(new ListActsRequest { Count = 100, SinceUnixMs = 1763640000000 });
     }
 
     private async Task<Run> AskAsync(params string[] args) =>
