@@ -25,7 +25,7 @@ public sealed class CommandTests(Browser browser) : PageFixture(browser)
         nodes[1].Options.AddRange(["--sources=kmsg", $"--kmsg-file={log}"]);
         await nodes.StartAsync();
         token = await files.TokenAsync("ada", "operator");
-        await using var tab = await OpenAsync($"{Address(nodes[2])}#/nodes/n1");
+        await using var tab = await OpenAsync($"{Secure(nodes[2])}#/nodes/n1");
         await tab.SignInAsync(token);
         var page = tab.Page;
 
@@ -41,7 +41,7 @@ public sealed class CommandTests(Browser browser) : PageFixture(browser)
         tab.Errors.ShouldBeEmpty();
     }
 
-    private static string Address(RealNode node) => $"https://{node.Node.Dies[0].Grpc}/";
+    private static string Secure(RealNode node) => $"https://{node.Node.Dies[0].Grpc}/";
 
     private static ILocator Outcome(IPage page, string action) => page.Locator(".outcome", new() { HasText = action });
 
@@ -119,7 +119,7 @@ public sealed class CommandTests(Browser browser) : PageFixture(browser)
 
         using var reply = await http.SendAsync(copy);
 
-        first.Url.ShouldStartWith(Address(nodes[2]));
+        first.Url.ShouldStartWith(Secure(nodes[2]));
         reply.Headers.GetValues("Command-Result").ShouldBe(["done"]);
         (await ColleagueAsync("audit")).Split("quarantined n1").Length.ShouldBe(2);
         (await ColleagueAsync("nodes", "conditions")).ShouldNotContain("quarantine");
@@ -131,7 +131,7 @@ public sealed class CommandTests(Browser browser) : PageFixture(browser)
         await ColleagueAsync("nodes", "quarantine", "n1", "--why", "smoke");
         await page.BeginAsync("Release", "it was dust");
         var poll = await page.WaitForRequestAsync("**/api/v1/nodes?*");
-        var others = nodes.Nodes.Where(node => !poll.Url.StartsWith(Address(node), StringComparison.Ordinal)).ToList();
+        var others = nodes.Nodes.Where(node => !poll.Url.StartsWith(Secure(node), StringComparison.Ordinal)).ToList();
         others.ForEach(node => node.Freeze());
 
         await page.RunAndWaitForRequestAsync(() => page.Form().ChooseAsync("Release"), "**/release");

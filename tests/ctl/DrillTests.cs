@@ -21,7 +21,7 @@ public sealed class DrillTests : IAsyncLifetime
         var run = await AskAsync("drill", word, "n03");
 
         run.ExitCode.ShouldBe(0);
-        node.Requests.ShouldHaveSingleItem().ShouldBe(new DrillRequest { VictimNodeName = "n03", Kind = kind });
+        node.Requests.ShouldHaveSingleItem().ShouldBe(new DrillRequest { By = Commands.OperatorName.OfThisProcess(), VictimNodeName = "n03", Kind = kind });
     }
 
     [Fact]
@@ -44,7 +44,7 @@ public sealed class DrillTests : IAsyncLifetime
         node.Requests[0]
             .ShouldBe(
                 new DrillRequest
-                {
+                { By = Commands.OperatorName.OfThisProcess(),
                     VictimNodeName = "n03",
                     Kind = EventKind.Panic,
                     WindowMs = 35_000,

@@ -77,12 +77,12 @@ public sealed class CommandTests : IDisposable
         (await RasctlAsync("nodes", "quarantine", "n1", "--why", new string('x', 513))).Error.ShouldContain(
             "limit is 512"
         );
-        await RasctlAsync("drill", "oom", "n3", "--by", "bob");
+        await RasctlAsync("drill", "reboot", "n3", "--by", "bob");
 
         var audit = (await RasctlAsync("audit")).Out;
 
         audit.ShouldMatch(@"admin \(Zoë\) +started maintenance of n1");
-        audit.ShouldMatch(@"admin \(bob\) +started a drill \(oom\) for n3");
+        audit.ShouldMatch(@"admin \(bob\) +started a drill \(reboot\) for n3");
     }
 
     private string Url(int server, string path) => $"https://{cluster[server].Node.Dies[0].Grpc}/api/v1/{path}";

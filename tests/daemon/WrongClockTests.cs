@@ -10,6 +10,28 @@ public sealed class WrongClockTests : IDisposable
     public void Dispose() => cluster.Dispose();
 
     [Theory]
+    [InlineData(-40)]
+    [InlineData(40)]
+    [Trait(LongRun.Trait, LongRun.Only)]
+    public async Task ServerWhoseClockIsOffByLessThanAMinute_TakesCommands(int seconds)
+    {
+        Assert.SkipWhen(WrongClock.Absence is not null, WrongClock.Absence ?? "");
+        await cluster.StartAsync();
+        var master = await cluster.MasterAsync();
+        var wrong = cluster.Nodes.Last(node => node != master);
+        (await wrong.StopAsync()).ShouldBe(0);
+        wrong.Around = WrongClock.Around(TimeSpan.FromSeconds(seconds));
+        await cluster.StartAsync(wrong);
+
+        foreach (var asked in cluster.Nodes)
+        {
+            await asked.Inventory.QuarantineNodesAsync(new() { Hosts = asked.Name }, RealNode.Soon);
+            var run = await Rasctl.RunAsync(cluster.TopologyPath, "nodes", "release", asked.Name, "--node", asked.Name);
+            run.Status.ShouldBe(0, run.Error);
+        }
+    }
+
+    [Theory]
     [InlineData(90, "90 s ahead")]
     [InlineData(-7200, "2 h behind")]
     [Trait(LongRun.Trait, LongRun.Only)]

@@ -22,7 +22,7 @@ internal sealed class ReachedNode(NodeEndpoint endpoint, GrpcChannel channel, St
     /// <summary>How it was found, and how to find another server.</summary>
     public AskPlan Plan => plan;
 
-    /// <summary>The cluster's time, which deadlines use whatever this machine's clock says.</summary>
+    /// <summary>The master's time, which deadlines use whatever this machine's clock says.</summary>
     public DateTimeOffset Now =>
         DateTimeOffset.FromUnixTimeMilliseconds((long)Status.NowUnixMs + Environment.TickCount64 - reachedAt);
 

@@ -37,7 +37,7 @@ internal sealed class JoinApprovals(
 
     public async Task<V1.ChangedNodes> ApproveAsync(V1.ApproveJoinsRequest request, ServerCallContext context)
     {
-        var call = CommandCall.Of(context, request, request.By, request.Why);
+        var call = commands.Begin(context, request, request.By, request.Why);
         var outcome = await commands.RunAsync(call, Prepare);
         var names = outcome
             .Changes.SelectMany(static entry => ((Order.Approve)((EntryPayload.Ordered)entry.Payload).Order).Joins)

@@ -39,23 +39,19 @@ internal sealed record CommandCall(
     /// <summary>Lets the answer "no master" arrive before the call times out.</summary>
     private static readonly TimeSpan ReplyTime = TimeSpan.FromMilliseconds(250);
 
-    public bool IsExpired => ClusterTime.UnixMs > Ticket.DeadlineUnixMs;
-
     /// <summary>The same for every attempt, for the entries that have a request number of their own.</summary>
     public ulong RequestNumber => Ticket.Id ^ Ticket.Digest;
 
-    /// <param name="request">Without the fields that may differ between the attempts.</param>
-    /// <exception cref="RpcException">A header, the name or the reason is not valid.</exception>
-    public static CommandCall Of(ServerCallContext context, IMessage request, string by, string why)
+    /// <param name="now">By the master's clock.</param>
+    public static CommandCall Of(ServerCallContext context, IMessage request, string by, string why, DateTimeOffset now)
     {
         var (audit, http) = (Operators.Sign(by, why), context.GetHttpContext());
         var id = http.Request.Headers[CommandHeaders.Id].ToString();
-        var given = ReadDeadline(http.Request.Headers[CommandHeaders.Deadline].ToString());
-
-        var now = ClusterTime.Now;
+        var given = ReadDeadline(http.Request.Headers[CommandHeaders.Deadline].ToString(), now);
         var callLasts = context.Deadline - DateTime.UtcNow;
         var lifetime = given - now ?? (callLasts < LifetimeDefault ? callLasts : LifetimeDefault);
         var masterWithin = given is null && context is ConsoleCall ? HttpMasterWithin : lifetime;
+        masterWithin = masterWithin < callLasts - ReplyTime ? masterWithin : callLasts - ReplyTime;
         var ticket = new CommandTicket(
             id.Length > 0 ? IdOf(id) : BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)),
             Hash([.. Encoding.UTF8.GetBytes(context.Method), 0, .. request.ToByteArray()]),
@@ -65,7 +61,7 @@ internal sealed record CommandCall(
             ticket,
             id.Length > 0,
             audit,
-            new[] { new[] { masterWithin, callLasts - ReplyTime }.Min(), MasterWithinMin }.Max(),
+            masterWithin > MasterWithinMin ? masterWithin : MasterWithinMin,
             http.Features.Get<Caller>(),
             context.ResponseTrailers,
             context.CancellationToken
@@ -82,7 +78,7 @@ internal sealed record CommandCall(
     public EntryPayload.OrderRequested Request(Order order, NodeStatus status) =>
         new(order with { Id = RequestNumber }, status.CommitIndex);
 
-    private static DateTimeOffset? ReadDeadline(string text)
+    private static DateTimeOffset? ReadDeadline(string text, DateTimeOffset now)
     {
         if (text.Length == 0)
         {
@@ -99,10 +95,10 @@ internal sealed record CommandCall(
             throw Invalid($"Command-Deadline takes a time such as 2027-01-20T12:00:30Z, not {Spelling.Shown(text)}");
         }
 
-        return deadline <= ClusterTime.Now + LifetimeMax
+        return deadline <= now + LifetimeMax
             ? deadline
             : throw Invalid(
-                $"Command-Deadline must be within {LifetimeMax.TotalMinutes} minutes; the cluster's time is {ClusterTime.Now:u}"
+                $"Command-Deadline must be within {LifetimeMax.TotalMinutes} minutes; the cluster's time is {now:u}"
             );
     }
 

@@ -15,9 +15,15 @@ internal sealed class CommandExecutor(
     StatusFeed feed,
     ClusterClient cluster,
     UntrackedCommands untracked,
-    ArchiveAccess archive
+    ArchiveAccess archive,
+    MasterClock clock
 )
 {
+    /// <summary>Reads a command's id, deadline and author.</summary>
+    /// <param name="request">Without the fields that may differ between the attempts.</param>
+    public CommandCall Begin(ServerCallContext context, Google.Protobuf.IMessage request, string by, string why) =>
+        CommandCall.Of(context, request, by, why, clock.Now);
+
     /// <param name="make">Makes the order from a current status.</param>
     public Task<CommandOutcome> OrderAsync(CommandCall call, Func<NodeStatus, Order> make) =>
         RunAsync(call, status => (CommandPlan)call.Request(make(status), status));
@@ -34,7 +40,7 @@ internal sealed class CommandExecutor(
         var status = await TryCatchUpAsync(call, call.MasterWithin) ?? throw await NoMasterAsync(call);
         if (status.State.FeatureLevel < FeatureLevels.Commands)
         {
-            var plan = call.IsExpired ? throw Unsent(call, "the deadline has passed") : await PlanAsync(status);
+            var plan = IsExpired(call) ? throw Unsent(call, "the deadline has passed") : await PlanAsync(status);
             var changes = await untracked.RunAsync(plan, call.Stop);
             return await ReplyAsync(
                 call,
@@ -45,7 +51,7 @@ internal sealed class CommandExecutor(
 
         while (true)
         {
-            if (ResultIn(status, call) is { } result && (result is not CommandResult.Incomplete || call.IsExpired))
+            if (ResultIn(status, call) is { } result && (result is not CommandResult.Incomplete || IsExpired(call)))
             {
                 return await ReplyAsync(call, result, await ChangesAsync(status, result, call.Stop));
             }
@@ -123,6 +129,8 @@ internal sealed class CommandExecutor(
         return new(new(StatusCode.Unavailable, $"{cause}, so nothing was changed"));
     }
 
+    private bool IsExpired(CommandCall call) => clock.UnixMs > call.Ticket.DeadlineUnixMs;
+
     /// <summary>Proposes the command, or this server's verdict on it, once.</summary>
     /// <returns>The outcome if this attempt has run the command's steps. Otherwise the log has the result, or the attempt must be
     /// repeated.</returns>
@@ -132,7 +140,7 @@ internal sealed class CommandExecutor(
         Func<NodeStatus, Task<CommandPlan>> prepare
     )
     {
-        if (call.IsExpired)
+        if (IsExpired(call))
         {
             await RecordAsync(call, new CommandResult.Never());
             return null;
@@ -245,8 +253,14 @@ internal sealed class CommandExecutor(
     private async Task<CommandOutcome> ReplyAsync(CommandCall call, CommandResult result, List<Entry> changes)
     {
         call.Trailers.Add(CommandHeaders.Result, EnumNames.Word(CommandResults.Reply(result).Result));
-        return CommandResults.ErrorOf(result) is { } error
-            ? throw error
-            : new(await feed.ReadAsync().WaitAsync(call.Stop), changes);
+        if (CommandResults.ErrorOf(result) is not { } error)
+        {
+            return new(await feed.ReadAsync().WaitAsync(call.Stop), changes);
+        }
+
+        // A caller whose clock is behind would otherwise not see why all its commands expire.
+        throw result is CommandResult.Never
+            ? new(new(error.StatusCode, $"{error.Status.Detail}; the cluster's time is {clock.Now:u}"))
+            : error;
     }
 }

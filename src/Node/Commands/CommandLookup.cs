@@ -1,4 +1,3 @@
-using ClusterRas.Fabric;
 using ClusterRas.Local;
 using ClusterRas.Node.Services;
 using ClusterRas.Protocol;
@@ -7,7 +6,7 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Commands;
 
 /// <summary>Tells what became of a command, on any server.</summary>
-internal sealed class CommandLookup(StatusFeed feed, ClusterClient cluster)
+internal sealed class CommandLookup(StatusFeed feed, ClusterClient cluster, MasterClock clock)
 {
     private static readonly TimeSpan RecordWithin = TimeSpan.FromSeconds(2);
 
@@ -15,7 +14,7 @@ internal sealed class CommandLookup(StatusFeed feed, ClusterClient cluster)
     {
         var id = CommandCall.IdOf(request.Id);
         var (status, isCurrent) = await feed.TryReadCurrentAsync(cluster, stop);
-        var isExpired = request.DeadlineUnixMs > 0 && request.DeadlineUnixMs < (ulong)ClusterTime.UnixMs;
+        var isExpired = request.DeadlineUnixMs > 0 && request.DeadlineUnixMs < (ulong)clock.UnixMs;
         if (isCurrent && isExpired && status.State.Commands.Find(id) is null)
         {
             if (status.State.FeatureLevel < FeatureLevels.Commands)

@@ -21,7 +21,7 @@ internal sealed class InventoryWriter(
     public async Task<V1.AddNodesReply> AddAsync(V1.AddNodesRequest request, ServerCallContext context)
     {
         var nodes = Checked(() => Read(request));
-        var call = CommandCall.Of(context, request, request.By, request.Why);
+        var call = commands.Begin(context, request, request.By, request.Why);
         V1.AddNodesReply? reply = null;
         var outcome = await commands.RunAsync(call, Prepare);
         return reply ?? Reply(outcome.After.Nodes, nodes, [], [], []);

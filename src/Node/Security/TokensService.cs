@@ -21,7 +21,7 @@ internal sealed class TokensService(CommandExecutor commands, NodeOptions option
             throw new RpcException(new(StatusCode.FailedPrecondition, "this server has no TLS, so it uses no tokens"));
         }
 
-        var call = CommandCall.Of(context, request, request.By, request.Why);
+        var call = commands.Begin(context, request, request.By, request.Why);
         var outcome = await commands.OrderAsync(call, _ => new Order.Revoke(isSerial, subject, call.Audit));
         return new() { Order = outcome.Index };
     }

@@ -29,6 +29,7 @@ internal static class ApiRegistration
             ))
             .AddSingleton<Commands.CommandExecutor>()
             .AddSingleton<Commands.CommandLookup>()
+            .AddSingleton<Commands.MasterClock>()
             .AddSingleton<Commands.UntrackedCommands>()
             .AddSingleton<Drain>()
             .AddSingleton<Drills>()

@@ -1,4 +1,3 @@
-using ClusterRas.Fabric;
 using ClusterRas.Node.Commands;
 using ClusterRas.Protocol;
 using ClusterRas.Views;
@@ -15,6 +14,7 @@ internal sealed class ClusterService(
     TopologyOperations topologies,
     CommandExecutor commands,
     CommandLookup lookup,
+    MasterClock masterClock,
     IncidentCommands incidents,
     Drain drain,
     RecoveryOperations recovery,
@@ -29,7 +29,7 @@ internal sealed class ClusterService(
     public override async Task<V1.Status> GetStatus(V1.GetStatusRequest request, ServerCallContext context)
     {
         var status = view.Of(await feed.ReadAsync());
-        status.NowUnixMs = (ulong)ClusterTime.UnixMs;
+        status.NowUnixMs = (ulong)masterClock.UnixMs;
         return Security.LimitedStatus.For(context.GetHttpContext().Features.Get<Security.Caller>(), status);
     }
 
@@ -75,7 +75,7 @@ internal sealed class ClusterService(
             request.ToNodeName.Length == 0
                 ? null
                 : currentTopology.Nodes.Server(request.ToNodeName, "only a server can be master");
-        var call = CommandCall.Of(context, request, request.By, request.Why);
+        var call = commands.Begin(context, request, request.By, request.Why);
         var (after, _) = await commands.RunAsync(call, _ =>
             (CommandPlan)new EntryPayload.HandoverAsked(to?.Id, call.Audit)
         );
@@ -93,7 +93,7 @@ internal sealed class ClusterService(
             request.NodeName,
             "only servers are drained; for planned work use rasctl maintenance"
         );
-        var after = await drain.RunAsync(CommandCall.Of(context, request, request.By, request.Why), node, request.Off);
+        var after = await drain.RunAsync(commands.Begin(context, request, request.By, request.Why), node, request.Off);
         var reply = new V1.DrainReply
         {
             MasterNodeName = after.Master is { } master ? view.Name(master) : "",
@@ -129,7 +129,7 @@ internal sealed class ClusterService(
         ServerCallContext context
     )
     {
-        var call = CommandCall.Of(context, request, request.By, request.Why);
+        var call = commands.Begin(context, request, request.By, request.Why);
         await commands.RunAsync(call, Prepare);
         return new V1.DropHandlerReply();
 
@@ -177,7 +177,7 @@ internal sealed class ClusterService(
     public override Task<V1.ApplyTopologyReply> ApplyTopology(
         V1.ApplyTopologyRequest request,
         ServerCallContext context
-    ) => topologies.ApplyAsync(request, CommandCall.Of(context, request, request.By, request.Why));
+    ) => topologies.ApplyAsync(request, commands.Begin(context, request, request.By, request.Why));
 
     /// <inheritdoc />
     public override Task BackupLedger(

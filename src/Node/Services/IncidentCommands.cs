@@ -17,7 +17,7 @@ internal sealed class IncidentCommands(
 {
     public async Task<V1.CloseIncidentReply> CloseAsync(V1.CloseIncidentRequest request, ServerCallContext context)
     {
-        var call = CommandCall.Of(context, request, request.By, request.Why);
+        var call = commands.Begin(context, request, request.By, request.Why);
         var outcome = await commands.RunAsync(call, PrepareAsync);
         var state = outcome.After.State;
         var shown = Find(state, request.Id) is { } incident
@@ -49,7 +49,7 @@ internal sealed class IncidentCommands(
             throw Refused(StatusCode.InvalidArgument, "set either incidents or all");
         }
 
-        var call = CommandCall.Of(context, request, request.By, request.Why);
+        var call = commands.Begin(context, request, request.By, request.Why);
         var outcome = await commands.RunAsync(call, Prepare);
         var named = request.All
             ? outcome

@@ -24,7 +24,7 @@ internal sealed class MuteOperations(StatusFeed feed, StatusView view, ClusterCl
 
         // The HTTP API takes a duration, so each attempt has another end.
         var timeless = new V1.Mute(mute) { UntilUnixMs = 0 };
-        var call = CommandCall.Of(context, timeless, mute.By, mute.Why);
+        var call = commands.Begin(context, timeless, mute.By, mute.Why);
         EquatableArray<EventKind> kinds = [.. mute.Kinds.Distinct().Select(EventsService.AnyKind)];
         var outcome = await commands.RunAsync(call, status => (CommandPlan)Request(status, CheckedEnd(mute)));
         if (outcome.Change is { Payload: EntryPayload.Muted muted } entry)
@@ -51,7 +51,7 @@ internal sealed class MuteOperations(StatusFeed feed, StatusView view, ClusterCl
 
     public async Task<V1.UnmuteReply> UnmuteAsync(V1.UnmuteRequest request, ServerCallContext context)
     {
-        var call = CommandCall.Of(context, request, request.By, request.Why);
+        var call = commands.Begin(context, request, request.By, request.Why);
         var index = new LogIndex((long)Math.Min(request.Id, long.MaxValue));
         var outcome = await commands.RunAsync(call, Prepare);
         var rest = Active(outcome.After);

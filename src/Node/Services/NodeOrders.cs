@@ -18,7 +18,7 @@ internal sealed class NodeOrders(CommandExecutor commands, ConditionTypes types)
             throw Invalid("only a release can name an order");
         }
 
-        var call = CommandCall.Of(context, request, request.By, request.Why);
+        var call = commands.Begin(context, request, request.By, request.Why);
         var (by, why, _) = call.Audit;
         var condition = ConditionBounds.Fit(Condition.OfQuarantine($"by {by}{(why.Length > 0 ? $": {why}" : "")}"));
         return SendAsync(call, request.Hosts, new Order.Quarantine(condition.Reason, call.Audit));
@@ -26,7 +26,7 @@ internal sealed class NodeOrders(CommandExecutor commands, ConditionTypes types)
 
     public Task<V1.ChangedNodes> ReleaseAsync(V1.QuarantineRequest request, ServerCallContext context)
     {
-        var call = CommandCall.Of(context, request, request.By, request.Why);
+        var call = commands.Begin(context, request, request.By, request.Why);
         return SendAsync(call, request.Hosts, new Order.Release(call.Audit) { Only = IndexOf(request.Order) });
     }
 
@@ -43,20 +43,20 @@ internal sealed class NodeOrders(CommandExecutor commands, ConditionTypes types)
             throw Invalid($"a subject has at most {Condition.MaxLabelBytes} bytes; rasctl nodes conditions lists them");
         }
 
-        var call = CommandCall.Of(context, request, request.By, request.Why);
+        var call = commands.Begin(context, request, request.By, request.Why);
         var order = new Order.Clear(request.Type, request.Subject, call.Audit) { Only = IndexOf(request.Order) };
         return SendAsync(call, request.Hosts, order);
     }
 
     public Task<V1.ChangedNodes> LabelAsync(V1.LabelNodesRequest request, ServerCallContext context)
     {
-        var call = CommandCall.Of(context, request, request.By, request.Why);
+        var call = commands.Begin(context, request, request.By, request.Why);
         return SendAsync(call, request.Hosts, Labelling(request, call.Audit));
     }
 
     public async Task<V1.RemoveNodesReply> RemoveAsync(V1.RemoveNodesRequest request, ServerCallContext context)
     {
-        var call = CommandCall.Of(context, request, request.By, request.Why);
+        var call = commands.Begin(context, request, request.By, request.Why);
         var outcome = await commands.OrderAsync(call, status => new Order.Remove(request.Force, call.Audit)
         {
             Nodes = Removable(status, request),

@@ -18,7 +18,7 @@ internal sealed class TriageService(StatusFeed feed, CommandExecutor commands, A
         string.IsNullOrWhiteSpace(request.Text)
             ? throw Invalid("the note is empty")
             : AnnotateAsync(
-                CommandCall.Of(context, request, request.By, request.Text.Trim()),
+                commands.Begin(context, request, request.By, request.Text.Trim()),
                 request.Id,
                 NoteKind.Note,
                 _ => false
@@ -29,7 +29,7 @@ internal sealed class TriageService(StatusFeed feed, CommandExecutor commands, A
         ServerCallContext context
     ) =>
         AnnotateAsync(
-            CommandCall.Of(context, request, request.By, request.Why.Trim()),
+            commands.Begin(context, request, request.By, request.Why.Trim()),
             request.Id,
             request.Off ? NoteKind.Untake : NoteKind.Take,
             owner => request.From.Length > 0 ? owner == request.From : request.Force
@@ -128,7 +128,7 @@ internal sealed class TriageService(StatusFeed feed, CommandExecutor commands, A
             throw Invalid(problem);
         }
 
-        var call = CommandCall.Of(context, request, request.By, request.Why.Trim());
+        var call = commands.Begin(context, request, request.By, request.Why.Trim());
         var order = new Order.ChangeIssue(change, details, call.Audit) { Only = NodeOrders.IndexOf(request.Order) };
         KnownIssue? before = null;
         var outcome = await commands.OrderAsync(call, status =>

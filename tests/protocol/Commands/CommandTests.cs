@@ -129,7 +129,9 @@ public sealed class CommandTests
         var lost = Request(new Order.Quarantine("fans", Ana));
         Ask(lost).ShouldBeOfType<CommandResult.Done>();
         Cluster.Run(6);
+        Array.ForEach([0, 1, 2], server => Cluster.Stop(server));
         Cluster.Restore(backup, Ana with { UnixMs = NowMs });
+        Array.ForEach([0, 1, 2], Cluster.Start);
         SetClocks(StartMs);
         Cluster.Run(5);
 

@@ -1,0 +1,17 @@
+using ClusterRas.Node.Commands;
+using Grpc.Core;
+
+namespace ClusterRas.Node.Tests;
+
+public class OperatorsTests
+{
+    [Fact]
+    public void Reason_IsKeptWholeOrRefused()
+    {
+        var longest = new string('x', 510) + "\U0001F525";
+
+        Operators.Sign("ops", longest).Why.ShouldBe(longest);
+        Should.Throw<RpcException>(() => Operators.Sign("ops", $"x{longest}")).Status.Detail.ShouldContain("513");
+        Should.Throw<RpcException>(() => Operators.Sign(new('x', 201), "")).Status.Detail.ShouldContain("name has 201");
+    }
+}
