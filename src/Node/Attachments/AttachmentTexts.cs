@@ -26,10 +26,8 @@ internal sealed class AttachmentTexts(
     /// <summary>In the data directory.</summary>
     public const string Directory = "attachments";
 
-    private const int MaxFetchesPerRepair = 2048;
-    private const int MaxFailuresPerRepair = 64;
-
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan StreamTimeout = TimeSpan.FromSeconds(10);
 
     private readonly TextStore store = new(
         Path.Combine(options.DataFolder, Directory),
@@ -107,13 +105,29 @@ internal sealed class AttachmentTexts(
         return await kept.ContainsAsync(status, digest, stop) ? await FetchAsync(status, digest, stop) : null;
     }
 
-    /// <summary>Deletes expired texts, and fetches some of those that this node should hold.</summary>
-    public async Task RepairAsync(CancellationToken stop)
+    /// <summary>Passes on those of the texts that a peer has itself. Their content is not checked.</summary>
+    /// <exception cref="RpcException">The peer cannot be reached, or has broken off.</exception>
+    public Task StreamAsync(NodeId peer, string[] digests, Func<V1.ExportedText, Task> take, CancellationToken stop)
+    {
+        var request = new V1.ExportTextsRequest { Sha256 = { digests } };
+        return peers.StreamAsync(
+            peer,
+            (channel, call) => new V1.Attachments.AttachmentsClient(channel).ExportTexts(request, call),
+            take,
+            StreamTimeout,
+            stop
+        );
+    }
+
+    /// <summary>Deletes expired texts, and copies those that this node should hold.</summary>
+    /// <param name="pause">Awaited before each call to a peer.</param>
+    /// <returns>True: it has copied some. Another repair may then find more, since the archive may be catching up too.</returns>
+    public async Task<bool> RepairAsync(Func<CancellationToken, Task> pause, CancellationToken stop)
     {
         var status = await feed.ReadAsync().WaitAsync(stop);
         if (status.CopyAge is null || !status.IsBootRegistered)
         {
-            return;
+            return false;
         }
 
         var earlierError = storeError;
@@ -124,37 +138,43 @@ internal sealed class AttachmentTexts(
         }
 
         var missing = await MissingAsync(status, retained, stop);
-
-        // Shuffled, so that texts that are lost for good do not block the others.
-        var (copied, failures) = (0, 0);
-        foreach (var digest in missing.Shuffle().Take(MaxFetchesPerRepair))
+        var wanted = missing.Count;
+        if (wanted > 0)
         {
-            await FetchAsync(status, digest, stop);
-            if (await disk.StartNew(() => store.Has(digest), stop).WaitAsync(stop))
-            {
-                copied++;
-            }
-            else if (++failures == MaxFailuresPerRepair)
-            {
-                break;
-            }
+            // The master is asked last, because acks wait for it.
+            var sources = Peers(status, missing.First()).OrderBy(peer => peer == status.Master);
+            var copier = new TextCopier(PauseAndStreamAsync, texts => WriteLocalAsync(texts, stop));
+            await copier.CopyAsync(missing, sources, () => textsToCopy = missing.Count);
+        }
+
+        if (missing.Count > 0)
+        {
+            counters.Add("attachments", "fetch_failed", missing.Count);
         }
 
         // Without progress the rest is on no reachable server, and there is nothing to wait for.
-        textsToCopy = copied > 0 ? missing.Count - copied : 0;
+        var hasCopied = missing.Count < wanted;
+        textsToCopy = hasCopied ? missing.Count : 0;
         Interlocked.CompareExchange(ref storeError, null, earlierError);
+        return hasCopied;
+
+        async Task PauseAndStreamAsync(NodeId peer, string[] digests, Func<V1.ExportedText, Task> take)
+        {
+            await pause(stop);
+            await StreamAsync(peer, digests, take, stop);
+        }
     }
 
     private static IEnumerable<NodeId> Peers(NodeStatus status, string digest) =>
         TextPlacement.Ring(status, digest).Where(node => node != status.Node);
 
     /// <summary>The texts that this node should hold, and does not.</summary>
-    private Task<List<string>> MissingAsync(NodeStatus status, HashSet<string> retained, CancellationToken stop)
+    private Task<HashSet<string>> MissingAsync(NodeStatus status, HashSet<string> retained, CancellationToken stop)
     {
         var ours = retained.Where(digest =>
             TextPlacement.Ring(status, digest).Take(TextPlacement.Copies).Contains(status.Node)
         );
-        return disk.StartNew(() => ours.Where(digest => !store.Has(digest)).ToList(), stop).WaitAsync(stop);
+        return disk.StartNew(() => ours.Where(digest => !store.Has(digest)).ToHashSet(), stop).WaitAsync(stop);
     }
 
     private Task<bool> WriteToAsync(NodeId node, byte[] text, CancellationToken stop)

@@ -60,7 +60,10 @@ internal static class AttachmentsRegistration
         {
             await Task.Delay(RepairDelay, stop);
             await storm.WaitAsync(stop);
-            await texts.RepairAsync(stop);
+            if (await texts.RepairAsync(storm.WaitAsync, stop))
+            {
+                due.Writer.TryWrite(true);
+            }
         }
     }
 

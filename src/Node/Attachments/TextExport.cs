@@ -7,12 +7,8 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Attachments;
 
 /// <summary>Streams attachment texts for a backup. Those of peers pass through without being stored, so it needs no disk space.</summary>
-internal sealed class TextExport(AttachmentTexts texts, KeptTexts kept, StatusFeed feed, PeerChannels peers)
+internal sealed class TextExport(AttachmentTexts texts, KeptTexts kept, StatusFeed feed)
 {
-    private const int DigestsPerCall = 2048;
-
-    private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(10);
-
     public async Task WriteAsync(
         V1.ExportTextsRequest request,
         IServerStreamWriter<V1.ExportedText> client,
@@ -69,16 +65,9 @@ internal sealed class TextExport(AttachmentTexts texts, KeptTexts kept, StatusFe
     {
         try
         {
-            foreach (var digests in wanted.Chunk(DigestsPerCall).ToList())
+            foreach (var digests in wanted.Chunk(TextCopier.DigestsPerCall).ToList())
             {
-                var request = new V1.ExportTextsRequest { Sha256 = { digests } };
-                await peers.StreamAsync(
-                    peer,
-                    (channel, call) => new V1.Attachments.AttachmentsClient(channel).ExportTexts(request, call),
-                    ForwardAsync,
-                    PeerTimeout,
-                    stop
-                );
+                await texts.StreamAsync(peer, digests, ForwardAsync, stop);
             }
         }
         catch (RpcException)
