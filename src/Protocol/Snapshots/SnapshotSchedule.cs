@@ -3,7 +3,7 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>When a node replaces its log by a snapshot.</summary>
-/// <remarks>Appends wait while the ledger writes a snapshot, so the nodes take turns and a majority keeps committing.</remarks>
+/// <remarks>A snapshot competes with appends for the processor and the disk, so the nodes take turns.</remarks>
 internal sealed class SnapshotSchedule(NodeId self, ActiveTopology activeTopology, ProtocolOptions options)
 {
     private const int EntriesPerAgent = 4;

@@ -7,8 +7,9 @@ namespace ClusterRas.Storage;
 /// <summary>One node's ledger: everything that the protocol must find again after a crash.</summary>
 /// <remarks>
 /// One thread writes all queued work in one transaction with one fsync (group commit), in the order of <see cref="WriteQueue"/>. Small
-/// appends go to the <see cref="LedgerJournal"/> first, so other connections see them only later. Enqueuing never blocks. Reads use their
-/// own connection and keep working while the disk refuses writes. For that case, see docs/internals/adr/0005-full-disk-and-failed-fsync.md.
+/// appends go to the <see cref="LedgerJournal"/> first, so other connections see them only later. Between two groups it writes one slice
+/// of a large snapshot (<see cref="LedgerCompactor"/>). Enqueuing never blocks. Reads use their own connection and keep working while the
+/// disk refuses writes. For that case, see docs/internals/adr/0005-full-disk-and-failed-fsync.md.
 /// </remarks>
 public sealed class Ledger : IDisposable
 {
@@ -130,8 +131,9 @@ public sealed class Ledger : IDisposable
         thread.Start();
     }
 
-    /// <summary>Replaces <see cref="Start"/> in single-threaded programs: writes one group of queued work on the caller's thread.</summary>
-    /// <returns>False if nothing was queued, or if the ledger has failed, which is also reported to the listener.</returns>
+    /// <summary>Replaces <see cref="Start"/> in single-threaded programs: writes one group of queued work, or else one slice of a
+    /// snapshot, on the caller's thread.</summary>
+    /// <returns>False if there was no work, or if the ledger has failed, which is also reported to the listener.</returns>
     internal bool WriteWaiting(LedgerSignals listener)
     {
         if (thread is not null)
@@ -145,7 +147,7 @@ public sealed class Ledger : IDisposable
             waiting.Fill(group, options.GroupMax);
         }
 
-        return group.Count > 0 && WriteGroup(listener);
+        return group.Count > 0 ? WriteGroup(listener) : writer.IsCompacting && WriteSlice(listener);
     }
 
     /// <summary>
@@ -193,7 +195,8 @@ public sealed class Ledger : IDisposable
         return Enqueue(flush) ? flush.Done.Task.WaitAsync(stop) : Task.FromResult(false);
     }
 
-    /// <summary>Writes the queued work, unless the disk refuses it, and closes. Writes that were not confirmed may be lost.</summary>
+    /// <summary>Writes the queued work, unless the disk refuses it, and closes. Writes that were not confirmed may be lost.
+    /// An unfinished snapshot is given up, since the log has its entries.</summary>
     public void Dispose() => Close(tidies: true);
 
     /// <summary>Simulates a crash: discards the queued work and leaves the write-ahead log as it is.</summary>
@@ -264,11 +267,17 @@ public sealed class Ledger : IDisposable
     }
 
     /// <summary>Waits for work and takes as much as one transaction may hold.</summary>
-    /// <returns>False: closing, and nothing is left.</returns>
+    /// <remarks>Groups and slices take turns, so that neither can starve the other.</remarks>
+    /// <returns>False: closing and nothing is left, or the ledger has failed.</returns>
     private bool TakeGroup(HangWatch hangs, LedgerSignals listener)
     {
         while (true)
         {
+            if (writer.IsCompacting && !closing && !WriteSlice(listener))
+            {
+                return false;
+            }
+
             TimeSpan dueIn;
             lock (gate)
             {
@@ -280,6 +289,11 @@ public sealed class Ledger : IDisposable
                     waiting.Fill(group, options.GroupMax);
                     return group.Count > 0 || hasJournaled;
                 }
+            }
+
+            if (writer.IsCompacting)
+            {
+                continue;
             }
 
             if (!hangs.IsProbeDue)
@@ -295,6 +309,45 @@ public sealed class Ledger : IDisposable
                 listener.Persisted(awaited);
             }
         }
+    }
+
+    /// <returns>False: the ledger has failed.</returns>
+    private bool WriteSlice(LedgerSignals listener)
+    {
+        try
+        {
+            watch?.Begin();
+            writer.Compact();
+            writer.CheckpointIfDue();
+        }
+        catch (Exception trouble) when (WriteTrouble.IsPassing(trouble))
+        {
+            // The snapshot is given up. That is no stall, because nothing waits for it.
+        }
+        catch (Exception trouble)
+        {
+            Fail(listener, trouble);
+            return false;
+        }
+
+        if (watch?.End() is not null)
+        {
+            listener.Persisted(awaited);
+        }
+
+        return true;
+    }
+
+    /// <summary>After an error that is not known to be harmless, the state of the disk is unknown, so nothing more may be written.</summary>
+    private void Fail(LedgerSignals listener, Exception trouble)
+    {
+        lock (gate)
+        {
+            failed = true;
+        }
+
+        watch?.End();
+        listener.Failed(trouble.Message);
     }
 
     private void EndGroup()
@@ -362,14 +415,7 @@ public sealed class Ledger : IDisposable
             }
             catch (Exception trouble)
             {
-                // After any other error the state of the disk is unknown, so nothing more may be written.
-                lock (gate)
-                {
-                    failed = true;
-                }
-
-                watch?.End();
-                listener.Failed(trouble.Message);
+                Fail(listener, trouble);
                 return false;
             }
 

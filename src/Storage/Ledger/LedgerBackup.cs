@@ -29,6 +29,7 @@ public static class LedgerBackup
             {
                 Copy(files, scratch);
                 BackupExtras.RemoveFrom(scratch);
+                DraftTables.RemoveFrom(scratch);
                 copy = new FileStream(scratch, FileMode.Open, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
             }
             finally

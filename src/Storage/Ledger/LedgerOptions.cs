@@ -46,6 +46,12 @@ public sealed record LedgerOptions
     /// <summary>Most entries that are kept for the archive. Default 250,000.</summary>
     internal int UnarchivedMax { get; init; } = 250_000;
 
+    /// <summary>Entries of a snapshot that are written in one transaction, for which appends wait. Default 256.</summary>
+    internal int SliceEntries { get; init; } = 256;
+
+    /// <summary>The free space of a folder's file system.</summary>
+    internal Func<string, long> FreeBytes { get; init; } = static folder => new DriveInfo(folder).AvailableFreeSpace;
+
     /// <summary>Pages of 4 KiB in the write-ahead log before they are copied into the database. Default
     /// 1,000.</summary>
     public int CheckpointPages { get; init; } = 1000;

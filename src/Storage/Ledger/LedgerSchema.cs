@@ -6,8 +6,8 @@ namespace ClusterRas.Storage;
 
 /// <summary>The tables. Ids are 32 hex digits, enumerations are their names, so that the sqlite3 shell shows them
 /// readably.</summary>
-/// <remarks>A ledger may also have <see cref="UnarchivedEntries"/>, and the tables of <see cref="IncidentTablesReader"/>. Neither
-/// counts for the schema version.</remarks>
+/// <remarks>A ledger may also have <see cref="UnarchivedEntries"/>, <see cref="DraftTables"/>, and the tables of
+/// <see cref="IncidentTablesReader"/>. None of them counts for the schema version.</remarks>
 internal static class LedgerSchema
 {
     /// <summary>The version of release 0.1.0, and of <see cref="Tables"/>. Later changes are migrations.</summary>

@@ -21,6 +21,7 @@ internal sealed class LedgerWriter : IDisposable
     private readonly LedgerJournal journal;
     private SqliteConnection? connection;
     private LogTables? log;
+    private LedgerCompactor? compactor;
     private HighWaterMark at;
     private HighWaterMark? deferred;
     private bool unmarked;
@@ -59,6 +60,9 @@ internal sealed class LedgerWriter : IDisposable
 
     /// <summary>The disk was full at the opening, and the opening's writes are still to be done.</summary>
     internal bool IsDeferred => deferred is not null;
+
+    /// <summary><see cref="Compact"/> has work.</summary>
+    internal bool IsCompacting => compactor is { HasWork: true } && deferred is null && !unmarked;
 
     /// <summary>
     /// Schedules startup work to precede the first write: a checkpoint, the mark, and <paramref name="next"/> if it differs.
@@ -132,6 +136,24 @@ internal sealed class LedgerWriter : IDisposable
         {
             marks.Write(at);
             unmarked = false;
+        }
+    }
+
+    /// <summary>Writes one slice of a snapshot. It changes nothing that the mark or the journal covers, so it needs no fsync.</summary>
+    internal void Compact()
+    {
+        var (open, _) = Connected();
+        try
+        {
+            Sync(open, durable: false);
+            open.Execute("BEGIN IMMEDIATE");
+            compactor?.WriteSlice();
+            open.Execute("COMMIT");
+        }
+        catch
+        {
+            Drop();
+            throw;
         }
     }
 
@@ -308,8 +330,9 @@ internal sealed class LedgerWriter : IDisposable
             )
         );
         syncs = true;
+        compactor = new LedgerCompactor(open, options);
         connection = open;
-        log = new LogTables(open, options);
+        log = new LogTables(open, options, compactor);
     }
 
     private void Drop()
@@ -317,5 +340,6 @@ internal sealed class LedgerWriter : IDisposable
         connection?.Dispose();
         connection = null;
         log = null;
+        compactor = null;
     }
 }

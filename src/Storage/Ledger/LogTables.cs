@@ -7,7 +7,8 @@ namespace ClusterRas.Storage;
 /// transaction.</summary>
 /// <remarks>A <see cref="DiskWrite"/> that breaks a rule of the log throws <see cref="LedgerException"/>: we erred, and
 /// nothing of it may reach the disk.</remarks>
-internal sealed class LogTables(SqliteConnection connection, LedgerOptions options)
+/// <param name="compactor">Takes the large snapshots that only shorten the log. Null: every snapshot is written at once.</param>
+internal sealed class LogTables(SqliteConnection connection, LedgerOptions options, LedgerCompactor? compactor = null)
 {
     /// <summary>Does all the work, in order.</summary>
     /// <returns>Where the log and the hard state are then.</returns>
@@ -141,8 +142,12 @@ internal sealed class LogTables(SqliteConnection connection, LedgerOptions optio
             return at;
         }
 
-        var chain = ChainAt(from.Previous)
-            ?? throw new LedgerException($"The log cannot be cut at {from}: a snapshot is there.");
+        if (from.Value <= compactor?.LastIndex.Value || ChainAt(from.Previous) is not { } chain)
+        {
+            throw new LedgerException($"The log cannot be cut at {from}: a snapshot is there.");
+        }
+
+        compactor?.NoteTruncated(from);
         connection.Statement("DELETE FROM entries WHERE log_index >= ?1").Bind(1, from.Value).Run();
         return at with { LastIndex = from.Previous, Chain = chain };
     }
@@ -169,18 +174,27 @@ internal sealed class LogTables(SqliteConnection connection, LedgerOptions optio
 
     private HighWaterMark Put(Snapshot snapshot, HighWaterMark at)
     {
-        var known = connection.Number("SELECT last_index FROM snapshot") ?? 0;
+        var known = Math.Max(
+            connection.Number("SELECT last_index FROM snapshot") ?? 0,
+            compactor?.LastIndex.Value ?? 0
+        );
         if (snapshot.LastIndex.Value < known)
         {
             throw new LedgerException($"The snapshot would go back from {known} to {snapshot.LastIndex}.");
         }
 
-        var content = SnapshotRows.Replace(connection, snapshot.Entries);
-
         // Our own log goes on after the snapshot only if it holds the snapshot's last entry itself; otherwise what we
         // have is another history, and a new chain starts with what the snapshot says.
         var same = TermAt(snapshot.LastIndex) == snapshot.LastTerm.Value;
         var chain = same ? ChainAt(snapshot.LastIndex) : null;
+        if (chain is { } continued && compactor?.TryTake(snapshot, continued) == true)
+        {
+            Commit(snapshot.LastIndex);
+            return at;
+        }
+
+        compactor?.Cancel();
+        var content = SnapshotRows.Replace(connection, snapshot.Entries);
         var kept = chain ?? content.Then(snapshot.LastIndex, snapshot.LastTerm, []);
         if (options.Archive is { } archive)
         {
@@ -197,13 +211,7 @@ internal sealed class LogTables(SqliteConnection connection, LedgerOptions optio
             .Statement("DELETE FROM entries WHERE log_index <= ?1")
             .Bind(1, chain is null ? long.MaxValue : snapshot.LastIndex.Value)
             .Run();
-        connection
-            .Statement("INSERT OR REPLACE INTO snapshot VALUES(1, ?1, ?2, ?3, ?4)")
-            .Bind(1, snapshot.LastIndex.Value)
-            .Bind(2, snapshot.LastTerm.Value)
-            .Bind(3, kept.ToArray())
-            .Bind(4, content.ToArray())
-            .Run();
+        SnapshotRows.PutHead(connection, snapshot, kept, content);
         return chain is null ? at with { LastIndex = snapshot.LastIndex, Chain = kept } : at;
     }
 

@@ -3,7 +3,7 @@ using ClusterRas.Storage.Sqlite;
 
 namespace ClusterRas.Storage;
 
-/// <summary>Updates table snapshot_entries inside the caller's transaction.</summary>
+/// <summary>Updates the tables snapshot and snapshot_entries inside the caller's transaction.</summary>
 /// <remarks>Successive snapshots share most entries and acks wait behind this write, so only the difference is written.
 /// Rows are compared by content, so a damaged one is still replaced.</remarks>
 internal static class SnapshotRows
@@ -67,17 +67,32 @@ internal static class SnapshotRows
 
         foreach (var (entry, payload) in missing)
         {
-            connection
-                .Statement("INSERT INTO snapshot_entries VALUES(?1, ?2, ?3, ?4)")
-                .Bind(1, entry.Index.Value)
-                .Bind(2, entry.Term.Value)
-                .Bind(3, StoredKind.Of(entry.Payload))
-                .Bind(4, payload)
-                .Run();
+            Insert(connection, "snapshot_entries", entry, payload);
         }
 
         return content;
 
         long? Next() => rows.Step() ? rows.Long(0) : null;
     }
+
+    /// <param name="table">snapshot_entries, or its draft.</param>
+    internal static void Insert(SqliteConnection connection, string table, Entry entry, byte[] payload) =>
+        connection
+            .Statement($"INSERT INTO {table} VALUES(?1, ?2, ?3, ?4)")
+            .Bind(1, entry.Index.Value)
+            .Bind(2, entry.Term.Value)
+            .Bind(3, StoredKind.Of(entry.Payload))
+            .Bind(4, payload)
+            .Run();
+
+    /// <param name="chain">The log's chain at the snapshot's last index.</param>
+    /// <param name="content">The hash of its entries.</param>
+    internal static void PutHead(SqliteConnection connection, Snapshot snapshot, ChainHash chain, ChainHash content) =>
+        connection
+            .Statement("INSERT OR REPLACE INTO snapshot VALUES(1, ?1, ?2, ?3, ?4)")
+            .Bind(1, snapshot.LastIndex.Value)
+            .Bind(2, snapshot.LastTerm.Value)
+            .Bind(3, chain.ToArray())
+            .Bind(4, content.ToArray())
+            .Run();
 }

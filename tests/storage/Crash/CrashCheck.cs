@@ -27,6 +27,9 @@ internal sealed class CrashCheck(ulong seed, DiskId disk, bool batches = false)
     private int? tag;
     private bool opened;
 
+    /// <summary>The story wrote its snapshots in slices, so an image may have an older one and a longer log.</summary>
+    public bool HasSlices { get; init; }
+
     /// <summary>Crash images that were opened; equal ones count once.</summary>
     public int ImageCount { get; private set; }
 
@@ -186,7 +189,8 @@ internal sealed class CrashCheck(ulong seed, DiskId disk, bool batches = false)
     {
         for (var number = reported; number <= enqueued; number++)
         {
-            if (state == After(number))
+            var whole = After(number);
+            if (state == (HasSlices ? storm.WithSnapshotAt(state.Snapshot?.LastIndex.Value ?? 0, whole) : whole))
             {
                 found = number;
                 return null;

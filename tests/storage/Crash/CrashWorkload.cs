@@ -58,16 +58,7 @@ internal sealed class CrashWorkload : IDisposable
         {
             Disk.Note(new DiskOperation.Opened());
             Disk.Note(new DiskOperation.Tagged(ledger.NextBootCounter(Boot)));
-            ledger.Start(
-                events.Signals with
-                {
-                    Persisted = ticket =>
-                    {
-                        Disk.Note(new DiskOperation.Acknowledged(ticket.Value));
-                        events.Signals.Persisted(ticket);
-                    },
-                }
-            );
+            ledger.Start(Noting(events));
             Disk.Fault = (call, _) => Refuse(call);
             if (readsFor > 0)
             {
@@ -81,11 +72,50 @@ internal sealed class CrashWorkload : IDisposable
         }
     }
 
+    /// <summary>Writes until so many snapshots were written in slices, with other writes between the slices.</summary>
+    public void LiveInSlices(int snapshots)
+    {
+        var opening = Ledger.Open(
+            OptionsFor(folder.Path, batches) with
+            {
+                SliceEntries = 1,
+                FreeBytes = static _ => long.MaxValue,
+            }
+        );
+        DiskId = opening.State.Disk;
+        var events = new LedgerEvents();
+        using var ledger = opening.Ledger;
+        Disk.Note(new DiskOperation.Opened());
+        Disk.Note(new DiskOperation.Tagged(ledger.NextBootCounter(Boot)));
+        while (snapshots > 0)
+        {
+            var (write, _) = storm.Next();
+            snapshots -= write.Snapshot is { Entries.Count: > 1 } ? 1 : 0;
+            Disk.Note(new DiskOperation.Enqueued(storm.Number));
+            ledger.Enqueue(new Ticket(storm.Number), write).ShouldBeTrue();
+            for (var steps = 1 + chance.Below(BurstMax); steps > 0 && ledger.WriteWaiting(Noting(events)); steps--) { }
+        }
+
+        while (ledger.WriteWaiting(Noting(events))) { }
+
+        Failure = events.Failed is [var failure, ..] ? failure : null;
+    }
+
     public void Dispose()
     {
         Disk.Dispose();
         folder.Dispose();
     }
+
+    private LedgerSignals Noting(LedgerEvents events) =>
+        events.Signals with
+        {
+            Persisted = ticket =>
+            {
+                Disk.Note(new DiskOperation.Acknowledged(ticket.Value));
+                events.Signals.Persisted(ticket);
+            },
+        };
 
     private void Write(Ledger ledger, LedgerEvents events, int count)
     {

@@ -23,6 +23,23 @@ public sealed class LedgerCrashTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void Ledger_PowerGoesBetweenTheSlicesOfASnapshot_HoldsThatSnapshotOrItsEntries()
+    {
+        const int PointsMax = 150;
+        var seed = CrashSeed.Draw(output);
+        using var workload = new CrashWorkload(seed, batches: true);
+        workload.LiveInSlices(snapshots: 2);
+        workload.Failure.ShouldBeNull();
+        var operations = workload.Disk.Operations;
+
+        var check = new CrashCheck(seed, workload.DiskId, batches: true) { HasSlices = true };
+        check.Run(operations, oneIn: 1 + (operations.Count / PointsMax));
+
+        check.Findings.ShouldBeEmpty();
+        check.ImageCount.ShouldBeGreaterThan(PointsMax / 3);
+    }
+
+    [Fact]
     public void Ledger_PowerGoesWhileTheWriteAheadLogIsCutBack_HoldsAllThatWasReported()
     {
         const int PointsAround = 30;

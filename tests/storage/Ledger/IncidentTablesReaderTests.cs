@@ -124,7 +124,7 @@ public sealed class IncidentTablesReaderTests : IDisposable
         using (opening.Ledger)
         {
             opening.Ledger.Enqueue(new(1), DiskWrite.Nothing with { Snapshot = opening.State.Snapshot });
-            opening.Ledger.WriteWaiting(new LedgerEvents().Signals).ShouldBeTrue();
+            while (opening.Ledger.WriteWaiting(new LedgerEvents().Signals)) { }
         }
 
         LedgerExport.Read(data).ShouldBe(opening.State);

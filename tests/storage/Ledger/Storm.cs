@@ -12,6 +12,8 @@ internal sealed class Storm(ulong seed, bool small = false)
     private readonly Prng prng = new(seed);
     private readonly List<Entry> entries = [];
     private readonly List<StoredReport> outbox = [];
+    private readonly List<Entry> replaced = [];
+    private readonly List<Snapshot> snapshots = [];
     private HardState hardState = new(default, default, null);
     private Snapshot? snapshot;
     private long committed;
@@ -67,12 +69,28 @@ internal sealed class Storm(ulong seed, bool small = false)
     public StoredState State(DiskId disk, LogIndex commitIndex) =>
         new(disk, hardState, snapshot, [.. entries], [.. outbox], commitIndex);
 
+    /// <summary>The same state on a disk that has not finished the snapshots after the one at this index.</summary>
+    public StoredState WithSnapshotAt(long index, StoredState state)
+    {
+        var newest = state.Snapshot?.LastIndex.Value ?? 0;
+        var kept = replaced.Where(entry => entry.Index.Value > index && entry.Index.Value <= newest);
+        return index >= newest
+            ? state
+            : state with
+            {
+                Snapshot = snapshots.Find(one => one.LastIndex.Value == index),
+                Entries = [.. kept, .. state.Entries],
+            };
+    }
+
     private Snapshot Compact()
     {
         var term = entries.First(entry => entry.Index.Value == committed).Term;
         IEnumerable<Entry> old = snapshot is null ? [] : snapshot.Entries;
         var kept = old.Concat(entries.Where(entry => entry.Index.Value <= committed)).Where(_ => prng.Chance(1, 4));
         snapshot = new Snapshot(new(committed), term, [.. kept]);
+        snapshots.Add(snapshot);
+        replaced.AddRange(entries.Where(entry => entry.Index.Value <= committed));
         entries.RemoveAll(entry => entry.Index.Value <= committed);
         return snapshot;
     }
