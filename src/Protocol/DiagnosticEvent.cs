@@ -28,6 +28,9 @@ public closed record DiagnosticEvent
     /// <summary>The master that this node knows has changed. Null means that it knows none.</summary>
     public sealed record MasterChanged(NodeId? Master, Term Term) : DiagnosticEvent;
 
+    /// <summary>This master has asked another voter to take over.</summary>
+    public sealed record HandingOver(NodeId To, HandoverReason Reason) : DiagnosticEvent;
+
     /// <summary>The bootstrap waits for a missing node. This is emitted again when the reason changes.</summary>
     public sealed record FirstStartWaits(string Reason) : DiagnosticEvent;
 

@@ -206,8 +206,8 @@ public sealed class DiskOracleTests
     }
 
     [Theory]
-    [InlineData(1.0, false)]
-    [InlineData(2.0, true)]
+    [InlineData(2.5, false)]
+    [InlineData(3.5, true)]
     public void Master_WhoseDiskIsStuckAndWhoLeadsOn_IsReported(double seconds, bool isReported) =>
         IsReported(
                 Bootstrapped()

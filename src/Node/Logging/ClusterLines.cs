@@ -10,13 +10,19 @@ internal static partial class ClusterLines
     public static partial void RoleChanged(this ILogger log, RaftRole role, long term);
 
     /// <summary group="Master and control group">The master or the term changed.</summary>
-    /// <remarks>If it is frequent, look for loop.starved, storage.stalled and link problems between voters.</remarks>
+    /// <remarks>If it is frequent, look for master.handover, loop.starved, storage.stalled and link problems between voters.</remarks>
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "master.changed",
         Message = "Master is {Master} in term {Term}"
     )]
     public static partial void MasterChanged(this ILogger log, string master, long term);
+
+    /// <summary group="Master and control group">This master asked another voter to take over. The line gives the
+    /// reason.</summary>
+    /// <remarks>If its disk has stalled, check the disk's latency and free space.</remarks>
+    [LoggerMessage(EventName = "master.handover", Message = "Handing over to {Successor}, because {Reason}")]
+    public static partial void HandingOver(this ILogger log, LogLevel level, string successor, string reason);
 
     /// <summary group="Master and control group">This node has not joined a cluster yet. Bootstrap needs all control
     /// nodes and more than half of all nodes, and never follows a lost ledger by itself.</summary>

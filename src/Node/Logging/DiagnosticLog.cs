@@ -42,6 +42,13 @@ internal sealed class DiagnosticLog(ILogger log, CurrentTopology currentTopology
             case DiagnosticEvent.MasterChanged master:
                 log.MasterChanged(master.Master is { } node ? Name(node) : "unknown", master.Term.Value);
                 break;
+            case DiagnosticEvent.HandingOver handover:
+                log.HandingOver(
+                    handover.Reason == HandoverReason.DiskStalled ? LogLevel.Warning : LogLevel.Information,
+                    Name(handover.To),
+                    Explain(handover.Reason)
+                );
+                break;
             case DiagnosticEvent.FirstStartWaits waits:
                 log.FirstStartWaits(Named(waits.Reason));
                 break;
@@ -337,6 +344,16 @@ internal sealed class DiagnosticLog(ILogger log, CurrentTopology currentTopology
             GroupCause.NonVoter => "diskless or configured not to vote",
             GroupCause.Undone => "previous change reverted",
             _ => change.Cause.ToString(),
+        };
+
+    private static string Explain(HandoverReason reason) =>
+        reason switch
+        {
+            HandoverReason.Requested => "a transfer was requested",
+            HandoverReason.GoingDown => "this node is reported to be going down",
+            HandoverReason.LeavingVoters => "this node has to leave the voters",
+            HandoverReason.DiskStalled => "this node's disk has stalled",
+            _ => reason.ToString(),
         };
 
     private string Name(NodeId node) => currentTopology.Name(node);

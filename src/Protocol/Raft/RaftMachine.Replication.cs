@@ -113,7 +113,7 @@ internal sealed partial class RaftMachine
             }
         }
 
-        if (stuckSince is { } since && step.Now - since >= options.ElectionTimeoutMin && log.LastIndex != durableIndex)
+        if (IsDiskStuck && step.Now >= nextStuckHandover)
         {
             HandOverStuckDisk();
         }

@@ -4,17 +4,30 @@ namespace ClusterRas.Protocol;
 
 internal sealed partial class RaftMachine
 {
+    // The followers' disks commit entries meanwhile, so a busy disk gets this many minimum election timeouts before it counts as stuck.
+    private const int TimeoutsUntilStuck = 4;
+
     /// <summary>When a handover times out and this leader accepts entries again.</summary>
     private Instant? transferUntil;
+
+    /// <summary>The earliest time for another attempt to hand over because of a stuck disk.</summary>
+    private Instant nextStuckHandover;
 
     /// <summary>The term in which a handover is being prepared, and how long the voters have to catch up.</summary>
     private (Term In, Instant Until) awaited;
 
+    /// <summary>Hands over because this leader has to leave the voters.</summary>
+    public bool TransferAway(NodeId? requested = null) => TransferAway(HandoverReason.LeavingVoters, requested);
+
+    bool IReplicatedLog.TransferAway(NodeId? requested) =>
+        TransferAway(host.ReportOn(self) is null ? HandoverReason.Requested : HandoverReason.GoingDown, requested);
+
     /// <summary>Hands leadership to a caught-up voter that is not reported to be going down.</summary>
+    /// <param name="reason">For the log.</param>
     /// <param name="requested">The only acceptable successor; null: the first suitable voter.</param>
     /// <param name="upTo">A voter whose log ends here counts as caught up; null: it needs the whole log.</param>
     /// <returns>False: no suitable voter is reachable, or a handover is already running.</returns>
-    public bool TransferAway(NodeId? requested = null, LogIndex? upTo = null)
+    private bool TransferAway(HandoverReason reason, NodeId? requested = null, LogIndex? upTo = null)
     {
         // Only one handover runs at a time, because two successors would campaign against each other.
         if (!IsLeader || IsTransferring)
@@ -33,14 +46,13 @@ internal sealed partial class RaftMachine
             )
             {
                 transferUntil = step.Now + options.ElectionTimeoutMin;
+                step.Note(new DiagnosticEvent.HandingOver(voter.Node, reason));
                 return true;
             }
         }
 
         return false;
     }
-
-    bool IReplicatedLog.TransferAway(NodeId? requested) => TransferAway(requested);
 
     public IEnumerable<(NodeId Node, string? Obstacle, bool IsBehind)> Successors(bool isBegun) =>
         from voter in Voters
@@ -98,13 +110,22 @@ internal sealed partial class RaftMachine
         Voters.Count(voter => voter.Node != self && IsLive(voter) && !host.IsLost(voter))
         >= (Voters.Count == 2 ? 1 : Majority);
 
+    /// <summary>Entries have waited too long for this node's disk, and none was fsynced meanwhile.</summary>
+    /// <remarks>One election timeout is enough if the disk refuses writes, or if it holds up a voter change, and with it every
+    /// commit.</remarks>
+    private bool IsDiskStuck =>
+        stuckSince is { } since
+        && log.LastIndex != durableIndex
+        && step.Now - since
+            >= options.ElectionTimeoutMin
+                * (host.IsDiskStalled || LastToLeave != log.LastIndex ? 1 : TimeoutsUntilStuck);
+
     /// <summary>Hands over because this leader's disk is stuck, provided that the caught-up followers are a majority without it.</summary>
     /// <remarks>A voter change that is not fsynced here cannot be sent, and blocks all later entries, including failure reports. A voter
     /// that has everything before that change therefore counts as caught up.</remarks>
     private void HandOverStuckDisk()
     {
-        // Restart the timer, so that the next attempt comes an election timeout later.
-        stuckSince = step.Now;
+        nextStuckHandover = step.Now + options.ElectionTimeoutMin;
         var (caughtUp, last) = (0, LastToLeave);
         var voters = log.VotersAt(last);
         foreach (var voter in voters)
@@ -122,7 +143,7 @@ internal sealed partial class RaftMachine
 
         if (caughtUp > voters.Count / 2)
         {
-            TransferAway(upTo: last);
+            TransferAway(HandoverReason.DiskStalled, upTo: last);
         }
     }
 

@@ -206,6 +206,9 @@ internal sealed partial class RaftMachine : ILogReplica
         electionDeadline += pause;
         lastLeaderBeat += pause;
 
+        // The ledger's thread was paused too.
+        stuckSince = stuckSince is { } since ? Instant.Min(since + pause, step.Now) : null;
+
         // Stop waiting for another candidate. The pre-votes collected before the pause are stale, and a leader's beats may be unread.
         yieldsUntil = null;
     }

@@ -213,21 +213,24 @@ public class LeaderEdgeTests
     }
 
     [Theory]
-    [InlineData(3, 499.999, 2, false)]
-    [InlineData(3, 500, 2, true)]
-    [InlineData(3, 500, 1, false)]
-    [InlineData(4, 500, 3, true)]
-    [InlineData(4, 500, 2, false)]
-    [InlineData(5, 500, 3, true)]
+    [InlineData(3, 1999.999, 2, false)]
+    [InlineData(3, 2000, 2, true)]
+    [InlineData(3, 2000, 1, false)]
+    [InlineData(4, 2000, 3, true)]
+    [InlineData(4, 2000, 2, false)]
+    [InlineData(5, 2000, 3, true)]
+    [InlineData(3, 499.999, 2, false, true)]
+    [InlineData(3, 500, 2, true, true)]
     public void Leader_WhoseDiskStandsStill_HandsOverToOneOfAMajorityThatHasAll(
         int voters,
         double afterMs,
         int have,
-        bool handsOver
+        bool handsOver,
+        bool isFull = false
     )
     {
         var fixture = Leads(voters, have: [.. Enumerable.Range(1, voters - 1)]);
-        fixture.IsStalled = true;
+        (fixture.IsStalled, fixture.IsDiskFull) = (true, isFull);
         Proposes(fixture);
         for (var node = 1; node < voters; node++)
         {
@@ -242,9 +245,46 @@ public class LeaderEdgeTests
 
         fixture.Wakes(200);
         fixture.Asked<Message.TimeoutNow>().ShouldBe(handsOver ? [1] : []);
+        fixture
+            .Facts<DiagnosticEvent.HandingOver>()
+            .ShouldBe(handsOver ? [new(new NodeId(1), HandoverReason.DiskStalled)] : []);
         fixture.Raft.IsTransferring.ShouldBe(handsOver);
         fixture.Wakes(handsOver ? 1 : 0);
         fixture.Asked<Message.TimeoutNow>().ShouldBeEmpty("once, and then it waits what comes of it");
+    }
+
+    [Fact]
+    public void Leader_ThatWasPaused_DoesNotBlameItsDisk()
+    {
+        var fixture = Leads(have: [1, 2]);
+        fixture.IsStalled = true;
+        Proposes(fixture);
+        fixture.Does(3000, () => fixture.Raft.OnPaused(TimeSpan.FromSeconds(3)));
+        fixture.Has(1, 7);
+        fixture.Has(2, 7);
+        fixture.Wakes();
+        fixture.Raft.IsTransferring.ShouldBeFalse();
+    }
+
+    [Theory]
+    [InlineData(HandoverReason.Requested)]
+    [InlineData(HandoverReason.GoingDown)]
+    [InlineData(HandoverReason.LeavingVoters)]
+    public void Handover_NotesItsReason(HandoverReason reason)
+    {
+        var fixture = Leads(have: [1, 2]);
+        if (reason == HandoverReason.GoingDown)
+        {
+            fixture.Reported[0] = RaftFixture.Report(0);
+        }
+
+        fixture.Does(0, () =>
+            _ =
+                reason == HandoverReason.LeavingVoters
+                    ? fixture.Raft.TransferAway()
+                    : ((IReplicatedLog)fixture.Raft).TransferAway()
+        );
+        fixture.Facts<DiagnosticEvent.HandingOver>().ShouldBe([new(new NodeId(1), reason)]);
     }
 
     [Fact]

@@ -12,6 +12,9 @@ internal sealed class StuckMaster(ProtocolOptions options) : IOracle
     private const int TrickleTakes = 4;
     private static readonly TimeSpan TrickleGapMin = TimeSpan.FromMilliseconds(280);
 
+    // A disk that is only busy gets this much longer than the first look.
+    private readonly TimeSpan grace = options.ElectionTimeoutMin * 3;
+
     // It looks each least election timeout; the first time may have been too early for the others.
     private readonly TimeSpan within = (options.ElectionTimeoutMin * 3) + (options.BeatEvery * 2);
     private readonly TimeSpan wellFor = TimeSpan.FromSeconds(5) + options.ElectionTimeoutMax;
@@ -50,8 +53,8 @@ internal sealed class StuckMaster(ProtocolOptions options) : IOracle
                 when beat.Term == chronicle.MasterTerm
                     && backlogs.TryGetValue(sighting.Node, out var backlog)
                     && (
-                        sighting.At - backlog.Since > within
-                        || sighting.At - backlog.TricklesSince > within * TrickleTakes
+                        sighting.At - backlog.Since > grace + within
+                        || sighting.At - backlog.TricklesSince > grace + (within * TrickleTakes)
                     )
                     && chronicle.Disk(sighting.Node)?.Holds(backlog.Last) == false:
                 return Judge(sighting, backlog, chronicle);
