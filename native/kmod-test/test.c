@@ -17,6 +17,7 @@ static const char report_hex[] = BODY("01", "0004") "000000000000000074657374"
 	"3faa9d37687bdbfad19a96dcff9fc0ae148a6d76408fff2e0dc7da0d2a5fdfc2";
 static const char ack_hex[] = BODY("02", "0000") "0000000000000011"
 	"a21920c750bea1a6141aa8fde07a7b38cdde56f9db0c3bebb0c3f0ab06aff184";
+static const char has_log_mac_hex[] = "fba1ca124d6b108b42239014bf17722de58e61c2d597c6461758c8b9bf007a59";
 
 static const char log_hex[] = "005241530104040000000003000000011111111111111111111111111111111122222222"
 	"222222222222222222222222000700210000000000000021000000000000000000000000"
@@ -117,6 +118,12 @@ static void test_datagrams(void)
 	check(!cras_wire_read_ack(bytes, len, &event, &ack), "a probe's answer is no ack");
 
 	len = from_hex(ack_hex, bytes);
+	bytes[7] |= 4;
+	from_hex(has_log_mac_hex, bytes + CRAS_HEADER_LEN);
+	check(cras_wire_read_ack(bytes, len, &event, &ack) && ack.has_log, "an ack can say that the log has arrived");
+
+	len = from_hex(ack_hex, bytes);
+	check(cras_wire_read_ack(bytes, len, &event, &ack) && !ack.has_log, "an ack of release 0.5.0 does not say so");
 	check(cras_wire_read_ack(bytes, len, &event, &ack) && ack.witness == 1 && ack.incident == 17, "an ack is read");
 	for (size_t at = 0; at < len; at++) {
 		taken |= cras_wire_read_ack(bytes, at, &event, &ack);

@@ -226,19 +226,30 @@ static void send_log_copies(struct report *report, u32 copies)
 	}
 }
 
-/* The path of the ack is the only one that is known to work. */
-static void send_log_to_witness(struct report *report)
+/* The path of the ack is the only one that is known to work. Failing that, any path to its witness; -1 if there is none. */
+static int witness_target(const struct report *report)
 {
 	const struct cras_config *config = report->event.config;
+	int other = -1;
 
 	for (u32 i = 0; i < config->target_count; i++) {
-		if (config->targets[i].node == report->ack.witness &&
-		    !memcmp(config->targets[i].next_hop, report->ack_source, ETH_ALEN)) {
-			if (!test_bit(i, &report->log_tried))
-				send_log(report, i);
-			return;
-		}
+		if (config->targets[i].node != report->ack.witness)
+			continue;
+		if (!memcmp(config->targets[i].next_hop, report->ack_source, ETH_ALEN))
+			return i;
+		if (other < 0 && test_bit(i, &report->contacted))
+			other = i;
 	}
+	return other;
+}
+
+/* An earlier copy counts only if the ack says that it arrived: the witness may have been down or overloaded then. */
+static void send_log_to_witness(struct report *report)
+{
+	int index = witness_target(report);
+
+	if (index >= 0 && !(report->ack.has_log && test_bit(index, &report->log_tried)))
+		send_log(report, index);
 }
 
 /* The cluster records an event as acked only when the kernel confirms it. */

@@ -5,6 +5,7 @@
 #define HASH_BLOCK 64
 #define FLAG_WAITS 1
 #define FLAG_CRASH_KERNEL 2
+#define FLAG_HAS_LOG 4
 #define REASON_SHIFT 4
 
 enum {
@@ -117,6 +118,7 @@ bool cras_wire_read_ack(const u8 *data, size_t len, const struct cras_event *eve
 
 	ack->witness = (u32)cras_get(data + AT_WITNESS, 4);
 	ack->incident = cras_get(data + AT_INCIDENT, 8);
+	ack->has_log = data[AT_FLAGS] & FLAG_HAS_LOG;
 	return true;
 }
 

@@ -33,6 +33,7 @@ struct cras_event {
 struct cras_ack {
 	u32 witness;
 	u64 incident;
+	bool has_log; /* the witness needs no further copy; rasd 0.5.0 never says so */
 };
 
 /* Writes at most CRAS_DATAGRAM_MAX bytes and returns their number. */

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace ClusterRas.E2e.Fixture;
 
 /// <summary>
@@ -73,6 +75,23 @@ internal sealed class Network(string directory)
             add chain bridge faults frames { type filter hook forward priority 0; }
             add rule bridge faults frames udp dport {{Port}} @th,64,48 0x005241530105 drop'
             """
+        );
+
+    /// <summary>Starts to count the copies of a kernel log that pass the switch, by piece 0, which is sent last.</summary>
+    public static Task CountLogEndsAsync() =>
+        OnSwitchAsync(
+            $$"""
+            nft 'add table bridge logs
+            add chain bridge logs frames { type filter hook forward priority 0; }
+            add rule bridge logs frames udp dport {{Port}} @th,64,48 0x005241530104 @th,480,32 0 counter'
+            """
+        );
+
+    /// <summary>What <see cref="CountLogEndsAsync"/> has counted.</summary>
+    public static async Task<int> LogEndsAsync() =>
+        int.Parse(
+            await OnSwitchAsync(@"nft list table bridge logs | grep -oP 'packets \K\d+'"),
+            CultureInfo.InvariantCulture
         );
 
     /// <summary>Connects a further tap of the guest to a rail.</summary>

@@ -203,6 +203,10 @@ internal static class PanicSuite
             {
                 EndsCluster = true,
             },
+            new("late-peers", "peers that start during the wait get the trace", WindowScenarios.LatePeersAsync)
+            {
+                Cluster = new(WindowMs: 60_000),
+            },
             new("no-quorum", "the kernel continues when the window ends", WindowScenarios.NoQuorumAsync)
             {
                 Cluster = new(WindowMs: 5000),

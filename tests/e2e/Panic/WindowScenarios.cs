@@ -37,6 +37,35 @@ internal static class WindowScenarios
         return outcome;
     }
 
+    public static async Task<Outcome> LatePeersAsync(Cluster cluster)
+    {
+        var (guest, trigger, peers) = (cluster.Guest, Trigger.Sysrq, cluster.Peers.ToArray());
+        await PanicSuite.ReadyAsync(cluster);
+
+        // With one rail, the early copies of the log go to every target from which an ack can come.
+        await guest.QmpAsync("set_link", new { name = "nic1", up = false });
+        await Check.EventuallyAsync(() => guest.RunAsync("grep 0 /sys/class/net/eth1/carrier"));
+        await Network.CountLogEndsAsync();
+
+        // Otherwise the daemon would change the module's targets when its peers go.
+        await guest.RunAsync("kill -KILL $(cat /run/rasd.pid)");
+        foreach (var peer in peers)
+        {
+            await cluster.KillPeerAsync(peer);
+        }
+
+        await guest.SendAsync(trigger.Command);
+        await Check.EventuallyAsync(async () =>
+            Check.That(await Network.LogEndsAsync() >= peers.Length, "the kernel has not sent its log to each peer")
+        );
+        foreach (var peer in peers)
+        {
+            cluster.StartPeer(peer);
+        }
+
+        return await trigger.ExpectAckAsync(cluster);
+    }
+
     public static async Task<Outcome> NoQuorumAsync(Cluster cluster)
     {
         var (guest, trigger, windowMs) = (cluster.Guest, Trigger.Sysrq, cluster.Spec.WindowMs);

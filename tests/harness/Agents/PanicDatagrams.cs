@@ -77,11 +77,11 @@ internal sealed class PanicDatagrams
     }
 
     /// <summary>Null: it is no signed ack of this panic.</summary>
-    public (int Witness, long Incident)? ReadAck(ReadOnlySpan<byte> bytes) =>
+    public (int Witness, long Incident, bool HasLog)? ReadAck(ReadOnlySpan<byte> bytes) =>
         bytes[5] == (byte)Type.Ack
         && bytes[32..48].SequenceEqual(eventId)
         && bytes[^MacLength..].SequenceEqual(HMACSHA256.HashData(agent.KernelKey, bytes[..^MacLength]))
-            ? (ReadInt32BigEndian(bytes[12..]), ReadInt64BigEndian(bytes[64..]))
+            ? (ReadInt32BigEndian(bytes[12..]), ReadInt64BigEndian(bytes[64..]), (bytes[7] & 4) != 0)
             : null;
 
     private byte[] SignPieces(int witness)

@@ -115,7 +115,7 @@ public sealed class PanicStorm
             PanicDatagrams.VictimOf(bytes) is not { } node
             || kernels.GetValueOrDefault(node) is not { IsWaiting: true } kernel
             || RemainingMs(kernel) == 0
-            || kernel.Datagrams.ReadAck(bytes) is not var (witness, incident)
+            || kernel.Datagrams.ReadAck(bytes) is not var (witness, incident, hasLog)
         )
         {
             return;
@@ -125,7 +125,7 @@ public sealed class PanicStorm
         OnAck?.Invoke(waiting);
         SendReceipts(kernel);
         timers.Enqueue(() => SendReceipts(kernel), clock.ElapsedMilliseconds + SecondReceiptAfterMs);
-        QueueLog(kernel, Array.FindIndex(kernel.Targets, target => target.Node == witness));
+        QueueLog(kernel, Array.FindIndex(kernel.Targets, target => target.Node == witness), isLost: !hasLog);
         QueueLogCopies(kernel);
     }
 
@@ -145,9 +145,9 @@ public sealed class PanicStorm
         }
     }
 
-    private void QueueLog(Kernel kernel, int target)
+    private void QueueLog(Kernel kernel, int target, bool isLost = false)
     {
-        if (kernel.LogTargets.Add(target))
+        if (kernel.LogTargets.Add(target) || isLost)
         {
             logs.Enqueue((kernel, target));
         }

@@ -68,6 +68,9 @@ internal sealed record KernelDatagram(
     /// <summary>The crash-kernel notifier sent it, not the module.</summary>
     public bool IsFromCrashKernel { get; init; }
 
+    /// <summary>In an ack: the witness has the kernel's whole log. Otherwise the kernel sends it again. The module of 0.5.0 ignores this.</summary>
+    public bool HasLog { get; init; }
+
     /// <summary>Why the kernel does not wait.</summary>
     public NoWaitReason Reason { get; init; }
 
@@ -94,6 +97,7 @@ internal sealed record KernelDatagram(
         {
             Incident = ReadInt64BigEndian(bytes[64..]),
             IsFromCrashKernel = (bytes[7] & 2) != 0,
+            HasLog = (bytes[7] & 4) != 0,
             Reason = (NoWaitReason)(bytes[7] >> 4),
         };
         return datagram.IsInRange() ? datagram : null;
@@ -133,12 +137,13 @@ internal sealed record KernelDatagram(
     }
 
     /// <summary>The ack of this report.</summary>
-    public KernelDatagram ToAck(long incident) =>
+    public KernelDatagram ToAck(long incident, bool hasLog = false) =>
         this with
         {
             Type = DatagramType.Ack,
             Message = "",
             Incident = incident,
+            HasLog = hasLog,
         };
 
     /// <summary>The bytes to send.</summary>
@@ -151,7 +156,7 @@ internal sealed record KernelDatagram(
         (bytes[5], bytes[6], bytes[7]) = (
             (byte)Type,
             (byte)Event.Kind,
-            (byte)((Waits ? 1 : 0) | (IsFromCrashKernel ? 2 : 0) | ((int)Reason << 4))
+            (byte)((Waits ? 1 : 0) | (IsFromCrashKernel ? 2 : 0) | (HasLog ? 4 : 0) | ((int)Reason << 4))
         );
         WriteInt32BigEndian(bytes[8..], Event.Node.Value);
         WriteInt32BigEndian(bytes[12..], Witness.Value);

@@ -72,6 +72,11 @@ internal sealed class KernelEvidence(
     /// <inheritdoc cref="PanicLogSpool.Add"/>
     public void Add(ReadOnlySpan<byte> datagram, byte[] bootKey, Instant at) => spool.Add(datagram, bootKey, at);
 
+    /// <summary>The event's whole log is in the spool, or is attached already. It never waits for the disk.</summary>
+    public bool HasLog(KernelEventId id, ClusterState state) =>
+        spool.HasWholeLog(id)
+        || (IncidentMatch.OfBoot(state, id.Node, id.Boot.Id) is { } incident && LogOf(incident) is { State: "" });
+
     /// <summary>Attaches until cancelled. It has no timer while nothing is pending.</summary>
     public async Task RunAsync(CancellationToken stop)
     {

@@ -52,8 +52,9 @@ internal sealed class KernelExchange(KernelDatagram first, byte[] bootKey, Repor
     }
 
     /// <summary>The cluster lets the kernel continue.</summary>
-    public void Release(IncidentId? incident, Instant now) =>
-        (ack, releasedAt, resendAt) = (first.ToAck(incident?.Index.Value ?? 0).Sign(bootKey), now, now);
+    /// <param name="hasLog">The kernel need not send its log again.</param>
+    public void Release(IncidentId? incident, bool hasLog, Instant now) =>
+        (ack, releasedAt, resendAt) = (first.ToAck(incident?.Index.Value ?? 0, hasLog).Sign(bootKey), now, now);
 
     /// <summary>Sends the ack if one is owed. Returns the outcome once, when it is known.</summary>
     public ReleaseOutcome? Advance(Instant now)

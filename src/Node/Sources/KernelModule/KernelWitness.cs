@@ -88,7 +88,8 @@ internal sealed class KernelWitness(
         {
             if (byReport.TryGetValue(release.Report, out var exchange))
             {
-                exchange.Release(release.Incident, MonotonicClock.Now);
+                var hasLog = evidence.HasLog(exchange.Event, currentTopology.State);
+                exchange.Release(release.Incident, hasLog, MonotonicClock.Now);
                 Advance(exchange);
             }
             else

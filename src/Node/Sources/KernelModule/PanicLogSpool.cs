@@ -79,6 +79,14 @@ internal sealed class PanicLogSpool(DatagramSpool files, BootKeyCache keys, Evid
         return log;
     }
 
+    public bool HasWholeLog(KernelEventId id)
+    {
+        lock (gate)
+        {
+            return events.GetValueOrDefault(id) is { LogLength: > 0, Missing: 0 };
+        }
+    }
+
     /// <summary>How many datagrams of an event have come. A <see cref="Read"/> that follows has them all.</summary>
     public int ArrivalsOf(SpooledEvent item)
     {

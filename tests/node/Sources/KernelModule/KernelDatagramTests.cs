@@ -37,6 +37,9 @@ public sealed class KernelDatagramTests
                 $"005241530102{Identity}000000000005000088b8000088540000000000000011"
                     + "a21920c750bea1a6141aa8fde07a7b38cdde56f9db0c3bebb0c3f0ab06aff184"
             );
+        Convert
+            .ToHexStringLower(report.ToAck(17, hasLog: true).Sign(Key))
+            .ShouldEndWith("fba1ca124d6b108b42239014bf17722de58e61c2d597c6461758c8b9bf007a59");
     }
 
     [Fact]

@@ -227,6 +227,20 @@ public sealed class KernelEvidenceTests : IEvidenceSink, IDisposable
     }
 
     [Fact]
+    public void Ack_SaysThatTheLogHasArrived_OnlyOnceEveryPieceHas()
+    {
+        var (evidence, id, state) = (Evidence(), EventOf(1), site.Status().State);
+        foreach (var piece in SignedLog.Pieces(id, Encoding.ASCII.GetBytes(Log)))
+        {
+            evidence.HasLog(id, state).ShouldBeFalse();
+            evidence.Add(piece, SignedLog.KeyOf(id), MonotonicClock.Now);
+        }
+
+        evidence.HasLog(id, state).ShouldBeTrue();
+        evidence.HasLog(EventOf(2), state).ShouldBeFalse();
+    }
+
+    [Fact]
     public void Kernel_IsUnackedUntilItsReceiptOrTheEndOfItsWindow()
     {
         var (unacked, now) = (new UnackedKernels(), MonotonicClock.Now);
@@ -311,10 +325,10 @@ public sealed class KernelEvidenceTests : IEvidenceSink, IDisposable
         }
     }
 
-    private async Task AttachAsync(int attachments, Action? then = null)
+    private KernelEvidence Evidence()
     {
         var status = site.Status();
-        var evidence = new KernelEvidence(
+        return new(
             () => Task.FromResult(status),
             this,
             KernelLogClassifier.BuiltIn,
@@ -323,8 +337,12 @@ public sealed class KernelEvidenceTests : IEvidenceSink, IDisposable
             supervisor,
             spool
         );
+    }
+
+    private async Task AttachAsync(int attachments, Action? then = null)
+    {
         using var stop = new CancellationTokenSource();
-        var running = supervisor.RunAsync(KernelEvidence.Feature, evidence.RunAsync, stop.Token);
+        var running = supervisor.RunAsync(KernelEvidence.Feature, Evidence().RunAsync, stop.Token);
         Until(() => attached.Count == attachments);
         then?.Invoke();
         await stop.CancelAsync();

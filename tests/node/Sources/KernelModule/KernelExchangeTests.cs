@@ -22,7 +22,7 @@ public sealed class KernelExchangeTests
             exchange.Take(Datagram(sequence), new ReturnPath(server, sender).Send).ShouldBeTrue();
         }
 
-        exchange.Release(null, Known.Now);
+        exchange.Release(null, hasLog: false, Known.Now);
         exchange.Advance(Known.Now).ShouldBeNull();
 
         foreach (var rail in new[] { firstRail, secondRail })
