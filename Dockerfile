@@ -1,9 +1,6 @@
 # docker build -t clusterras:local .    See docs/guides/containers.md.
 ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:11.0
 ARG BASE_IMAGE=mcr.microsoft.com/dotnet/runtime-deps:11.0
-ARG KUBECTL_IMAGE=registry.k8s.io/kubectl:v1.34.1
-
-FROM $KUBECTL_IMAGE AS kubectl
 
 FROM $SDK_IMAGE AS build
 RUN apt-get update && apt-get install -y --no-install-recommends gcc libc6-dev libsqlite3-dev npm
@@ -12,9 +9,8 @@ COPY . .
 RUN ./x install --prefix /out
 
 FROM $BASE_IMAGE
-# For the Helm chart: insmod loads prebuilt modules, and the controller runs kubectl.
+# For the Helm chart: insmod loads prebuilt modules.
 RUN apt-get update && apt-get install -y --no-install-recommends kmod && rm -rf /var/lib/apt/lists/*
-COPY --from=kubectl /bin/kubectl /usr/bin/
 COPY --from=build /out/bin/ /usr/bin/
 COPY --from=build /out/libexec/clusterras/agent/ /usr/libexec/clusterras/agent/
 VOLUME /var/lib/clusterras

@@ -3,7 +3,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: { name: clusterras }
 rules:
-  - { apiGroups: [""], resources: [nodes], verbs: [get, list, patch] }
+  - { apiGroups: [""], resources: [nodes], verbs: [get, list, watch, patch] }
   # For Node conditions, and to declare a dead node not ready at once.
   - { apiGroups: [""], resources: [nodes/status], verbs: [get, patch] }
   # For the Events of crashes.

@@ -20,6 +20,7 @@ public sealed class Reconciler(
     private readonly HashSet<StepKey> announced = [];
     private volatile Plan? plan;
     private volatile bool hasMore;
+    private EarlyDrains? earlyDrains;
 
     /// <summary>The latest plan; null: there is none since <see cref="Forget"/>.</summary>
     public Plan? Plan => plan;
@@ -55,7 +56,7 @@ public sealed class Reconciler(
     /// <exception cref="SchedulerException">The scheduler or the cluster does not answer.</exception>
     public async Task<Plan?> PlanAsync(SchedulerSettings settings, CancellationToken stop)
     {
-        hasMore = false;
+        (hasMore, earlyDrains) = (false, null);
         await runner.NameRunningAsync(stop);
         var listed = await scheduler.ListAsync(stop);
         if (await cluster.ObserveAsync(null, listed, stop) is not { } snapshot)
@@ -64,6 +65,7 @@ public sealed class Reconciler(
         }
 
         var made = Planner.Make(snapshot, listed, settings);
+        earlyDrains = EarlyDrains.After(made);
         var keys = made.Steps.Select(StepKey.Of).ToHashSet();
         lock (gate)
         {
@@ -81,10 +83,11 @@ public sealed class Reconciler(
     /// <summary>Starts the steps that are due. It waits for all but checks and proofs, so that the next plan counts their effects.</summary>
     public Task ApplyAsync(IEnumerable<Step> steps, SchedulerSettings settings, CancellationToken stop)
     {
-        var quick = new List<Task>();
+        var (quick, isDraining) = (new List<Task>(), false);
         foreach (var step in steps)
         {
-            if (quick.Count == StepsPerPassMax)
+            // In a storm, Events and Node conditions would hold up the drains of the next pass.
+            if (quick.Count == StepsPerPassMax || (isDraining && step.Kind is StepKind.Announce or StepKind.Publish))
             {
                 hasMore = true;
                 break;
@@ -93,10 +96,30 @@ public sealed class Reconciler(
             if (Start(step, settings, stop) is { } task && !Preconditions.IsSlow(step, settings))
             {
                 quick.Add(task);
+                isDraining |= step.Kind == StepKind.Drain;
             }
         }
 
         return Task.WhenAll(quick);
+    }
+
+    /// <summary>Drains nodes that have become unhealthy since the latest plan. Call it between passes, never during one.</summary>
+    /// <param name="faults">All of the cluster.</param>
+    /// <returns>Another call may have more to do.</returns>
+    public async Task<bool> DrainEarlyAsync(
+        IEnumerable<ActiveFault> faults,
+        SchedulerSettings settings,
+        CancellationToken stop
+    )
+    {
+        if (earlyDrains is null || !scheduler.AreNamesCurrent)
+        {
+            return false;
+        }
+
+        (earlyDrains, var steps) = earlyDrains.Take(faults, settings, StepsPerPassMax);
+        await ApplyAsync(steps, settings, stop);
+        return steps.Count == StepsPerPassMax;
     }
 
     /// <summary>Starts to mark a failed node at once, without waiting for a pass, if the latest plan has its name.</summary>
@@ -108,12 +131,13 @@ public sealed class Reconciler(
         }
     }
 
-    /// <summary>For a server that is no longer master.</summary>
+    /// <summary>For a server that is no longer master, or has not been all the time.</summary>
     public void Forget()
     {
+        scheduler.Forget();
         lock (gate)
         {
-            (plan, hasMore) = (null, false);
+            (plan, hasMore, earlyDrains) = (null, false, null);
             CheckWaits.Note([]);
             setbacks.Clear();
             announced.Clear();

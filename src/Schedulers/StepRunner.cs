@@ -21,11 +21,14 @@ public sealed record StepResult(Step Step, Outcome Outcome, string Message = "")
 internal sealed class StepRunner(IScheduler scheduler, IClusterAccess cluster, IWorkloads workloads) : IDisposable
 {
     private const int StepsAtOnce = 16;
+
+    // Changes start no process of their own: they share a connection or an scontrol.
+    private const int ChangesAtOnce = 64;
     private const int AttemptsMax = 8;
 
     // Separate, so that a mark never queues behind other work, nor a proof of death behind checks.
-    private readonly SemaphoreSlim markSlots = new(StepsAtOnce);
-    private readonly SemaphoreSlim otherSlots = new(StepsAtOnce);
+    private readonly SemaphoreSlim markSlots = new(ChangesAtOnce);
+    private readonly SemaphoreSlim otherSlots = new(ChangesAtOnce);
     private readonly SemaphoreSlim checkSlots = new(StepsAtOnce);
     private readonly SemaphoreSlim proofSlots = new(StepsAtOnce);
     private readonly SemaphoreSlim recordSlots = new(StepsAtOnce);

@@ -2,7 +2,7 @@ using ClusterRas.Processes;
 
 namespace ClusterRas.Schedulers;
 
-/// <summary>A scheduler's command-line client, found in PATH.</summary>
+/// <summary>A scheduler's command-line client or credential plugin, found in PATH.</summary>
 internal sealed class Tool(string program)
 {
     private const int OutputBytesMax = 64 << 20;
@@ -11,13 +11,20 @@ internal sealed class Tool(string program)
     // Slurm's clients try for about 10 s, and then say why they failed.
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
+    /// <summary>Added to its environment.</summary>
+    public IReadOnlyList<(string Name, string Value)> Variables { get; init; } =
+    [("LC_ALL", "C"), ("SLURM_TIME_FORMAT", "%s")];
+
+    /// <summary>An error never quotes its standard output.</summary>
+    public bool HasSecretOutput { get; init; }
+
     /// <returns>Standard output.</returns>
     /// <exception cref="SchedulerException">It did not exit with 0.</exception>
     public async Task<string> RunAsync(IReadOnlyList<string> arguments, string input, CancellationToken stop)
     {
         var command = ProcessCommand.ViaShell([program, .. arguments]) with
         {
-            Environment = [("LC_ALL", "C"), ("SLURM_TIME_FORMAT", "%s")],
+            Environment = Variables,
             Input = input,
             Output = new(OutputBytesMax),
         };
@@ -37,9 +44,9 @@ internal sealed class Tool(string program)
     }
 
     // The last line is the conclusion. scontrol writes some errors to standard output.
-    private static string Explain(ProcessResult result)
+    private string Explain(ProcessResult result)
     {
-        var lines = $"{result.Output}\n{result.Error}".Split(
+        var lines = $"{(HasSecretOutput ? "" : result.Output)}\n{result.Error}".Split(
             '\n',
             StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries
         );

@@ -1,5 +1,5 @@
 using System.Runtime.Versioning;
-using System.Text.Json.Nodes;
+using System.Text.Json;
 using ClusterRas.Fabric;
 using ClusterRas.Local;
 using ClusterRas.Options;
@@ -24,8 +24,8 @@ public sealed class PodFilesTests : IDisposable
     public void NodeName_IsTheSameForTheAgentAndTheController(string given, string expected)
     {
         HostName.NodeName(given).ShouldBe(expected);
-        var listed = KubernetesNode.Parse($"{HostName.Normalize(given)}\t1\t\t\t\t\t\t\n");
-        new NameMatcher(listed).Find(expected).ShouldHaveSingleItem();
+        var json = $$"""{"metadata": {"name": "{{HostName.Normalize(given)}}", "resourceVersion": "1"} }""";
+        new NameMatcher([KubernetesNode.Parse(JsonElement.Parse(json))]).Find(expected).ShouldHaveSingleItem();
     }
 
     [Theory]
@@ -91,17 +91,20 @@ public sealed class PodFilesTests : IDisposable
     [Theory]
     [InlineData("10.96.0.1", "https://10.96.0.1:443")]
     [InlineData("fd00::1", "https://[fd00::1]:443")]
-    public void ServiceAccount_IsNamedByItsPath_SoThatARotationIsFollowed(string host, string server)
+    public void ServiceAccount_FollowsARotation(string host, string server)
     {
-        var token = Publish("account", "token", "secret");
-        var text = ServiceAccount.Kubeconfig(HostOnly, Path.GetDirectoryName(token)!).ShouldNotBeNull();
+        var account = Path.GetDirectoryName(Publish("account", "token", "first"))!;
+        File.WriteAllText(Path.Join(account, "ca.crt"), "the CA");
+        var before = ServiceAccount.Read(HostOnly, account).ShouldNotBeNull();
+        Publish("account", "token", "second\n");
 
-        var kubeconfig = JsonNode.Parse(text)!;
-        ((string?)kubeconfig["clusters"]![0]!["cluster"]!["server"]).ShouldBe(server);
-        ((string?)kubeconfig["users"]![0]!["user"]!["tokenFile"]).ShouldBe(token);
-        ServiceAccount.Kubeconfig(_ => null, folder).ShouldBeNull();
+        before.Endpoint.ShouldBe(new(new Uri(server)) { Authorities = "the CA" });
+        (before.Credential.Token, ServiceAccount.Read(HostOnly, account)!.Credential.Token).ShouldBe(
+            ("first", "second")
+        );
+        ServiceAccount.Read(_ => null, folder).ShouldBeNull();
         Should
-            .Throw<SchedulerException>(() => ServiceAccount.Kubeconfig(HostOnly, folder))
+            .Throw<SchedulerException>(() => ServiceAccount.Read(HostOnly, folder))
             .Message.ShouldContain("automountServiceAccountToken");
 
         string? HostOnly(string variable) => variable == "KUBERNETES_SERVICE_HOST" ? host : null;

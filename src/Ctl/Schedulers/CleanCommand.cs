@@ -15,7 +15,7 @@ internal static class CleanCommand
         var command = new Command(
             "clean",
             "Remove ClusterRas's taints, labels and conditions from all Nodes, after an uninstall.\n"
-                + "Failed and unhealthy nodes then get pods again. It runs kubectl with $KUBECONFIG, /etc/clusterras/kubeconfig or the pod's ServiceAccount."
+                + "Failed and unhealthy nodes then get pods again. It uses $KUBECONFIG, /etc/clusterras/kubeconfig or the pod's ServiceAccount."
         )
         {
             scheduler,
@@ -40,7 +40,7 @@ internal static class CleanCommand
 
     private static async Task RunAsync(TextWriter output, bool isDryRun, CancellationToken stop)
     {
-        var cleanup = new KubernetesCleanup();
+        using var cleanup = new KubernetesCleanup();
         if (!isDryRun)
         {
             await cleanup.RunAsync((node, traces) => Write(node, $"removed {traces}"), stop);

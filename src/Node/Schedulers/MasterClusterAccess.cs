@@ -31,12 +31,12 @@ internal sealed class MasterClusterAccess(
         CancellationToken stop
     )
     {
-        var status = await feed.ReadAsync().WaitAsync(stop);
+        var status = await feed.ReadSharedAsync().WaitAsync(stop);
         var archived = await FindArchivedAsync(status, listed, stop);
         if (archived is not null)
         {
             // The disk may have been slow, and a decision needs the newest state.
-            status = await feed.ReadAsync().WaitAsync(stop);
+            status = await feed.ReadSharedAsync().WaitAsync(stop);
         }
 
         return status.IsReady ? SchedulerView.Of(status, reports, node, Now, archived) : null;

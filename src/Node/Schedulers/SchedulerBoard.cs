@@ -20,6 +20,7 @@ internal sealed class SchedulerBoard(string self, SchedulerOptions options, ILog
     private volatile string? schedulerError;
     private volatile string? settingsError;
     private volatile string? difference;
+    private string? watchRefusal;
     private long plannedUnixMs;
 
     /// <summary>Has the latest plan, and the steps that wait.</summary>
@@ -61,6 +62,17 @@ internal sealed class SchedulerBoard(string self, SchedulerOptions options, ILog
 
     /// <param name="error">Null: it has answered.</param>
     public void NoteScheduler(string? error) => schedulerError = LogIfNew(schedulerError, error);
+
+    /// <param name="refusal">See <see cref="IScheduler.WatchRefusal"/>.</param>
+    public void NoteWatch(string? refusal)
+    {
+        if (refusal is not null && refusal != watchRefusal)
+        {
+            SchedulerLog.Failed(log, $"cannot watch the Nodes, so each pass lists them all: {refusal}");
+        }
+
+        watchRefusal = refusal;
+    }
 
     /// <param name="error">Null: they are valid.</param>
     public void NoteSettings(string? error) => settingsError = LogIfNew(settingsError, error);

@@ -13,6 +13,7 @@ internal sealed class SchedulerController : IDisposable
 {
     private const int IntervalsPerProbe = 20;
 
+    // Also the least time between two passes.
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan ReadConfigurationEvery = TimeSpan.FromMinutes(1);
@@ -28,9 +29,12 @@ internal sealed class SchedulerController : IDisposable
     private readonly TimeProvider time = TimeProvider.System;
     private volatile SchedulerSettings settings = new();
     private long? configurationReadAt;
+    private object? drainedConditions;
+    private TimeSpan planningTook;
 
     public SchedulerController(
         SchedulerOptions options,
+        SchedulerAdapters adapters,
         StatusFeed feed,
         MasterClusterAccess cluster,
         SchedulerBoard board,
@@ -40,36 +44,53 @@ internal sealed class SchedulerController : IDisposable
     {
         (this.options, this.feed, this.cluster, this.board, this.reports) = (options, feed, cluster, board, reports);
         this.follower = options is { Name: "kubernetes", IsDryRun: false } ? follower : null;
-        scheduler = IScheduler.Create(options.Name);
-        reconciler = new(scheduler, cluster, time, board.Note, IWorkloads.Create(options.Name));
+        scheduler = adapters.Nodes;
+        reconciler = new(scheduler, cluster, time, board.Note, adapters.Workloads);
         board.Reconciler = reconciler;
     }
 
-    /// <summary>A pass when something has changed or is to be retried, and at the interval.</summary>
+    /// <summary>Drains at the commit of a fault. A pass follows any change or due retry, and comes at the interval.</summary>
     public async Task ReconcileAsync(CancellationToken stop)
     {
         Inputs? seen = null;
         var (lastAt, pause) = (0L, TimeSpan.Zero);
+        var pacer = new ChangePacer(time);
         while (true)
         {
+            var changed = feed.ChangedAsync();
             var status = await feed.ReadAsync().WaitAsync(stop);
-            var inputs = status.IsReady ? Inputs.Of(status, reconciler.Plan, reports) : null;
-            if (inputs is null)
+            if (!status.IsReady || status.Term != seen?.Term)
             {
+                seen = null;
                 reconciler.Forget();
                 follower?.Forget();
             }
 
-            if (inputs != seen || (inputs is not null && reconciler.IsDue) || time.GetElapsedTime(lastAt) >= pause)
+            var hasMoreDrains = await DrainEarlyAsync(status, stop);
+
+            // While changes keep coming, a large or busy scheduler is being listed less than half of the time.
+            var rest = Tick + planningTook - time.GetElapsedTime(lastAt);
+            if (rest <= TimeSpan.Zero)
             {
-                seen = inputs;
-                var hasWorked = await PassAsync(status, stop);
-                var interval = settings.Interval * (status.IsReady ? 1 : IntervalsPerProbe);
-                var retry = status.IsReady ? RetryAfter : settings.Interval;
-                (lastAt, pause) = (time.GetTimestamp(), hasWorked || interval < retry ? interval : retry);
+                var inputs = status.IsReady ? Inputs.Of(status, reconciler.Plan, reports) : null;
+                if (inputs != seen || (inputs is not null && reconciler.IsDue) || time.GetElapsedTime(lastAt) >= pause)
+                {
+                    seen = inputs;
+                    var hasWorked = await PassAsync(status, stop);
+                    var interval = settings.Interval * (status.IsReady ? 1 : IntervalsPerProbe);
+                    var retry = status.IsReady ? RetryAfter : settings.Interval;
+                    (lastAt, pause) = (time.GetTimestamp(), hasWorked || interval < retry ? interval : retry);
+                }
             }
 
-            await Task.Delay(Tick, stop);
+            if (!status.IsReady)
+            {
+                await Task.Delay(Tick, stop);
+            }
+            else if (!hasMoreDrains)
+            {
+                await pacer.WaitAsync(changed, rest > TimeSpan.Zero ? rest : Tick, stop);
+            }
         }
     }
 
@@ -127,6 +148,22 @@ internal sealed class SchedulerController : IDisposable
                 status.IsReady && SchedulerView.KindOf(incident) is { } kind && current.Mark.Contains(kind)
             );
 
+    /// <returns>There may be more.</returns>
+    private async Task<bool> DrainEarlyAsync(NodeStatus status, CancellationToken stop)
+    {
+        var conditions = status.State.Conditions;
+        if (options.IsDryRun || reconciler.Plan is null || ReferenceEquals(conditions, drainedConditions))
+        {
+            return false;
+        }
+
+        var hasMore =
+            await ReadSettingsAsync(stop)
+            && await reconciler.DrainEarlyAsync(SchedulerView.Faults(status), settings, stop);
+        drainedConditions = hasMore ? null : conditions;
+        return hasMore;
+    }
+
     /// <returns>The settings were valid, and the scheduler has answered.</returns>
     private async Task<bool> PassAsync(NodeStatus status, CancellationToken stop)
     {
@@ -136,15 +173,16 @@ internal sealed class SchedulerController : IDisposable
             if (!status.IsReady)
             {
                 // So that a server that could not take over is found before it has to.
-                await scheduler.ListAsync(stop);
+                await scheduler.ProbeAsync(stop);
                 board.NoteScheduler(null);
                 return areSettingsValid;
             }
 
             var startedAt = time.GetTimestamp();
             var plan = await reconciler.PlanAsync(settings, stop);
-            var rest = time.GetElapsedTime(startedAt);
+            planningTook = time.GetElapsedTime(startedAt);
             board.NoteScheduler(null);
+            board.NoteWatch(scheduler.WatchRefusal);
             board.NotePlan(plan);
             if (plan is not null && !options.IsDryRun)
             {
@@ -162,9 +200,6 @@ internal sealed class SchedulerController : IDisposable
             }
 
             await LookForHiddenNodesAsync(plan, stop);
-
-            // While changes keep coming, a large or busy scheduler is being listed at most half of the time.
-            await Task.Delay(rest, stop);
             return areSettingsValid;
         }
         catch (SchedulerException error)

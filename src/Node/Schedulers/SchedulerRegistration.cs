@@ -23,6 +23,7 @@ internal static class SchedulerRegistration
         services
             .AddSingleton(scheduler)
             .AddSingleton(provider => new SchedulerBoard(options.Node.Name, scheduler, provider.Logger("scheduler")))
+            .AddSingleton(_ => new SchedulerAdapters(scheduler.Name))
             .AddSingleton<MasterClusterAccess>()
             .AddSingleton<NodeListFollower>()
             .AddSingleton<SchedulerController>()
@@ -42,7 +43,7 @@ internal static class SchedulerRegistration
 
     private static Task RecordJobsAsync(IServiceProvider provider, CancellationToken stop)
     {
-        var workloads = IWorkloads.Create(provider.GetRequiredService<SchedulerOptions>().Name);
+        var workloads = provider.GetRequiredService<SchedulerAdapters>().Workloads;
         var recorder = new JobRecorder(workloads, provider.GetRequiredService<IEvidenceSink>());
         return provider.GetRequiredService<SchedulerController>().RecordJobsAsync(recorder, stop);
     }

@@ -78,6 +78,12 @@ internal static class SchedulerView
             .OfType<Incident>()
             .Where(static incident => incident.Hold.State == HoldState.None && ActionOf(incident, MarkAction) is null);
 
+    public static IEnumerable<ActiveFault> Faults(NodeStatus status) =>
+        from record in status.State.Conditions.Active
+        let isQuarantine = record.Condition.Type == Condition.Quarantine
+        where isQuarantine || record.Condition.Severity == ConditionSeverity.Critical
+        select new ActiveFault(status.Nodes.NameOf(record.Node), (ulong)record.Incident.Index.Value, isQuarantine);
+
     /// <summary>Null: the node survives this kind, or may still veto it.</summary>
     public static FailureKind? KindOf(Incident incident) =>
         incident.Kind switch

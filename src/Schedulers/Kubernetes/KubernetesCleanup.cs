@@ -1,18 +1,16 @@
 namespace ClusterRas.Schedulers;
 
 /// <summary>Removes all that the controller has written on Nodes, for an uninstall.</summary>
-public sealed class KubernetesCleanup
+public sealed class KubernetesCleanup : IDisposable
 {
     // A kubelet's update makes a patch fail, and a controller that is still stopping may write again.
     private const int RoundsMax = 5;
     private const int NodesAtOnce = 8;
 
+    private readonly KubernetesApi api = new();
     private readonly KubernetesScheduler scheduler;
 
-    public KubernetesCleanup()
-        : this(Kubectl.RunAsync) { }
-
-    internal KubernetesCleanup(Client kubectl) => scheduler = new(kubectl);
+    public KubernetesCleanup() => scheduler = new(api, TimeProvider.System);
 
     /// <summary>The Nodes that have something of ours, and what that is.</summary>
     /// <exception cref="SchedulerException">The Nodes cannot be listed.</exception>
@@ -52,6 +50,8 @@ public sealed class KubernetesCleanup
         }
     }
 
+    public void Dispose() => api.Dispose();
+
     private static string Describe(KubernetesNode node)
     {
         (bool IsThere, string Name)[] traces =
@@ -65,7 +65,9 @@ public sealed class KubernetesCleanup
     }
 
     private async Task<List<KubernetesNode>> ListAsync(CancellationToken stop) =>
-        [.. (await scheduler.ListInFullAsync(stop)).Where(static node => Describe(node) != "")];
+        (await api.ListAsync("nodes", "", KubernetesNode.Parse, stop)).Items.FindAll(static node =>
+            Describe(node) != ""
+        );
 
     private async Task<SchedulerException?> TryCleanAsync(KubernetesNode node, CancellationToken stop)
     {

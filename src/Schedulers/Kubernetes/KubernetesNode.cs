@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using ClusterRas.Fabric;
 
 namespace ClusterRas.Schedulers;
@@ -24,13 +23,13 @@ internal sealed record KubernetesNode(string Name, string Version) : SchedulerNo
     public const string EvictionPrefix = "clusterras-";
 
     /// <summary>Everybody's taints, as JSON.</summary>
-    public IReadOnlyList<JsonNode> Taints { get; private init; } = [];
+    public IReadOnlyList<JsonElement> Taints { get; private init; } = [];
 
     public string BootId { get; private init; } = "";
 
     public bool IsReady { get; private init; }
 
-    /// <summary>We alone have set spec.unschedulable. Known only if the managed fields were read.</summary>
+    /// <summary>We alone have set spec.unschedulable.</summary>
     public bool HasOurCordon { get; private init; }
 
     /// <summary>It has a label or annotation that belongs to a mark.</summary>
@@ -48,106 +47,80 @@ internal sealed record KubernetesNode(string Name, string Version) : SchedulerNo
             DeadBootAnnotation,
         ];
 
-    /// <summary>A line for each node, which is far smaller than the objects. kubectl prints maps and lists as JSON.</summary>
-    public static string Template(bool withManagedFields)
+    /// <summary>Copies what we use, so that the object itself can be freed.</summary>
+    /// <exception cref="SchedulerException">It is not a Node.</exception>
+    public static KubernetesNode Parse(JsonElement item)
     {
-        string[] fields =
-        [
-            "{.metadata.name}",
-            "{.metadata.resourceVersion}",
-            "{.metadata.labels}",
-            "{.metadata.annotations}",
-            "{.spec}",
-            "{.status.conditions}",
-            "{.status.nodeInfo}",
-            withManagedFields ? "{.metadata.managedFields}" : "",
-        ];
-        return $"jsonpath={{range .items[*]}}{string.Join("""{"\t"}""", fields)}{{\"\\n\"}}{{end}}";
-    }
-
-    /// <exception cref="SchedulerException">The output is not that of <see cref="Template"/>.</exception>
-    public static IReadOnlyList<KubernetesNode> Parse(string output)
-    {
-        try
+        var (metadata, status) = (item.Field("metadata"), item.Field("status"));
+        if ((metadata.Text("name"), metadata.Text("resourceVersion")) is not ({ } name, { } version))
         {
-            return [.. output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(ParseLine)];
-        }
-        catch (Exception error) when (error is JsonException or InvalidOperationException)
-        {
-            throw new SchedulerException($"cannot read kubectl's output, which needs 1.21 or later: {error.Message}");
-        }
-    }
-
-    public static bool IsOurs(JsonNode taint) => Text(taint, "key") is Failed or Drained || IsOurEviction(taint);
-
-    public static bool IsOurEviction(JsonNode taint) =>
-        Text(taint, "key") == OutOfService
-        && Text(taint, "value")?.StartsWith(EvictionPrefix, StringComparison.Ordinal) == true;
-
-    private static KubernetesNode ParseLine(string line)
-    {
-        var fields = line.Split('\t');
-        if (fields.Length != 8)
-        {
-            throw new JsonException($"a line has {fields.Length} fields");
+            throw new SchedulerException("the API server's answer is not a Node");
         }
 
-        var (name, labels, annotations, spec) = (fields[0], Json(2), Json(3), Json(4));
-        var (taints, conditions) = (Items(spec?["taints"]), Items(Json(5)));
-        var ready = conditions.Find(static one => Text(one, "type") == "Ready" && Text(one, "status") == "True");
-        var bootId = Text(Json(6), "bootID") ?? "";
-        var cordoners = Items(Json(7))
-            .Where(static entry => entry["fieldsV1"]?["f:spec"]?["f:unschedulable"] is not null)
-            .Select(static entry => Text(entry, "manager"));
+        var (labels, annotations) = (metadata.Field("labels"), metadata.Field("annotations"));
+        var (taints, conditions) = (
+            item.Field("spec").Items("taints").ConvertAll(static one => one.Clone()),
+            status.Items("conditions")
+        );
+        var ready = conditions.Find(static one => one.Text("type") == "Ready" && one.Text("status") == "True");
+        var bootId = status.Field("nodeInfo").Text("bootID") ?? "";
+        var cordoners = metadata
+            .Items("managedFields")
+            .Where(static entry => entry.Field("fieldsV1").Field("f:spec").Field("f:unschedulable").Exists)
+            .Select(static entry => entry.Text("manager"));
         var mark = MarkOf(annotations);
-        return new(name, fields[1])
+        return new(name, version)
         {
-            Alias = Text(labels, AliasLabel),
+            Alias = labels.Text(AliasLabel),
             ShortName = HostName.NodeName(name),
             Mark = mark,
-            MarkedFor = Text(labels, Failed) ?? Text(labels, Drained),
+            MarkedFor = labels.Text(Failed) ?? labels.Text(Drained),
             IsOutOfService = taints.Exists(IsOurs),
             WasMarked = mark is null && taints.Exists(IsOurs),
-            UpSinceUnixMs = UnixMs(Text(ready, "lastTransitionTime")),
+            UpSinceUnixMs = UnixMs(ready.Text("lastTransitionTime")),
             Boot = Guid.TryParse(bootId, out var boot) ? boot.ToString("N") : null,
             AwaitsEviction =
-                taints.Exists(static taint => Text(taint, "key") == Failed && Text(taint, "effect") == "NoExecute")
-                && !taints.Exists(static taint => Text(taint, "key") == OutOfService),
+                taints.Exists(static taint => taint.Text("key") == Failed && taint.Text("effect") == "NoExecute")
+                && !taints.Exists(static taint => taint.Text("key") == OutOfService),
             IsEvicted = taints.Exists(IsOurEviction),
-            HasRebooted = (Text(annotations, DeadBootAnnotation) ?? bootId) != bootId,
+            HasRebooted = (annotations.Text(DeadBootAnnotation) ?? bootId) != bootId,
             Published = [.. conditions.Select(PublishedOf).OfType<PublishedCondition>()],
             Taints = taints,
             BootId = bootId,
-            IsReady = ready is not null,
+            IsReady = ready.Exists,
             HasOurCordon = cordoners.ToList() is [FieldManager],
             HasOurMetadata =
-                MarkLabels.Any(key => labels?[key] is not null)
-                || MarkAnnotations.Any(key => annotations?[key] is not null),
+                MarkLabels.Any(key => labels.Field(key).Exists)
+                || MarkAnnotations.Any(key => annotations.Field(key).Exists),
         };
-
-        JsonNode? Json(int at) => fields[at].Length == 0 ? null : JsonNode.Parse(fields[at]);
     }
 
-    private static Mark? MarkOf(JsonNode? annotations)
+    public static bool IsOurs(JsonElement taint) => taint.Text("key") is Failed or Drained || IsOurEviction(taint);
+
+    public static bool IsOurEviction(JsonElement taint) =>
+        taint.Text("key") == OutOfService
+        && taint.Text("value")?.StartsWith(EvictionPrefix, StringComparison.Ordinal) == true;
+
+    private static Mark? MarkOf(JsonElement annotations)
     {
-        var incident = Text(annotations, IncidentAnnotation);
-        var number = incident ?? Text(annotations, ConditionAnnotation);
+        var incident = annotations.Text(IncidentAnnotation);
+        var number = incident ?? annotations.Text(ConditionAnnotation);
         return ulong.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var id)
-            ? new(incident is not null, id, Text(annotations, CauseAnnotation) ?? "")
+            ? new(incident is not null, id, annotations.Text(CauseAnnotation) ?? "")
             {
-                History = Protocol.HistoryId.Parse(Text(annotations, HistoryAnnotation)),
-                Replaced = Text(annotations, ReplacedAnnotation),
+                History = Protocol.HistoryId.Parse(annotations.Text(HistoryAnnotation)),
+                Replaced = annotations.Text(ReplacedAnnotation),
             }
             : null;
     }
 
-    private static PublishedCondition? PublishedOf(JsonNode condition) =>
-        Text(condition, "type") is { } type && type.StartsWith(NodeConditions.Prefix, StringComparison.Ordinal)
+    private static PublishedCondition? PublishedOf(JsonElement condition) =>
+        condition.Text("type") is { } type && type.StartsWith(NodeConditions.Prefix, StringComparison.Ordinal)
             ? new(
                 type,
-                Text(condition, "status") == "True",
-                Text(condition, "reason") ?? "",
-                Text(condition, "message") ?? ""
+                condition.Text("status") == "True",
+                condition.Text("reason") ?? "",
+                condition.Text("message") ?? ""
             )
             : null;
 
@@ -155,8 +128,4 @@ internal sealed record KubernetesNode(string Name, string Version) : SchedulerNo
         DateTimeOffset.TryParse(time, CultureInfo.InvariantCulture, out var parsed)
             ? parsed.ToUnixTimeMilliseconds()
             : null;
-
-    private static string? Text(JsonNode? owner, string key) => (string?)owner?[key];
-
-    private static List<JsonNode> Items(JsonNode? array) => [.. array?.AsArray().OfType<JsonNode>() ?? []];
 }

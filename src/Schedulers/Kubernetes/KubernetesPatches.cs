@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using static ClusterRas.Schedulers.KubernetesNode;
 
@@ -41,10 +42,7 @@ internal static class KubernetesPatches
 
     public static JsonObject Evict(KubernetesNode node, Step step)
     {
-        var patch = WithTaints(
-            node,
-            [.. node.Taints, Taint(OutOfService, EvictionPrefix + step.Incident, "NoExecute")]
-        );
+        var patch = WithTaints(node, node.Taints, Taint(OutOfService, EvictionPrefix + step.Incident, "NoExecute"));
         patch["metadata"]!["annotations"] = new JsonObject
         {
             [DeadBootAnnotation] = node.BootId.Length > 0 ? node.BootId : null,
@@ -86,10 +84,10 @@ internal static class KubernetesPatches
             node.Published!.Value.Select(static one => new JsonObject { ["type"] = one.Type, ["$patch"] = "delete" })
         );
 
-    /// <summary>Their names make second copies fail. The node's is last, so that a retry ends with its error, whatever became of a namespace.</summary>
-    public static JsonObject CrashEvents(KubernetesNode node, Step step)
+    /// <summary>Their names make second copies fail. The node's is last, so that it exists only once the pods have theirs.</summary>
+    public static List<JsonObject> CrashEvents(KubernetesNode node, Step step)
     {
-        var events = new JsonArray();
+        var events = new List<JsonObject>();
         foreach (var pod in step.Lost?.Listed ?? [])
         {
             if (pod.Name.Split('/') is [var space, var name])
@@ -102,9 +100,7 @@ internal static class KubernetesPatches
                     ["name"] = name,
                     ["uid"] = pod.Id,
                 };
-                events.Add(
-                    (JsonNode)CrashEvent($"{pod.Id}.clusterras-{step.Incident}", space, involved, PodMessage(step))
-                );
+                events.Add(CrashEvent($"{pod.Id}.clusterras-{step.Incident}", space, involved, PodMessage(step)));
             }
         }
 
@@ -117,13 +113,8 @@ internal static class KubernetesPatches
             ["uid"] = node.Name,
         };
         var message = $"ClusterRas incident {step.Incident}: {step.Text}";
-        events.Add((JsonNode)CrashEvent($"{step.Node}.clusterras-{step.Incident}", "default", ofNode, message));
-        return new()
-        {
-            ["apiVersion"] = "v1",
-            ["kind"] = "List",
-            ["items"] = events,
-        };
+        events.Add(CrashEvent($"{step.Node}.clusterras-{step.Incident}", "default", ofNode, message));
+        return events;
     }
 
     /// <summary>For a pod's status. It is refused if the name now belongs to another pod.</summary>
@@ -173,7 +164,7 @@ internal static class KubernetesPatches
 
     private static JsonObject Unmarked(KubernetesNode node, params JsonNode[] taints)
     {
-        var patch = WithTaints(node, [.. node.Taints.Where(static taint => !IsOurs(taint)), .. taints]);
+        var patch = WithTaints(node, node.Taints.Where(static taint => !IsOurs(taint)), taints);
         patch["metadata"]!["labels"] = Removed(MarkLabels);
         patch["metadata"]!["annotations"] = Removed(MarkAnnotations);
         return patch;
@@ -182,8 +173,12 @@ internal static class KubernetesPatches
     private static JsonObject Removed(string[] keys) =>
         new(keys.Select(static key => KeyValuePair.Create(key, (JsonNode?)null)));
 
-    private static JsonObject WithTaints(KubernetesNode node, IEnumerable<JsonNode> taints) =>
-        Patch(node, "spec", new() { ["taints"] = new JsonArray([.. taints.Select(static one => one.DeepClone())]) });
+    private static JsonObject WithTaints(KubernetesNode node, IEnumerable<JsonElement> kept, params JsonNode[] added) =>
+        Patch(
+            node,
+            "spec",
+            new() { ["taints"] = new JsonArray([.. kept.Select(static one => JsonObject.Create(one)), .. added]) }
+        );
 
     private static JsonObject Status(KubernetesNode node, IEnumerable<JsonObject> conditions) =>
         Patch(node, "status", new() { ["conditions"] = new JsonArray([.. conditions]) });

@@ -1,14 +1,13 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Security.Cryptography;
+using System.Net;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Schedulers;
 
 /// <summary>Lists pods, and ends those of a dead node without waiting for Kubernetes' garbage collector.</summary>
 [SuppressMessage("Reliability", "CA1001", Justification = "The semaphore holds no handle.")]
-internal sealed class KubernetesPods(Client kubectl) : IWorkloads
+internal sealed class KubernetesPods(IKubernetesApi api) : IWorkloads
 {
     // The API server has an index by node, but a selector can name only one.
     private const int SingleListsMax = 8;
@@ -16,18 +15,6 @@ internal sealed class KubernetesPods(Client kubectl) : IWorkloads
 
     // After this the proof is old, and the garbage collector is about to run.
     private static readonly TimeSpan EvictionLimit = TimeSpan.FromSeconds(15);
-
-    private static readonly string[] Fields =
-    [
-        "{.spec.nodeName}",
-        "{.metadata.namespace}",
-        "{.metadata.name}",
-        "{.metadata.uid}",
-        "{.spec.restartPolicy}",
-        "{.metadata.ownerReferences}",
-        "{.spec.tolerations}",
-        @"{.metadata.annotations.kubernetes\.io/config\.hash}",
-    ];
 
     private readonly SemaphoreSlim calls = new(CallsAtOnce);
 
@@ -66,36 +53,36 @@ internal sealed class KubernetesPods(Client kubectl) : IWorkloads
         }
     }
 
-    private static Pod Parse(string[] record)
+    private static Pod Parse(JsonElement item)
     {
-        if (record is not [var node, var space, var name, var uid, var restarts, var owners, var tolerations, var hash])
-        {
-            throw new JsonException("a pod has the wrong number of fields");
-        }
-
-        var owner = Items(owners).FirstOrDefault(static one => (bool?)one["controller"] == true);
+        var (metadata, spec) = (item.Field("metadata"), item.Field("spec"));
+        var (space, name, uid) = (
+            metadata.Text("namespace") ?? "",
+            metadata.Text("name") ?? "",
+            metadata.Text("uid") ?? ""
+        );
+        var hash = metadata.Field("annotations").Text("kubernetes.io/config.hash") ?? "";
+        var owner = metadata
+            .Items("ownerReferences")
+            .Find(static one => one.Field("controller").ValueKind == JsonValueKind.True);
         var workload = new Workload(Workload.Pod, uid)
         {
             Name = $"{space}/{name}",
-            Owner = owner is null ? "" : $"{(string?)owner["kind"]}/{(string?)owner["name"]}",
+            Owner = owner.Exists ? $"{owner.Text("kind")}/{owner.Text("name")}" : "",
 
             // The kubelet runs a static pod under this UID, and the API server gives its mirror pod another.
-            CgroupId = (string?)owner?["kind"] == "Node" && hash.Length <= uid.Length ? hash : "",
+            CgroupId = owner.Text("kind") == "Node" && hash.Length <= uid.Length ? hash : "",
         };
-        return new(workload, node, space, name)
+        return new(workload, spec.Text("nodeName") ?? "", space, name)
         {
-            BelongsToNode = (string?)owner?["kind"] is "DaemonSet" or "Node",
-            RunsToCompletion = restarts != "Always",
-            ToleratesEviction = Items(tolerations)
-                .Any(static one =>
-                    (string?)one["key"] is null or KubernetesNode.OutOfService
-                    && (string?)one["effect"] is null or "NoExecute"
+            BelongsToNode = owner.Text("kind") is "DaemonSet" or "Node",
+            RunsToCompletion = spec.Text("restartPolicy") != "Always",
+            ToleratesEviction = spec.Items("tolerations")
+                .Exists(static one =>
+                    one.Text("key") is null or KubernetesNode.OutOfService && one.Text("effect") is null or "NoExecute"
                 ),
         };
     }
-
-    private static IEnumerable<JsonNode> Items(string array) =>
-        array.Length == 0 ? [] : JsonNode.Parse(array)?.AsArray().OfType<JsonNode>() ?? [];
 
     private async Task<T> InTurnAsync<T>(Func<Task<T>> call, CancellationToken stop)
     {
@@ -112,55 +99,30 @@ internal sealed class KubernetesPods(Client kubectl) : IWorkloads
 
     private async Task<List<Pod>> GetAsync(string selector, CancellationToken stop)
     {
-        // An annotation may hold any text.
-        var separator = $"@{RandomNumberGenerator.GetHexString(16)}@";
-        string[] arguments =
-        [
-            "get",
-            "pods",
-            "--all-namespaces",
-            $"--field-selector={selector},status.phase!=Succeeded,status.phase!=Failed",
-            $"--output=jsonpath={{range .items[*]}}{string.Join(separator, Fields)}{separator}{{end}}",
-        ];
-        var output = await kubectl(arguments, "", stop);
-        try
-        {
-            return [.. output.Split(separator).SkipLast(1).Chunk(Fields.Length).Select(Parse)];
-        }
-        catch (Exception error) when (error is JsonException or InvalidOperationException)
-        {
-            throw new SchedulerException($"cannot read kubectl's list of pods: {error.Message}");
-        }
+        var unfinished = $"{selector},status.phase!=Succeeded,status.phase!=Failed";
+        return (await api.ListAsync("pods", unfinished, Parse, stop)).Items;
     }
 
     /// <summary>Both requests name the UID, because a StatefulSet's replacement has the same name.</summary>
     /// <returns>False: it was gone already.</returns>
     private async Task<bool> EndAsync(Pod pod, Step step, CancellationToken stop)
     {
+        var path = $"api/v1/namespaces/{Uri.EscapeDataString(pod.Namespace)}/pods/{Uri.EscapeDataString(pod.Name)}";
         try
         {
             if (pod.RunsToCompletion)
             {
-                string[] patch =
-                [
-                    "patch",
-                    "pod",
-                    pod.Name,
-                    $"--namespace={pod.Namespace}",
-                    "--subresource=status",
-                    "--patch-file=/dev/stdin",
-                ];
-                await kubectl(patch, KubernetesPatches.FailPod(pod.Workload.Id, step).ToJsonString(), stop);
+                (
+                    await api.SendAsync(ApiRequest.Patch(path, KubernetesPatches.FailPod(pod.Workload.Id, step)), stop)
+                ).Dispose();
             }
 
-            string[] delete = ["delete", $"--raw=/api/v1/namespaces/{pod.Namespace}/pods/{pod.Name}", "--filename=-"];
-            await kubectl(delete, KubernetesPatches.ForceDelete(pod.Workload.Id).ToJsonString(), stop);
+            (
+                await api.SendAsync(new(HttpMethod.Delete, path, KubernetesPatches.ForceDelete(pod.Workload.Id)), stop)
+            ).Dispose();
             return true;
         }
-        catch (SchedulerException error)
-            when (error.Message.Contains("(NotFound)", StringComparison.Ordinal)
-                || error.Message.Contains("(Conflict)", StringComparison.Ordinal)
-            )
+        catch (SchedulerException error) when (error.Status is HttpStatusCode.NotFound or HttpStatusCode.Conflict)
         {
             return false;
         }

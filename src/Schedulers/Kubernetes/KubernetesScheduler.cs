@@ -1,21 +1,35 @@
+using System.Net;
 using System.Text.Json.Nodes;
 
 namespace ClusterRas.Schedulers;
 
-/// <summary>Drives <c>kubectl</c>.</summary>
-internal sealed class KubernetesScheduler(Client kubectl) : IScheduler
+/// <summary>Reads and patches Nodes. Plans are made from the cache, but each step reads its Node from the server.</summary>
+internal sealed class KubernetesScheduler(IKubernetesApi api, TimeProvider time) : IScheduler
 {
-    private static readonly string[] OfSpec = ["--type=merge"];
-    private static readonly string[] OfStatus = ["--type=strategic", "--subresource=status"];
+    private readonly NodeCache cache = new(api, time);
 
-    public async Task<IReadOnlyList<SchedulerNode>> ListAsync(CancellationToken stop) =>
-        await GetAsync([], false, stop);
+    public bool AreNamesCurrent => cache.AreNamesCurrent;
 
-    /// <summary>With the managed fields, which show whose a cordon is.</summary>
-    public Task<IReadOnlyList<KubernetesNode>> ListInFullAsync(CancellationToken stop) => GetAsync([], true, stop);
+    public string? WatchRefusal => cache.Refusal;
 
-    public async Task<SchedulerNode?> ReadAsync(string name, CancellationToken stop) =>
-        await GetAsync([$"--field-selector=metadata.name={name}"], true, stop) is [var node] ? node : null;
+    public async Task<IReadOnlyList<SchedulerNode>> ListAsync(CancellationToken stop) => await cache.ListAsync(stop);
+
+    public async Task ProbeAsync(CancellationToken stop) =>
+        (await api.SendAsync(ApiRequest.Get("api/v1/nodes?limit=1"), stop)).Dispose();
+
+    public void Forget() => cache.Forget();
+
+    public async Task<SchedulerNode?> ReadAsync(string name, CancellationToken stop)
+    {
+        try
+        {
+            return await SendAsync(ApiRequest.Get(PathOf(name)), stop);
+        }
+        catch (SchedulerException error) when (error.Status == HttpStatusCode.NotFound)
+        {
+            return null;
+        }
+    }
 
     public Task<string?> ApplyAsync(Step step, SchedulerNode target, SchedulerSettings settings, CancellationToken stop)
     {
@@ -71,46 +85,63 @@ internal sealed class KubernetesScheduler(Client kubectl) : IScheduler
 
     private async Task<string?> AnnounceAsync(KubernetesNode node, Step step, CancellationToken stop)
     {
+        var (events, count) = (KubernetesPatches.CrashEvents(node, step), 0);
+        foreach (var ofPod in events[..^1])
+        {
+            try
+            {
+                await CreateEventAsync(ofPod, stop);
+                count++;
+            }
+            catch (SchedulerException error) when (error.Status is HttpStatusCode.NotFound or HttpStatusCode.Forbidden)
+            {
+                // Its namespace is gone or is being deleted. A missing permission shows at the node's Event.
+            }
+        }
+
+        var pods = count > 0 ? $" and on {count} of its pods" : "";
+        return await CreateEventAsync(events[^1], stop)
+            ? $"created an Event on node/{node.Name}{pods} for incident {step.Incident}"
+            : null;
+    }
+
+    /// <returns>False: it exists already.</returns>
+    private async Task<bool> CreateEventAsync(JsonObject crash, CancellationToken stop)
+    {
         try
         {
-            var json = KubernetesPatches.CrashEvents(node, step).ToJsonString();
-            await kubectl(["create", "--validate=false", "--filename=-"], json, stop);
-            var pods = step.Lost is { Listed.Count: > 0 and var count } ? $" and on {count} of its pods" : "";
-            return $"created an Event on node/{node.Name}{pods} for incident {step.Incident}";
+            var space = Uri.EscapeDataString((string)crash["metadata"]!["namespace"]!);
+            (await api.SendAsync(new(HttpMethod.Post, $"api/v1/namespaces/{space}/events", crash), stop)).Dispose();
+            return true;
         }
-        catch (SchedulerException error) when (error.Message.Contains("(AlreadyExists)", StringComparison.Ordinal))
+        catch (SchedulerException error) when (error.Status == HttpStatusCode.Conflict)
         {
-            return null;
+            return false;
         }
     }
 
     /// <returns>The new resource version.</returns>
     public async Task<string> PatchAsync(KubernetesNode node, JsonObject patch, CancellationToken stop)
     {
-        string[] arguments =
-        [
-            "patch",
-            "node",
-            node.Name,
-            $"--field-manager={KubernetesNode.FieldManager}",
-            .. patch.ContainsKey("status") ? OfStatus : OfSpec,
-            // Not an argument, which every user of the machine could read: the cause comes from a kernel log.
-            "--patch-file=/dev/stdin",
-            "--output=jsonpath={.metadata.resourceVersion}",
-        ];
         try
         {
-            return await kubectl(arguments, patch.ToJsonString(), stop);
+            return (await SendAsync(ApiRequest.Patch(PathOf(node.Name), patch), stop)).Version;
         }
-        catch (SchedulerException error) when (error.Message.Contains("(Conflict)", StringComparison.Ordinal))
+        catch (SchedulerException error) when (error.Status is null or >= HttpStatusCode.InternalServerError)
         {
-            throw new SchedulerException(error.Message) { IsConflict = true };
+            // It may have taken effect, and the drain cap must count it then.
+            cache.Forget();
+            throw;
         }
     }
 
-    private async Task<IReadOnlyList<KubernetesNode>> GetAsync(string[] filter, bool isFull, CancellationToken stop)
+    private static string PathOf(string name) => $"api/v1/nodes/{Uri.EscapeDataString(name)}";
+
+    private async Task<KubernetesNode> SendAsync(ApiRequest request, CancellationToken stop)
     {
-        string[] arguments = ["get", "nodes", .. filter, $"--output={KubernetesNode.Template(isFull)}"];
-        return KubernetesNode.Parse(await kubectl(arguments, "", stop));
+        using var answer = await api.SendAsync(request, stop);
+        var node = KubernetesNode.Parse(answer.RootElement);
+        cache.Note(node);
+        return node;
     }
 }

@@ -36,6 +36,9 @@ internal sealed class NodeRules
     /// <summary>We keep it out of service for a condition.</summary>
     public bool CountsTowardsCap => target.Mark is { } mark && (!mark.IsFailure || faults.Count > 0);
 
+    /// <summary>It has a condition that calls for a drain.</summary>
+    public bool IsUnhealthy => faults.Count > 0;
+
     private Failure? Failure => node.Failure is { } open && settings.Mark.Contains(open.Kind) ? open : null;
 
     private bool IsAnothersMark => target is { Mark: not null, MarkedFor: { } owner } && owner != node.Name;

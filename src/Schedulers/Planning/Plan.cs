@@ -106,6 +106,9 @@ public sealed record Plan(
 
     public IReadOnlyList<LostMark> LostMarks { get; init; } = [];
 
+    /// <summary>The nodes that count towards the cap, or would once they are marked or drained.</summary>
+    public IReadOnlyList<string> DrainedOrUnhealthy { get; init; } = [];
+
     public string? CapProblem =>
         Capped.Count switch
         {

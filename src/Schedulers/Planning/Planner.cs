@@ -10,7 +10,7 @@ internal static class Planner
         var marked = listed.Where(static target => target.Mark is not null).ToLookup(static target => target.MarkedFor);
         var (steps, obstacles, unknown) = (new List<Step>(), new List<Obstacle>(), new List<string>());
         var names = new Dictionary<string, string>();
-        var unproven = new List<UnprovenNode>();
+        var (unproven, drainedOrUnhealthy) = (new List<UnprovenNode>(), new List<string>());
         var lost = listed
             .Where(target => IsLeftOver(cluster, target))
             .DistinctBy(static target => target.Name)
@@ -27,6 +27,11 @@ internal static class Planner
                 drained += rules.CountsTowardsCap ? 1 : 0;
                 steps.AddRange(rules.Steps());
                 lost.Remove(target.Name);
+                if (rules.CountsTowardsCap || rules.IsUnhealthy)
+                {
+                    drainedOrUnhealthy.Add(node.Name);
+                }
+
                 if (rules.HasLostMark)
                 {
                     lost[target.Name] = target;
@@ -60,7 +65,7 @@ internal static class Planner
             );
         }
 
-        var cap = Math.Max(1, joined * settings.DrainMaxPercent / 100);
+        var cap = CapOf(joined, settings);
         var capped = steps
             .Where(static step => step.QueuedSince is not null)
             .OrderBy(static step => step.QueuedSince)
@@ -84,6 +89,7 @@ internal static class Planner
         )
         {
             Unproven = unproven,
+            DrainedOrUnhealthy = drainedOrUnhealthy,
             LostMarks =
             [
                 .. lost
@@ -92,6 +98,9 @@ internal static class Planner
             ],
         };
     }
+
+    public static int CapOf(int joined, SchedulerSettings settings) =>
+        Math.Max(1, joined * settings.DrainMaxPercent / 100);
 
     // For a node that the cluster does not know: it may have joined after the backup, and be down now.
     private static bool IsLeftOver(ClusterSnapshot cluster, SchedulerNode target) =>

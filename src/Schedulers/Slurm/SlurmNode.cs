@@ -66,6 +66,12 @@ internal sealed partial record SlurmNode(string Name, string Reason, bool IsDown
                 && flags.IsSubsetOf(["IDLE", "DRAIN", "CLOUD", "DYNAMIC_NORM", "DYNAMIC_FUTURE", "PLANNED"]),
         };
 
+        // Without slurmdbd, Slurm 23.11 to 25.11 keeps the reason of a node that has returned to service.
+        if (node is { Mark: not null, IsOutOfService: false, Order: null })
+        {
+            return node with { Mark = null, Reason = "" };
+        }
+
         // A plain reboot order has a reason too, but the node takes jobs until it happens to be idle.
         var isOrderOnly = flags.Contains("REBOOT_REQUESTED") && node.HasDefaultReason;
         return node is { IsOutOfService: true, Mark: null } && !isOrderOnly

@@ -1,23 +1,22 @@
 namespace ClusterRas.Schedulers;
 
 /// <summary>Drives <c>scontrol</c>. Slurm has no conditional update, so a reason set between a read and its write is lost.</summary>
-internal sealed class SlurmScheduler(Client scontrol) : IScheduler
+internal sealed class SlurmScheduler : IScheduler
 {
-    public async Task<IReadOnlyList<SchedulerNode>> ListAsync(CancellationToken stop) =>
-        SlurmNode.Parse(await RunAsync(["--all", "show", "nodes"], stop));
+    private readonly Client scontrol;
+    private readonly SlurmNodeReader reader;
+    private readonly SlurmNodeWriter writer;
 
-    public async Task<SchedulerNode?> ReadAsync(string name, CancellationToken stop)
+    public SlurmScheduler(Client scontrol, TimeProvider time)
     {
-        try
-        {
-            var output = await RunAsync(["--all", "show", "node", name], stop);
-            return SlurmNode.Parse(output).FirstOrDefault(node => node.Name == name);
-        }
-        catch (SchedulerException error) when (error.Message.EndsWith($"{name} not found", StringComparison.Ordinal))
-        {
-            return null;
-        }
+        (this.scontrol, reader) = (scontrol, new(scontrol));
+        writer = new(scontrol, reader, time);
     }
+
+    public async Task<IReadOnlyList<SchedulerNode>> ListAsync(CancellationToken stop) => await reader.ListAsync(stop);
+
+    public async Task<SchedulerNode?> ReadAsync(string name, CancellationToken stop) =>
+        await reader.ReadAsync(name, stop);
 
     public async Task<string?> ApplyAsync(
         Step step,
@@ -32,17 +31,17 @@ internal sealed class SlurmScheduler(Client scontrol) : IScheduler
             case StepKind.Mark when node.IsDown && step.IsMarkedIn(node):
                 return null;
             case StepKind.Mark when node.HeldFor is not null || step.KeepsLostMark:
-                await UpdateAsync(node, ["State=DOWN", $"Reason=\"{node.Reason}\""], stop);
+                await writer.UpdateAloneAsync(node.Name, "DOWN", node.Reason, stop);
                 return $"set {node.Name} down for incident {step.Incident}, and kept its reason";
             case StepKind.Mark:
-                await UpdateAsync(node, ["State=DOWN", Reason(step, node)], stop);
+                await writer.UpdateAsync(node.Name, "DOWN", Reason(step, node), stop);
                 return $"set {node.Name} down for incident {step.Incident}";
             case StepKind.Drain:
-                await UpdateAsync(node, ["State=DRAIN", Reason(step, node)], stop);
+                await writer.UpdateAsync(node.Name, "DRAIN", Reason(step, node), stop);
                 return $"drained {node.Name} for {step.Text}";
             case StepKind.Release:
                 // Unlike RESUME, UNDRAIN does not cancel a reboot that was ordered a moment ago.
-                await UpdateAsync(node, [node.IsDown ? "State=RESUME" : "State=UNDRAIN"], stop);
+                await writer.UpdateAsync(node.Name, node.IsDown ? "RESUME" : "UNDRAIN", null, stop);
                 return $"resumed {node.Name} after {node.Mark}";
             case StepKind.Reboot:
                 // Without ASAP or nextstate, the node stays drained after the boot, until it has passed its check.
@@ -75,19 +74,7 @@ internal sealed class SlurmScheduler(Client scontrol) : IScheduler
     {
         var ofReboot = node is { Mark: null, HasDefaultReason: false } ? $" (was: {PlainText.Of(node.Reason)})" : "";
         var mark = new Mark(step.Kind == StepKind.Mark, step.Incident, step.Text + ofReboot) { History = step.History };
-        return $"Reason={SlurmReason.Of(mark)}";
-    }
-
-    private async Task UpdateAsync(SlurmNode node, string[] changes, CancellationToken stop)
-    {
-        try
-        {
-            await RunAsync(["update", $"NodeName={node.Name}", .. changes], stop);
-        }
-        catch (SchedulerException error) when (error.Message.Contains("Invalid node state", StringComparison.Ordinal))
-        {
-            throw new SchedulerException(error.Message) { IsConflict = true };
-        }
+        return SlurmReason.Of(mark);
     }
 
     private Task<string> RunAsync(string[] arguments, CancellationToken stop) => scontrol(arguments, "", stop);

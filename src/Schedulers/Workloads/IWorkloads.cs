@@ -39,10 +39,4 @@ public interface IWorkloads
     /// <param name="run">As it was listed at its latest crash.</param>
     /// <returns>False: it has ended for good, even if another job now has its number.</returns>
     Task<bool> HoldAsync(Workload run, CancellationToken stop) => Task.FromResult(false);
-
-    /// <param name="name">slurm or kubernetes.</param>
-    static IWorkloads Create(string name) =>
-        name == "slurm"
-            ? new SlurmJobs(new Tool("squeue").RunAsync, new Tool("scontrol").RunAsync)
-            : new KubernetesPods(Kubectl.RunAsync);
 }

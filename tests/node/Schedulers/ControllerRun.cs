@@ -19,6 +19,7 @@ internal sealed class ControllerRun : IClusterAccess, IWorkloads, IDisposable
     private readonly HashSet<int> drainedAutomatically = [];
     private readonly HashSet<ulong> rebootedFor = [];
     private readonly Queue<Step> planned = [];
+    private EarlyDrains? earlyDrains;
     private ulong index = 1;
     private int claims;
     private bool isStormy = true;
@@ -50,6 +51,7 @@ internal sealed class ControllerRun : IClusterAccess, IWorkloads, IDisposable
             {
                 History.Add("failover");
                 planned.Clear();
+                earlyDrains = null;
 
                 // A master that has just started has no reports.
                 var at = random.Next(NodeCount);
@@ -161,12 +163,28 @@ internal sealed class ControllerRun : IClusterAccess, IWorkloads, IDisposable
             return true;
         }
 
+        if (isStormy && earlyDrains is not null && random.Next(2) == 0)
+        {
+            var faults =
+                from node in nodes
+                from fault in node.Conditions
+                where fault.IsCritical
+                select new ActiveFault(node.Name, fault.Incident, fault.IsQuarantine);
+            (earlyDrains, var steps) = earlyDrains.Take(faults, settings, NodeCount);
+            steps.ForEach(planned.Enqueue);
+            History.Add("early drains");
+            return true;
+        }
+
         try
         {
+            earlyDrains = null;
             var listed = await scheduler.ListAsync(default);
             if (await ObserveAsync(null, listed, default) is { } snapshot)
             {
-                Planner.Make(snapshot, listed, settings).Steps.ToList().ForEach(planned.Enqueue);
+                var plan = Planner.Make(snapshot, listed, settings);
+                plan.Steps.ToList().ForEach(planned.Enqueue);
+                earlyDrains = EarlyDrains.After(plan);
                 History.Add("plan");
             }
         }

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using ClusterRas.Schedulers;
 
@@ -6,25 +8,39 @@ namespace ClusterRas.Node.Tests.Schedulers;
 /// <summary>Node objects with a domain, that take merge patches. tests/schedulers checks the real API server.</summary>
 internal sealed class ModelKubernetes(IEnumerable<string> names) : ModelScheduler
 {
-    private const string ByName = "--field-selector=metadata.name=";
-
     private readonly List<Node> nodes = [.. names.Select(name => new Node($"{name}.lab.example"))];
 
     public override IReadOnlyList<ModelNode> Nodes => nodes;
 
-    public override IScheduler Adapt(Client client) => new KubernetesScheduler(client);
+    public override IScheduler Adapt(Client client) => new KubernetesScheduler(new Api(client), TimeProvider.System);
 
     public override string Run(IReadOnlyList<string> arguments, string input) =>
         arguments.ToArray() switch
         {
-            ["get", "nodes", _] => string.Concat(nodes.Select(node => node.Show())),
-            ["get", "nodes", var filter, _] => Find(filter[ByName.Length..]).Show(),
-            ["patch", "node", var name, ..] => Find(name).Patch(JsonNode.Parse(input)!.AsObject()),
+            ["GET", "api", "v1", "nodes"] =>
+                $$"""{"metadata": {"resourceVersion": "1"}, "items": [{{string.Join(',', nodes.Select(node => node.Show()))}}]}""",
+            ["GET", "api", "v1", "nodes", var name] => Find(name).Show(),
+            ["PATCH", "api", "v1", "nodes", var name, ..] => Find(name).Patch(JsonNode.Parse(input)!.AsObject()),
             ["taint", "node", var name, [.. var key, '-']] => Find(name).Untaint(key),
             _ => throw new ArgumentException(string.Join(' ', arguments)),
         };
 
     private Node Find(string name) => nodes.Single(node => node.Name == name);
+
+    /// <summary>Passes each request on as words. It allows no watch, so that every list is as new as the model.</summary>
+    private sealed class Api(Client client) : IKubernetesApi
+    {
+        public Task<int> ConfigurationRevisionAsync(CancellationToken stop) => Task.FromResult(1);
+
+        public async Task<JsonDocument> SendAsync(ApiRequest request, CancellationToken stop)
+        {
+            string[] words = [request.Method.Method, .. request.Path.Split('?')[0].Split('/')];
+            return JsonDocument.Parse(await client(words, request.Body?.ToJsonString() ?? "", stop));
+        }
+
+        public IAsyncEnumerable<JsonElement> WatchAsync(string path, CancellationToken stop) =>
+            throw ApiStatus.Refusal(HttpStatusCode.Forbidden, default);
+    }
 
     private sealed class Node(string name) : ModelNode(name)
     {
@@ -47,14 +63,11 @@ internal sealed class ModelKubernetes(IEnumerable<string> names) : ModelSchedule
 
         public string Show()
         {
-            var metadata = state["metadata"]!;
-            string[] parts =
-            [
-                .. new[] { metadata["labels"], metadata["annotations"], state["spec"] }.Select(part =>
-                    part!.ToJsonString()
-                ),
-            ];
-            return $"{Name}\t{version}\t{string.Join('\t', parts)}\t[{string.Join(',', conditions.Values)}]\t\t\n";
+            var shown = state.DeepClone();
+            shown["metadata"]!["name"] = Name;
+            shown["metadata"]!["resourceVersion"] = $"{version}";
+            shown["status"] = JsonNode.Parse($$"""{"conditions": [{{string.Join(',', conditions.Values)}}]}""");
+            return shown.ToJsonString();
         }
 
         public string Patch(JsonObject patch)
@@ -68,7 +81,7 @@ internal sealed class ModelKubernetes(IEnumerable<string> names) : ModelSchedule
             Merge(state, patch);
             ((bool?)state["spec"]!["unschedulable"] ?? false).ShouldBe(IsHeld, "the cordon is the administrator's");
             Taints.Count(taint => (string?)taint!["key"] == "site").ShouldBe(hasSiteTaint ? 1 : 0);
-            return $"{version}";
+            return Show();
         }
 
         public string Untaint(string key)

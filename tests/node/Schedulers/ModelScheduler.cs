@@ -2,7 +2,7 @@ using ClusterRas.Schedulers;
 
 namespace ClusterRas.Node.Tests.Schedulers;
 
-/// <summary>One node of a model scheduler, which the real adapter drives through the client's command line.</summary>
+/// <summary>One node of a model scheduler, which the real adapter drives through commands or requests.</summary>
 internal abstract class ModelNode(string name)
 {
     public string Name => name;

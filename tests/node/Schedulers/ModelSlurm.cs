@@ -9,7 +9,7 @@ internal sealed class ModelSlurm(IEnumerable<string> names) : ModelScheduler
 
     public override IReadOnlyList<ModelNode> Nodes => nodes;
 
-    public override IScheduler Adapt(Client client) => new SlurmScheduler(client);
+    public override IScheduler Adapt(Client client) => new SlurmScheduler(client, new ManualTime());
 
     public override string Run(IReadOnlyList<string> arguments, string input) =>
         arguments.ToArray() switch

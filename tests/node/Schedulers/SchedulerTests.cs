@@ -1,3 +1,4 @@
+using System.Text.Json;
 using ClusterRas.Node.Reloading;
 using ClusterRas.Node.Schedulers;
 using ClusterRas.Protocol;
@@ -59,6 +60,8 @@ public sealed class SchedulerTests : IDisposable
     [InlineData("healthy", "MIXED+DRAIN+POWER_DOWN", "ClusterRas condition 5: [6864aa] oops: x", "")]
     [InlineData("healthy", "IDLE+DRAIN", "ClusterRas condition 5: [6864aa] oops: x\n          do not touch", "")]
     [InlineData("healthy", "IDLE+DRAIN", "ClusterRas condition 500: [7147a2] newer than this server's log", "")]
+    [InlineData("healthy", "IDLE", "ClusterRas condition 5: [6864aa] oops: x", "")]
+    [InlineData("critical", "IDLE", "ClusterRas condition 5: [6864aa] oops: x", "drain")]
     [InlineData("critical", "MIXED+REBOOT_REQUESTED", "reboot requested", "drain")]
     [InlineData("critical", "MIXED+DRAIN+REBOOT_REQUESTED", "Reboot ASAP", "")]
     [InlineData("critical", "IDLE+POWERED_DOWN", "", "")]
@@ -145,11 +148,7 @@ public sealed class SchedulerTests : IDisposable
     public void AMarkWithoutItsChecksumOrAnnotation_IsLeftToTheAdministrator_AndShown()
     {
         const string Spec = """{"taints": [{"key": "clusterras/drained", "value": "5", "effect": "NoSchedule"}]}""";
-        SchedulerNode[] targets =
-        [
-            Slurm("IDLE+DRAIN", "ClusterRas condition 5: oops: x"),
-            KubernetesNode.Parse($"n1\t1\t\t\t{Spec}\t\t\t\n").Single(),
-        ];
+        SchedulerNode[] targets = [Slurm("IDLE+DRAIN", "ClusterRas condition 5: oops: x"), Kubernetes("spec", Spec)];
 
         foreach (var target in targets)
         {
@@ -192,7 +191,7 @@ public sealed class SchedulerTests : IDisposable
     public void AKubeletsClock_CannotBlockAMark(FailureKind kind, string readySince, string boot, bool isMarked)
     {
         var ready = $$"""[{"type": "Ready", "status": "True", "lastTransitionTime": "1970-01-01T{{readySince}}Z"}]""";
-        var target = KubernetesNode.Parse($"n1\t1\t\t\t\t{ready}\t{{\"bootID\": \"{boot}\"}}\t\n").Single();
+        var target = Kubernetes("status", $$"""{"conditions": {{ready}}, "nodeInfo": {"bootID": "{{boot}}"} }""");
 
         Actions(Failed(kind) with { Boot = $"{0xab:x32}" }, target).Split(' ').Contains("mark").ShouldBe(isMarked);
     }
@@ -203,10 +202,10 @@ public sealed class SchedulerTests : IDisposable
         var lost = Casualties.Of([new(Workload.Pod, "0f") { Name = "ml/trainer-0" }], 1);
         var step = new Step(StepKind.Announce, "n1", "n1", 7, "panic") { Lost = lost };
 
-        var events = KubernetesPatches.CrashEvents(new("n1", "1"), step)["items"]!.AsArray();
+        var events = KubernetesPatches.CrashEvents(new("n1", "1"), step);
 
         events
-            .Select(one => one!["involvedObject"]!)
+            .Select(one => one["involvedObject"]!)
             .Select(one => $"{one["apiVersion"]} {one["kind"]} {one["name"]}")
             .ShouldBe(["v1 Pod trainer-0", "v1 Node n1"]);
     }
@@ -238,7 +237,8 @@ public sealed class SchedulerTests : IDisposable
                         "partitions" => "PartitionName=all\n   AllocNodes=login1\n   Nodes=N1,n[2-3]\n",
                         _ => $"NodeName=N1\n   State={stateOfN1}\n",
                     }
-                )
+                ),
+            TimeProvider.System
         );
 
         (await slurm.HidesCloudNodesAsync([ours], TestContext.Current.CancellationToken)).ShouldBe(isHiding);
@@ -285,6 +285,38 @@ public sealed class SchedulerTests : IDisposable
         plan.CapProblem.ShouldBe(
             "460 unhealthy nodes stay in service (next: cn1960): drain_max_percent allows 40 of 2000"
         );
+    }
+
+    [Fact]
+    public void BetweenPlans_OnlyFaultsThatFitBelowTheCap_AndQuarantines_AreDrained()
+    {
+        ClusterNode[] nodes =
+        [
+            Healthy with
+            {
+                Conditions = [Oops],
+            },
+            .. Enumerable.Range(2, 9).Select(at => new ClusterNode($"n{at}", Presence.Running)),
+        ];
+        var settings = Settings with { DrainMaxPercent = 30 };
+        var plan = Planner.Make(new(100, 0, nodes), [.. nodes.Select(node => new SchedulerNode(node.Name))], settings);
+        ActiveFault[] faults =
+        [
+            new("n1", 5, false),
+            new("n2", 9, false),
+            new("n3", 8, false),
+            new("n4", 7, false),
+            new("n5", 10, true),
+            new("unknown", 6, false),
+        ];
+
+        var (next, first) = EarlyDrains.After(plan).Take(faults, settings, countMax: 1);
+        var (last, second) = next.Take(faults, settings, countMax: 9);
+
+        first.Select(step => step.Name).ShouldBe(["n4"]);
+        second.Select(step => step.Name).ShouldBe(["n3", "n5"]);
+        last.Take([new("n6", 11, false)], settings, countMax: 9)
+            .Steps.ShouldBeEmpty("cleared faults may still be drained");
     }
 
     [Fact]
@@ -384,6 +416,11 @@ public sealed class SchedulerTests : IDisposable
             .Parse($"NodeName=n1 Arch=x86_64\n   State={state} Weight=1\n   BootTime={bootTime} X=1\n{why}")
             .Single();
     }
+
+    private static KubernetesNode Kubernetes(string part, string json) =>
+        KubernetesNode.Parse(
+            JsonElement.Parse($$"""{"metadata": {"name": "n1", "resourceVersion": "1"}, "{{part}}": {{json}} }""")
+        );
 
     private static string Blocked(ClusterNode node, SchedulerNode target) =>
         Planner.Make(new(100, 1_000_000, [node]), [target], Settings).Obstacles.SingleOrDefault()?.Reason ?? "";

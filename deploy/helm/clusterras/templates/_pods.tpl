@@ -23,7 +23,7 @@ image: {{ quote .Values.image }}
 imagePullPolicy: {{ .Values.imagePullPolicy }}
 {{- end }}
 
-{{- define "clusterras.kubectlEnv" -}}
+{{- define "clusterras.controllerEnv" -}}
 - {name: HOME, value: /tmp}
 {{- with .Values.controller.apiServer }}
 - {name: KUBERNETES_SERVICE_HOST, value: {{ regexReplaceAll ":[0-9]+$" . "" | trimAll "[]" | quote }}}

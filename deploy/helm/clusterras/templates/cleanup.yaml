@@ -75,7 +75,7 @@ spec:
           {{- include "clusterras.image" . | nindent 10 }}
           command: [rasctl, scheduler, clean, kubernetes]
           env:
-            {{- include "clusterras.kubectlEnv" . | nindent 12 }}
+            {{- include "clusterras.controllerEnv" . | nindent 12 }}
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:
             readOnlyRootFilesystem: true

@@ -9,8 +9,8 @@ metadata:
   labels:
     {{- include "clusterras.labels" $server | nindent 4 }}
 rules:
-  # kubectl gets an object before it patches it.
-  - {apiGroups: [""], resources: [nodes], verbs: [get, list, patch]}
+  # Servers of release 0.5.0 get a status before they patch it.
+  - {apiGroups: [""], resources: [nodes], verbs: [get, list, watch, patch]}
   - {apiGroups: [""], resources: [nodes/status], verbs: [get, patch]}
   - {apiGroups: [""], resources: [events], verbs: [create]}
   - {apiGroups: [""], resources: [pods], verbs: [list]}

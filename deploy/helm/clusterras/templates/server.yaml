@@ -11,7 +11,7 @@
   "role" "server"
   "files" (include "clusterras.serverFiles" . | fromJson)
   "command" (list "rasd" "--config" "/etc/clusterras/rasd.json" "--node" "$(NODE_NAME)" "--tls" $tls)
-  "env" (printf "- {name: CLUSTERRAS_CREDENTIALS, value: %q}\n%s" $tls (include "clusterras.kubectlEnv" .))
+  "env" (printf "- {name: CLUSTERRAS_CREDENTIALS, value: %q}\n%s" $tls (include "clusterras.controllerEnv" .))
   "ports" (list (dict "name" "https" "containerPort" 7400) (dict "name" "agents" "containerPort" .Values.cluster.agentPort "protocol" "UDP"))
   "nodeTerms" $terms
   "maxUnavailable" 1) }}
