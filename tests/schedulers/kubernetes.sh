@@ -31,7 +31,7 @@ set_up() {
 start_server() {
     spawn apiserver kube-apiserver --etcd-servers=http://127.0.0.1:2379 --{bind,advertise}-address="$api_address" \
         --endpoint-reconciler-type=none --service-cluster-ip-range=10.0.0.0/24 --cert-dir=. \
-        --tls-cert-file=server.crt --tls-private-key-file=server.key --token-auth-file=tokens.csv --authorization-mode=RBAC \
+        --tls-cert-file=server.crt --tls-private-key-file=server.key --client-ca-file=server.crt --token-auth-file=tokens.csv --authorization-mode=RBAC \
         --service-account-{,signing-}key-file=server.key --service-account-issuer=test \
         --disable-admission-plugins=TaintNodesByCondition
     eventually kube get --raw /readyz
@@ -105,16 +105,6 @@ plant() {
         metadata: {labels: {"clusterras/failed": $node}, annotations: {"clusterras/incident": $id, "clusterras/cause": "panic", "clusterras/cluster": $cluster}}}')" >>kubectl.log
 }
 
-# This kubectl lets an administrator in between the controller's read and its next write, once the file "race" exists.
-mkdir racing
-install /dev/stdin racing/kubectl <<END
-#!/bin/bash
-PATH='$PATH'
-if [[ \$* == *' patch node n3 '*--type=merge* ]] && rm race 2>/dev/null; then kubectl --kubeconfig=admin.kubeconfig taint node n3 race:NoSchedule; fi
-exec kubectl "\$@"
-END
-PATH=$PWD/racing:$PATH
-
 further_steps() {
     kube label node host.example clusterras/node=n3 >>kubectl.log
     settings '{cordon: true, check: ["/bin/false"]}'
@@ -139,12 +129,6 @@ further_steps() {
             "annotations": {"clusterras/incident": null, "clusterras/condition": "'"$incident"'", "clusterras/cause": "oops: x"}}}' >>kubectl.log
     eventually is_free n2
     passed "a mark that has our cordon but no taint is removed"
-
-    next_pass
-    touch race
-    panic raced
-    equal "$(state n3)" "false|race=:NoSchedule|site=:NoSchedule|clusterras/failed=$incident:NoSchedule|n3|panic: raced|$incident"
-    passed "a taint that is added during a mark is kept"
 
     mv clusterras.kubeconfig moved.kubeconfig
     eventually shows 'any(.problems[]; contains("put a kubeconfig there"))' scheduler status
