@@ -16,3 +16,11 @@ eventually is_free n3
 fault n2 2
 eventually is_drained n2 'check disk: broken'
 passed "nodes are marked, released and drained in a scheduler of 2,000 nodes"
+
+admin nodes quarantine 'n[1-3]' --why 'a "rack" #7; State=RESUME' >>report.log
+for node in n1 n2 n3; do eventually is_drained "$node" 'quarantine: *a rack #7; State=RESUME*'; done
+fault n2 0
+admin nodes release 'n[1-3]' --why fine >>report.log
+for node in n1 n2 n3; do eventually is_free "$node"; done
+has_problem scheduler_step_failed false
+passed "several nodes are drained and released together"
