@@ -21,7 +21,15 @@ public sealed class DrillTests : IAsyncLifetime
         var run = await AskAsync("drill", word, "n03");
 
         run.ExitCode.ShouldBe(0);
-        node.Requests.ShouldHaveSingleItem().ShouldBe(new DrillRequest { By = Commands.OperatorName.OfThisProcess(), VictimNodeName = "n03", Kind = kind });
+        node.Requests.ShouldHaveSingleItem()
+            .ShouldBe(
+                new DrillRequest
+                {
+                    By = Commands.OperatorName.OfThisProcess(),
+                    VictimNodeName = "n03",
+                    Kind = kind,
+                }
+            );
     }
 
     [Fact]
@@ -44,7 +52,8 @@ public sealed class DrillTests : IAsyncLifetime
         node.Requests[0]
             .ShouldBe(
                 new DrillRequest
-                { By = Commands.OperatorName.OfThisProcess(),
+                {
+                    By = Commands.OperatorName.OfThisProcess(),
                     VictimNodeName = "n03",
                     Kind = EventKind.Panic,
                     WindowMs = 35_000,

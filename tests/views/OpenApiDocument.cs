@@ -17,8 +17,14 @@ internal sealed class OpenApiDocument
     /// <summary>The request headers that every action takes.</summary>
     private static readonly ApiParameter[] ActionHeaders =
     [
-        new("Idempotency-Key", "The command's id: a new random value. Any server answers a retry with the first reply."),
-        new("Command-Deadline", "A time such as 2027-01-20T12:00:30Z, at most 5 minutes ahead. No master accepts the command after it."),
+        new(
+            "Idempotency-Key",
+            "The command's id: a new random value. Any server answers a retry with the first reply."
+        ),
+        new(
+            "Command-Deadline",
+            "A time such as 2027-01-20T12:00:30Z, at most 5 minutes ahead. No master accepts the command after it."
+        ),
         new("On-Behalf-Of", "The person who uses a shared credential, percent-encoded. The audit log adds this name."),
     ];
 

@@ -24,7 +24,8 @@ public sealed record ChangedNodesJson(
 /// <param name="LogIndex">If it is done in one step: its audit entry.</param>
 public sealed record CommandJson(string Result, string Message, ulong? LogIndex) : IReply
 {
-    public static CommandJson Of(GetCommandReply reply) => new(EnumNames.Word(reply.Result), reply.Message, reply.LogIndex.OrNull());
+    public static CommandJson Of(GetCommandReply reply) =>
+        new(EnumNames.Word(reply.Result), reply.Message, reply.LogIndex.OrNull());
 }
 
 /// <summary>The incidents whose actions were released.</summary>
