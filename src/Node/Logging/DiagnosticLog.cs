@@ -356,6 +356,7 @@ internal sealed class DiagnosticLog(ILogger log, CurrentTopology currentTopology
             HandoverReason.GoingDown => "this node is reported to be going down",
             HandoverReason.LeavingVoters => "this node has to leave the voters",
             HandoverReason.DiskStalled => "this node's disk has stalled",
+            HandoverReason.CutOff => "this node is cut off from most of the others",
             _ => reason.ToString(),
         };
 

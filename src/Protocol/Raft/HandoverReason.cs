@@ -14,4 +14,7 @@ public enum HandoverReason
 
     /// <summary>Its disk finishes no write.</summary>
     DiskStalled,
+
+    /// <summary>On etcd: another node reaches more of the cluster.</summary>
+    CutOff,
 }

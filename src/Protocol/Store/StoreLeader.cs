@@ -69,7 +69,8 @@ internal sealed class StoreLeader(
         }
 
         // Take the candidates in rotation, because the one that was tried last may have no access to the store.
-        TransferTo(fit[(fit.FindIndex(node => node == transfer?.Node) + 1) % fit.Count]);
+        var next = fit[(fit.FindIndex(node => node == transfer?.Node) + 1) % fit.Count];
+        TransferTo(next, candidates.IsReported(self) ? HandoverReason.GoingDown : HandoverReason.Requested);
         return true;
     }
 
@@ -87,7 +88,7 @@ internal sealed class StoreLeader(
         outreached = (since, step.Now);
         if (step.Now - since >= options.SilentAfter && MayRetryTransfer)
         {
-            TransferTo(signal.Node);
+            TransferTo(signal.Node, HandoverReason.CutOff);
         }
     }
 
@@ -125,5 +126,9 @@ internal sealed class StoreLeader(
         }
     }
 
-    private void TransferTo(NodeId node) => transfer = (node, step.Now + options.ElectionTimeoutMin);
+    private void TransferTo(NodeId node, HandoverReason reason)
+    {
+        transfer = (node, step.Now + options.ElectionTimeoutMin);
+        step.Note(new DiagnosticEvent.HandingOver(node, reason));
+    }
 }
