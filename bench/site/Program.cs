@@ -103,6 +103,16 @@ internal static class Program
             await IdleAgentComparison.MeasureAsync(cluster, options.Idle, report);
         });
 
+        foreach (var name in options.Schedulers)
+        {
+            await PartAsync("drains", async () =>
+            {
+                var home = Path.Combine(options.Home, name);
+                using var scheduler = new RealScheduler(name, Path.Combine(home, "scheduler"));
+                await new DrainMeasurement(scheduler, home, options).MeasureAsync(report);
+            });
+        }
+
         SiteCluster Cluster(string name) =>
             new(Path.Combine(options.Home, name), options.UsesEtcd)
             {

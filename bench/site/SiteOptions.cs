@@ -6,7 +6,7 @@ namespace ClusterRas.SiteBench;
 /// <summary>The command line.</summary>
 internal sealed class SiteOptions(ParseResult parsed)
 {
-    private static readonly string[] Parts = ["idle", "rasctl", "silent", "storm", "agent"];
+    private static readonly string[] Parts = ["idle", "rasctl", "silent", "storm", "agent", "drains"];
 
     private static readonly Option<int[]> AgentsOption = Numbers(
         "--agents",
@@ -17,7 +17,7 @@ internal sealed class SiteOptions(ParseResult parsed)
     private static readonly Option<string[]> OnlyOption = new("--only")
     {
         Description = $"Measure only these, separated by commas: {string.Join(", ", Parts)}.",
-        DefaultValueFactory = _ => Parts,
+        DefaultValueFactory = _ => [.. Parts.Except(["drains"])],
         Arity = ArgumentArity.ExactlyOne,
         CustomParser = result =>
             result.Tokens[0].Value.Split(',') is var names && names.All(Parts.Contains)
@@ -40,6 +40,16 @@ internal sealed class SiteOptions(ParseResult parsed)
         (0, 64),
         [0, 32]
     );
+    private static readonly Option<int> FaultsOption = Number(
+        "--faults",
+        "Nodes that are drained at once.",
+        (1, 10_000),
+        1000
+    );
+    private static readonly Option<string?> SchedulerOption = new Option<string?>("--scheduler")
+    {
+        Description = "Measure the drains only in this scheduler.",
+    }.AcceptOnlyFromAmong("slurm", "kubernetes");
     private static readonly Option<int> RoundsOption = Number("--rounds", "Storms of each kind.", (1, 100), 3);
     private static readonly Option<int> IdleOption = Number(
         "--idle",
@@ -86,6 +96,10 @@ internal sealed class SiteOptions(ParseResult parsed)
 
     public IEnumerable<int> LogKib => parsed.GetRequiredValue(LogKibOption);
 
+    public int Faults => parsed.GetValue(FaultsOption);
+
+    public string[] Schedulers => parsed.GetValue(SchedulerOption) is { } name ? [name] : ["slurm", "kubernetes"];
+
     public int Rounds => parsed.GetValue(RoundsOption);
 
     public TimeSpan Idle => TimeSpan.FromSeconds(parsed.GetValue(IdleOption));
@@ -111,6 +125,8 @@ internal sealed class SiteOptions(ParseResult parsed)
             EtcdOption,
             PanicsOption,
             LogKibOption,
+            FaultsOption,
+            SchedulerOption,
             RoundsOption,
             IdleOption,
             ProfileOption,
