@@ -22,7 +22,8 @@ public sealed class CommandTests(Browser browser) : PageFixture(browser)
         );
         files = await TlsFiles.InitAsync(nodes);
         nodes.Nodes.ToList().ForEach(files.Enable);
-        nodes[1].Options.AddRange(["--sources=kmsg", $"--kmsg-file={log}"]);
+        nodes[1].Options[nodes[1].Options.IndexOf("--sources") + 1] = "kmsg";
+        nodes[1].Options.Add($"--kmsg-file={log}");
         await nodes.StartAsync();
         token = await files.TokenAsync("ada", "operator");
         await using var tab = await OpenAsync($"{Secure(nodes[2])}#/nodes/n1");

@@ -22,7 +22,7 @@ public sealed partial class AccessControlTests : IDisposable
         [AccessRole.Join] = "Join",
         [AccessRole.Reporter] = "Report Subscribe Complete",
         [AccessRole.Operator] =
-            "CloseIncident AddNote TakeIncident MarkKnown MarkFixed ForgetIssue ReleaseActions Drill Transfer Drain Mute Unmute LabelNodes QuarantineNodes ReleaseNodes ClearConditions VerifyLedger Test SendSysRq AttachLog AnalyzeDump",
+            "CloseIncident GetCommand AddNote TakeIncident MarkKnown MarkFixed ForgetIssue ReleaseActions Drill Transfer Drain Mute Unmute LabelNodes QuarantineNodes ReleaseNodes ClearConditions VerifyLedger Test SendSysRq AttachLog AnalyzeDump",
     };
 
     /// <summary>RPCs that any node may call on another.</summary>

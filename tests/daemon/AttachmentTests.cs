@@ -32,7 +32,9 @@ public sealed class AttachmentTests : IDisposable
                 incidents
                     .SelectMany(one => one.Attachments)
                     .All(one =>
-                        others.Count(node => File.Exists(Path.Combine(node.Data, "attachments", one.Sha256))) >= 3
+                        others.Count(node =>
+                            new Evidence.Store.TextStore(Path.Combine(node.Data, "attachments")).Has(one.Sha256)
+                        ) >= 3
                     )
             )
         );

@@ -5,7 +5,7 @@ namespace ClusterRas.Daemon.Tests;
 /// <summary>Ids, deadlines, results and authors of commands, through the HTTP API and rasctl.</summary>
 public sealed class CommandTests : IDisposable
 {
-    private readonly RealCluster cluster = new(3);
+    private readonly RealCluster cluster = new(3, tuning: new([new(Fabric.ClusterOption.AgentPort, Ports.Next())]));
     private TlsFiles tls = null!;
     private HttpClient http = null!;
 
@@ -24,6 +24,7 @@ public sealed class CommandTests : IDisposable
 
         await RetriesGetTheFirstReplyAsync();
         await LateAndRefusedCommandsStaySoAsync();
+        await OneOfThreeOperatorsAddsANodeAsync();
         await AuthorsAndReasonsAreKeptWholeAsync();
 
         cluster.Nodes.ToList().ForEach(node => node.Kill());
@@ -42,6 +43,9 @@ public sealed class CommandTests : IDisposable
         (await PostAsync(3, "nodes/quarantine", Body, "o/ne")).ShouldBe(first);
         (await PostAsync(3, "nodes/release", Body, "three")).Result.ShouldBe("unchanged");
         (await PostAsync(3, "nodes/release", Body, "o/ne")).Text.ShouldContain("another request has used");
+        http.DefaultRequestHeaders.Add("On-Behalf-Of", "bob");
+        (await PostAsync(3, "nodes/quarantine", Body, "o/ne")).Text.ShouldContain("another request has used");
+        http.DefaultRequestHeaders.Remove("On-Behalf-Of");
         var window = await PostAsync(1, "maintenance", """{"hosts": "n2", "for": "1s"}""", "window");
         (await PostAsync(2, "maintenance", """{"hosts": "n2", "for": "1s"}""", "window")).ShouldBe(window);
 
@@ -58,16 +62,28 @@ public sealed class CommandTests : IDisposable
         (await PostAsync(1, "nodes/quarantine", Body, "late", past)).Result.ShouldBe("never");
         (await PostAsync(2, "nodes/quarantine", Body, "late")).Result.ShouldBe("never");
 
+        (await RasctlAsync("command", "lost", "--deadline", "30s")).Status.ShouldBe(2);
         (await http.GetStringAsync(Url(3, "commands/lost"))).ShouldContain("\"pending\"");
         (await http.GetStringAsync(Url(3, $"commands/lost?deadline={past}"))).ShouldContain("\"never\"");
         (await PostAsync(1, "nodes/quarantine", Body, "lost")).Result.ShouldBe("never");
 
         (await PostAsync(1, "nodes/quarantine", """{"hosts": "n9"}""", "typo")).Status.ShouldBe(404);
         (await RasctlAsync("command", "typo")).Out.ShouldMatch("^refused: .*n9");
+        var precise = $"{DateTime.UtcNow.AddMinutes(1):s}.123456789+00:00";
+        (await PostAsync(1, "mutes/999/end", "{}", "no mute", precise)).Result.ShouldBe("refused");
         foreach (var deadline in (string[])["soon", "2027-01-09T12:00:00", $"{DateTime.UtcNow.AddHours(1):s}Z"])
         {
             (await PostAsync(1, "nodes/quarantine", Body, "slip", deadline)).Text.ShouldContain("Command-Deadline");
         }
+    }
+
+    private async Task OneOfThreeOperatorsAddsANodeAsync()
+    {
+        var runs = await Task.WhenAll(
+            cluster.Nodes.Select(node => RasctlAsync("nodes", "add", "cn6", "--by", node.Name))
+        );
+
+        runs.Count(run => run.Out.Contains("added 1 node", StringComparison.Ordinal)).ShouldBe(1, runs[0].Error);
     }
 
     private async Task AuthorsAndReasonsAreKeptWholeAsync()

@@ -41,7 +41,7 @@ public sealed class SerialConsoleTests
         (await RunAsync("sysrq n3 c --yes --by mallory")).Out.ShouldContain("Trigger a crash");
         conmand.KeysOf("n3").ShouldBe("7hc");
         var entry = (await cluster[1].Operator.ListActsAsync(new())).Acts.Single(one => one.Action == "sysrq");
-        (entry.NodeName, entry.Detail, entry.By).ShouldBe(("n3", "c", "admin"));
+        (entry.NodeName, entry.Detail, entry.By).ShouldBe(("n3", "c", "admin (mallory)"));
 
         Task<Rasctl> RunAsync(string command) =>
             Rasctl.RunAsync(

@@ -66,7 +66,7 @@ public sealed class SiteRestoreTests
                 .Operator.DrillAsync(new() { VictimNodeName = "n1", Kind = EventKind.MemoryFault }, RealNode.Soon);
         }
 
-        await UntilShownAsync("which is not in this server's log", "scheduler", "status");
+        await UntilShownAsync("until an administrator resumes it", "scheduler", "status");
         var processes = next.Nodes.Select(node => node.ProcessId).ToList();
 
         var output = await RunManualAsync(next, files);

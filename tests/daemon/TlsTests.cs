@@ -18,8 +18,7 @@ public sealed class TlsTests : IDisposable
         var local = await Rasctl.RunAsync(files.In("n2/topology.json"), "drain", "n3", "--by", "somebody-else");
         local.Status.ShouldBe(0, local.Error);
         var audit = await files.RunAsync("audit", "--credentials", files.Admin, "--node", "n2");
-        audit.ShouldContain("root@n2");
-        audit.ShouldNotContain("somebody-else");
+        audit.ShouldContain("root@n2 (somebody-else)");
 
         var anonymous = await Rasctl.RunAsync(cluster.TopologyPath, "status");
         anonymous.Status.ShouldBe(1);

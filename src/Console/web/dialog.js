@@ -66,8 +66,9 @@ class Dialog extends Component {
     const { path, ifEmpty = {}, values, title, refusals } = mine.action;
     const blanks = Object.fromEntries(Object.entries(ifEmpty).filter(([name]) => !entered[name]));
     if (mine.sent?.state === "failed") dismiss(mine.sent);
-    mine.sent = attempt({ title, path: path.replace("{id}", String(id)), values: { ...entered, ...blanks, ...values }, labels, refusals });
-    mine.problem = mine.sent ? "" : "The same action is still waiting for the cluster. Its outcome will appear at the top of the page.";
+    const sent = attempt({ title, path: path.replace("{id}", String(id)), values: { ...entered, ...blanks, ...values }, labels, refusals });
+    mine.sent = sent ?? mine.sent;
+    mine.problem = sent ? "" : "The same action is still waiting for the cluster. Its outcome will appear at the top of the page.";
   }
 
   render() {

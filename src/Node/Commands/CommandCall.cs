@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using ClusterRas.Fabric;
@@ -54,7 +53,7 @@ internal sealed record CommandCall(
         masterWithin = masterWithin < callLasts - ReplyTime ? masterWithin : callLasts - ReplyTime;
         var ticket = new CommandTicket(
             id.Length > 0 ? IdOf(id) : BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)),
-            Hash([.. Encoding.UTF8.GetBytes(context.Method), 0, .. request.ToByteArray()]),
+            Hash([.. Encoding.UTF8.GetBytes($"{context.Method}\0{audit.By}\0"), .. request.ToByteArray()]),
             (now + lifetime).ToUnixTimeMilliseconds()
         );
         return new(
@@ -74,6 +73,12 @@ internal sealed record CommandCall(
             ? Hash(Encoding.UTF8.GetBytes(id))
             : throw Invalid($"a command's id (Idempotency-Key) has 1 to {IdLengthMax} characters, not {id.Length}");
 
+    /// <param name="name">Of the header or parameter.</param>
+    /// <exception cref="RpcException">The text is not a time.</exception>
+    public static DateTimeOffset ParseDeadline(string name, string text) =>
+        CommandHeaders.ParseDeadline(text)
+        ?? throw Invalid($"{name} takes a time such as 2027-01-20T12:00:30Z, not {Spelling.Shown(text)}");
+
     /// <summary>The request for an order that was made from this status.</summary>
     public EntryPayload.OrderRequested Request(Order order, NodeStatus status) =>
         new(order with { Id = RequestNumber }, status.CommitIndex);
@@ -85,16 +90,7 @@ internal sealed record CommandCall(
             return null;
         }
 
-        string[] formats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz"];
-        var style = DateTimeStyles.AssumeUniversal;
-        if (
-            !DateTimeOffset.TryParseExact(text, formats, CultureInfo.InvariantCulture, style, out var deadline)
-            || deadline <= DateTimeOffset.UnixEpoch
-        )
-        {
-            throw Invalid($"Command-Deadline takes a time such as 2027-01-20T12:00:30Z, not {Spelling.Shown(text)}");
-        }
-
+        var deadline = ParseDeadline("Command-Deadline", text);
         return deadline <= now + LifetimeMax
             ? deadline
             : throw Invalid(

@@ -49,7 +49,13 @@ internal sealed class ApiQueries(
     {
         // Routing decodes every character but the slash.
         var key = request.InPath("key").Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
-        var asked = new Wire.V1.GetCommandRequest { Id = key, DeadlineUnixMs = (ulong)(query.Deadline ?? 0) };
+        var asked = new Wire.V1.GetCommandRequest { Id = key };
+        if (query.Deadline.Length > 0)
+        {
+            var deadline = Commands.CommandCall.ParseDeadline("deadline", query.Deadline);
+            asked.DeadlineUnixMs = (ulong)deadline.ToUnixTimeMilliseconds();
+        }
+
         return CommandJson.Of(await cluster.GetCommand(asked, request.Call));
     }
 
@@ -74,8 +80,8 @@ internal sealed class ApiQueries(
 
     private sealed class CommandQuery(ApiValues given)
     {
-        public long? Deadline { get; } =
-            given.Time("Its Command-Deadline. Without it, an action that never arrived stays pending.");
+        public string Deadline { get; } =
+            given.Text("Its Command-Deadline, exactly. Without it, an action that never arrived stays pending.");
     }
 
     private sealed class StatusQuery(ApiValues given)

@@ -95,7 +95,7 @@ internal sealed class ApiTriage(TriageService triage, ClusterService cluster) : 
     {
         public bool Off { get; } = given.Flag("Leave it without an owner.");
         public bool Force { get; } = given.Flag("Also if another operator has taken it.");
-        public string From { get; } = given.Text("Like force, but only if this operator still owns it.");
+        public string From { get; } = given.Text("Like force, but refused if yet another operator owns it.");
         public string Why { get; } = given.Text("Shown among the notes.");
     }
 

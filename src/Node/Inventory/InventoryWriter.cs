@@ -87,8 +87,18 @@ internal sealed class InventoryWriter(
             await cluster.CommitOrThrowAsync(entry with { KeepsRemovals = isImport }, stop);
         }
 
-        // An agent that has joined meanwhile was not declared, and lacks its labels.
-        var site = (await feed.ReadAsync().WaitAsync(stop)).Nodes;
+        // The master leaves out the nodes that another operator has just added, or that have just joined.
+        var declared = await feed.ReadAsync().WaitAsync(stop);
+        var added = declared
+            .State.Audit.Entries.Select(static entry => entry.Payload)
+            .OfType<EntryPayload.NodesDeclared>()
+            .Where(entry => entry.Audit == audit)
+            .SelectMany(static entry => entry.Nodes)
+            .Select(static node => node.Name)
+            .Intersect(declarations.SelectMany(static entry => entry.Nodes).Select(static node => node.Name));
+
+        // An agent that has joined meanwhile lacks its labels.
+        var site = declared.Nodes;
         var labels = Checked(() => InventoryPlan.Labels(site, Select(site), audit));
         var changed = new List<NodeId>();
         foreach (var batch in labels.Chunk(EntriesAtOnce))
@@ -98,7 +108,6 @@ internal sealed class InventoryWriter(
             changed.AddRange(decided.SelectMany(static labelled => labelled));
         }
 
-        var added = declarations.SelectMany(static entry => entry.Nodes).Select(static node => node.Name);
         return Reply(site, nodes, [.. added], changed, corrections.SelectMany(static entry => entry.Ids()));
 
         List<DeclaredNode> Select(SiteDirectory now) => isImport ? InventoryPlan.Untouched(now, listed) : listed;

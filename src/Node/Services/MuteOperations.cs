@@ -57,12 +57,12 @@ internal sealed class MuteOperations(StatusFeed feed, StatusView view, ClusterCl
         var rest = Active(outcome.After);
         if (outcome.Change?.Payload is not EntryPayload.Unmuted ended)
         {
-            throw Refused(
-                StatusCode.NotFound,
-                rest is null
-                    ? $"no mute {request.Id} is active: it has already ended, or is unknown"
-                    : $"mute {request.Id} does not cover {NodeResolver.Shown(Named(outcome.After).Select(view.Name))}, or has already ended there"
-            );
+            throw rest is null
+                ? NotActive(request.Id)
+                : Refused(
+                    StatusCode.NotFound,
+                    $"mute {request.Id} does not cover {NodeResolver.Shown(Named(outcome.After).Select(view.Name))}, or has already ended there"
+                );
         }
 
         return new()
@@ -72,9 +72,9 @@ internal sealed class MuteOperations(StatusFeed feed, StatusView view, ClusterCl
         };
 
         CommandPlan Prepare(NodeStatus status) =>
-            Active(status) is null
-                ? new CommandPlan.Nothing()
-                : new CommandPlan.One(new EntryPayload.Unmuted(index, call.Audit) { Nodes = Named(status) });
+            Active(status) is not null ? new EntryPayload.Unmuted(index, call.Audit) { Nodes = Named(status) }
+            : HasExisted(status.State, index) ? (CommandPlan)new CommandPlan.Nothing()
+            : throw NotActive(request.Id);
 
         EntryPayload.Muted? Active(NodeStatus status) =>
             status.State.NotificationRules.Mutes.GetValueOrDefault(index) is { } mute
@@ -107,6 +107,14 @@ internal sealed class MuteOperations(StatusFeed feed, StatusView view, ClusterCl
 
         return reply;
     }
+
+    /// <summary>False also for a mute that ended long ago, which is then refused like a mistyped id.</summary>
+    private static bool HasExisted(ClusterState state, LogIndex mute) =>
+        state.NotificationRules.Mutes.ContainsKey(mute)
+        || state.Audit.Entries.Exists(entry => entry.Payload is EntryPayload.Unmuted end && end.Mute == mute);
+
+    private static RpcException NotActive(ulong id) =>
+        Refused(StatusCode.NotFound, $"no mute {id} is active: it has already ended, or is unknown");
 
     private static long CheckedEnd(V1.Mute mute)
     {

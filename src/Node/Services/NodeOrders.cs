@@ -19,9 +19,7 @@ internal sealed class NodeOrders(CommandExecutor commands, ConditionTypes types)
         }
 
         var call = commands.Begin(context, request, request.By, request.Why);
-        var (by, why, _) = call.Audit;
-        var condition = ConditionBounds.Fit(Condition.OfQuarantine($"by {by}{(why.Length > 0 ? $": {why}" : "")}"));
-        return SendAsync(call, request.Hosts, new Order.Quarantine(condition.Reason, call.Audit));
+        return SendAsync(call, request.Hosts, new Order.Quarantine(QuarantineReason(call.Audit), call.Audit));
     }
 
     public Task<V1.ChangedNodes> ReleaseAsync(V1.QuarantineRequest request, ServerCallContext context)
@@ -68,6 +66,16 @@ internal sealed class NodeOrders(CommandExecutor commands, ConditionTypes types)
             Count = removed.Count,
             QuarantinedHosts = HostList.Compress((decision?.Quarantined ?? []).Select(outcome.After.Nodes.NameOf)),
         };
+    }
+
+    /// <summary>A condition has less room for its reason than the audit entry, which keeps all of it.</summary>
+    internal static string QuarantineReason(AuditDetails audit)
+    {
+        const string Marker = "... (see rasctl audit)";
+        var whole = $"by {audit.By}{(audit.Why.Length > 0 ? $": {audit.Why}" : "")}";
+        return Fit(whole).Length == whole.Length ? Fit(whole) : Fit(Marker + whole)[Marker.Length..] + Marker;
+
+        static string Fit(string reason) => ConditionBounds.Fit(Condition.OfQuarantine(reason)).Reason;
     }
 
     /// <summary>Checks what is not in the log. The master checks for quarantines.</summary>

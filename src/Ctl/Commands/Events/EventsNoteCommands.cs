@@ -45,7 +45,7 @@ internal static class EventsNoteCommands
         var force = new Option<bool>("--force") { Description = "Also if another operator has taken it" };
         var from = new Option<string?>("--from")
         {
-            Description = "Like --force, but only if this operator still owns it",
+            Description = "Like --force, but refused if yet another operator owns it",
             HelpName = "NAME",
         };
         var command = new Command("take", "Become the owner of an incident.") { id, off, force, from };

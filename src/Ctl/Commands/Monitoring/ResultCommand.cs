@@ -12,11 +12,11 @@ internal static class ResultCommand
     public static Command Create(AskingOptions asking, Surroundings surroundings)
     {
         var id = new Argument<string>("ID") { Description = "The id that rasctl printed, or an Idempotency-Key" };
-        var deadline = TimeOption.Create(
-            "--deadline",
-            "The command's deadline. Without it, a command that never arrived stays pending",
-            surroundings.Clock
-        );
+        var deadline = new Option<string?>("--deadline")
+        {
+            Description = "The command's deadline. Without it, a command that never arrived stays pending",
+            HelpName = "TIME",
+        };
         var command = new Command("command", "Show the result of a change that was not confirmed.") { id, deadline };
         command.SetAction(
             async (parsed, stop) =>
@@ -24,7 +24,7 @@ internal static class ResultCommand
                 var request = new GetCommandRequest
                 {
                     Id = parsed.GetRequiredValue(id),
-                    DeadlineUnixMs = (ulong)Math.Max(0, parsed.GetValue(deadline)?.ToUnixTimeMilliseconds() ?? 0),
+                    DeadlineUnixMs = parsed.GetValue(deadline) is { } text ? UnixMsOf(text) : 0,
                 };
                 using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
                 var reply = await asked.ReadAsync(
@@ -44,4 +44,11 @@ internal static class ResultCommand
         );
         return command;
     }
+
+    private static ulong UnixMsOf(string text) =>
+        Wire.CommandHeaders.ParseDeadline(text) is { } time
+            ? (ulong)time.ToUnixTimeMilliseconds()
+            : throw RefusedException.Usage(
+                $"--deadline takes the command's exact deadline, such as 2027-01-20T12:00:30Z, not \"{Printable.Of(text)}\"."
+            );
 }
