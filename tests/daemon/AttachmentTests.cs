@@ -1,5 +1,6 @@
 using System.Formats.Tar;
 using System.IO.Compression;
+using Grpc.Core;
 
 namespace ClusterRas.Daemon.Tests;
 
@@ -27,17 +28,19 @@ public sealed class AttachmentTests : IDisposable
         var incidents = await cluster.SameOnAllAsync("the attachments", all =>
             all.Sum(one => one.Attachments.Count) == 4
         );
-        await cluster.UntilAsync("three live nodes hold each text again", () =>
-            Task.FromResult(
-                incidents
-                    .SelectMany(one => one.Attachments)
-                    .All(one =>
-                        others.Count(node =>
-                            new Evidence.Store.TextStore(Path.Combine(node.Data, "attachments")).Has(one.Sha256)
-                        ) >= 3
-                    )
-            )
-        );
+        var digests = incidents.SelectMany(one => one.Attachments).Select(one => one.Sha256).Distinct().ToList();
+        await cluster.UntilAsync("three live nodes hold each text again", async () =>
+        {
+            var held = new List<string>();
+            foreach (var node in others)
+            {
+                // With digests, a server sends only the texts that it has itself.
+                using var call = node.Texts.ExportTexts(new() { Sha256 = { digests } }, RealNode.Soon);
+                held.AddRange(await call.ResponseStream.ReadAllAsync().Select(text => text.Sha256).ToListAsync());
+            }
+
+            return digests.TrueForAll(digest => held.Count(one => one == digest) >= 3);
+        });
         Directory.Delete(
             Directory.CreateDirectory(Path.Combine(others[3].Data, "attachments")).FullName,
             recursive: true

@@ -70,6 +70,8 @@ internal sealed class RealNode : IDisposable
 
     public Events.EventsClient Programs => new(channel);
 
+    public Attachments.AttachmentsClient Texts => new(channel);
+
     public Restore.RestoreClient Restore => new(channel);
 
     public Probe.HealthClient Health => new(channel);
