@@ -7,13 +7,13 @@ namespace ClusterRas.Daemon.Tests;
 [SupportedOSPlatform("linux")]
 public sealed class SiteRestoreTests
 {
-    // Slurm with the one node c1. It records every update.
+    // Slurm with the one node c1. It records every update, and removes the quotes around a reason as scontrol does.
     private const string Scontrol = """
         #!/bin/sh
         cd "$(dirname "$0")"
         if [ "$1" = update ]; then
             echo "$3" >>updates
-            if [ "$3" = State=DRAIN ]; then printf '   State=IDLE+DRAIN\n   %s [root@1]\n' "$4"; else echo '   State=IDLE'; fi >next
+            if [ "$3" = State=DRAIN ]; then printf '   State=IDLE+DRAIN\n   %s [root@1]\n' "$(printf %s "$4" | tr -d '"')"; else echo '   State=IDLE'; fi >next
             mv next state
         else
             echo NodeName=c1
@@ -66,7 +66,7 @@ public sealed class SiteRestoreTests
                 .Operator.DrillAsync(new() { VictimNodeName = "n1", Kind = EventKind.MemoryFault }, RealNode.Soon);
         }
 
-        await UntilShownAsync("until an administrator resumes it", "scheduler", "status");
+        await UntilShownAsync("which is not in this server's log", "scheduler", "status");
         var processes = next.Nodes.Select(node => node.ProcessId).ToList();
 
         var output = await RunManualAsync(next, files);
