@@ -32,6 +32,7 @@ internal sealed class StormComparison(SiteCluster cluster, SyntheticAgents agent
                 "CPU ms each, to last ack",
                 "CPU ms each, to quiet log",
                 "of that in etcd",
+                "CPU ms each, with the reboot",
             ],
             [
                 Row($"etcd {etcd.Version} puts with TLS", puts),
@@ -42,7 +43,7 @@ internal sealed class StormComparison(SiteCluster cluster, SyntheticAgents agent
         {
             var ms = Median(results, burst => burst.Ms);
             report.Aim($"{kib} KiB logs, all acked", ms / 1000, 10, " s");
-            report.Aim($"{kib} KiB logs, panics / puts", ms / Median(puts, burst => burst.Ms), 1.5, "x");
+            report.Aim($"{kib} KiB logs, panics / puts", ms / Median(puts, burst => burst.Ms), 0.8, "x");
         }
     }
 
@@ -57,6 +58,7 @@ internal sealed class StormComparison(SiteCluster cluster, SyntheticAgents agent
             $"{Median(bursts, burst => burst.CpuMsToAck) / count:0.00}",
             $"{Median(bursts, burst => burst.CpuMs) / count:0.00}",
             $"{Median(bursts, burst => burst.EtcdCpuMs) / count:0.00}",
+            $"{Median(bursts, burst => burst.CpuMs + burst.RebootCpuMs) / count:0.00}",
         ];
 
     private async Task<Burst> PutAsync(EtcdMembers etcd, EtcdPut put)

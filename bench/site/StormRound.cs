@@ -55,10 +55,12 @@ internal sealed class StormRound(
         await CheckAsync(master, before, acks, hasLogs: logKib > 0);
         var opened = await NotifiedAsync("opened", acks, startedAt);
 
-        var bootedAt = Stopwatch.GetTimestamp();
+        var (bootedAt, cpuMsAtBoot) = (Stopwatch.GetTimestamp(), ServerCpuMs + BackEndCpuMs);
         await agents.RebootAsync(victims);
         var joined = Stopwatch.GetElapsedTime(bootedAt);
         var closed = await NotifiedAsync("closed", acks, bootedAt);
+        await QuietAsync();
+        var rebootMs = ServerCpuMs + BackEndCpuMs - cpuMsAtBoot;
         Require(
             (await cluster.IncidentsAsync(master, after: before)).Count(one => one.CloseReason != "Rebooted"),
             "were not closed by the boot"
@@ -69,7 +71,8 @@ internal sealed class StormRound(
             $"- {logKib} KiB logs: last ack after {time.TotalSeconds:0.0} s ({acks.Values.Count(ack => ack.Witness != master)} by other servers; "
                 + $"the load generator took {(ownMsAtAck - own) / 1000:0.0} CPU s), log quiet after {quiet.TotalSeconds:0} s{opened}; "
                 + $"all booted in {joined.TotalSeconds:0} s{closed}; slowest status {operators.SlowestStatus.TotalSeconds:0.0} s, "
-                + $"overview {operators.SlowestOverview.TotalSeconds:0.0} s; peak memory {memoryMiB:0} MiB"
+                + $"overview {operators.SlowestOverview.TotalSeconds:0.0} s; "
+                + $"CPU ms each: {(serverMs + etcdMs) / count:0.0} until quiet, {rebootMs / count:0.0} for the boot; peak memory {memoryMiB:0} MiB"
                 + (masterAfter == master ? "" : "; the master changed")
         );
         options.Memory?.Check(memoryMiB);
@@ -78,7 +81,7 @@ internal sealed class StormRound(
             throw new FixtureFailedException($"a live server was declared unresponsive: {silence}");
         }
 
-        return new(time.TotalMilliseconds, cpuMsAtAck - servers - backEnd, serverMs + etcdMs, etcdMs);
+        return new(time.TotalMilliseconds, cpuMsAtAck - servers - backEnd, serverMs + etcdMs, etcdMs, rebootMs);
     }
 
     private static void Require(int wrong, string what)
@@ -141,4 +144,4 @@ internal sealed class StormRound(
 }
 
 /// <summary>One round of panics or puts. CPU times are sums over all servers and etcd members.</summary>
-internal sealed record Burst(double Ms, double CpuMsToAck, double CpuMs, double EtcdCpuMs);
+internal sealed record Burst(double Ms, double CpuMsToAck, double CpuMs, double EtcdCpuMs, double RebootCpuMs = 0);
