@@ -13,7 +13,7 @@ internal sealed record IncidentIndex(
     ImmutableSortedDictionary<IncidentId, Incident> All,
     ImmutableSortedSet<IncidentId> Ids,
     ImmutableSortedSet<IncidentId> Dismissed,
-    ImmutableSortedDictionary<NodeId, ImmutableSortedDictionary<IncidentId, Incident>> Outages,
+    ImmutableSortedDictionary<NodeId, ImmutableSortedSet<IncidentId>> Outages,
     ChangeList<IncidentId>? LastChange
 )
 {
@@ -21,24 +21,24 @@ internal sealed record IncidentIndex(
         ImmutableSortedDictionary<IncidentId, Incident>.Empty,
         [],
         [],
-        ImmutableSortedDictionary<NodeId, ImmutableSortedDictionary<IncidentId, Incident>>.Empty,
+        ImmutableSortedDictionary<NodeId, ImmutableSortedSet<IncidentId>>.Empty,
         null
     );
 
     public static IncidentIndex Of(IEnumerable<Incident> incidents) =>
-        incidents.Aggregate(Empty, static (index, incident) => index.With(incident));
+        incidents.Aggregate(Empty, static (index, incident) => index.With(incident, before: null));
 
-    public ImmutableSortedDictionary<IncidentId, Incident> OutagesOf(NodeId victim) =>
-        Outages.GetValueOrDefault(victim) ?? ImmutableSortedDictionary<IncidentId, Incident>.Empty;
+    public ImmutableSortedSet<IncidentId> OutagesOf(NodeId victim) => Outages.GetValueOrDefault(victim) ?? [];
 
-    public IncidentIndex With(Incident incident) =>
+    /// <param name="before">The version that it replaces; null if it is new.</param>
+    public IncidentIndex With(Incident incident, Incident? before) =>
         new(
             All.SetItem(incident.Id, incident),
-            Ids.Add(incident.Id),
+            before is null ? Ids.Add(incident.Id) : Ids,
             incident.DismissedAt is null ? Dismissed.Remove(incident.Id) : Dismissed.Add(incident.Id),
-            incident.Kind.IsOnlyNoted()
+            before is not null || incident.Kind.IsOnlyNoted()
                 ? Outages
-                : Outages.SetItem(incident.Victim, OutagesOf(incident.Victim).SetItem(incident.Id, incident)),
+                : Outages.SetItem(incident.Victim, OutagesOf(incident.Victim).Add(incident.Id)),
             new(incident.Id, LastChange)
         );
 

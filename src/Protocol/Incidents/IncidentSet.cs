@@ -82,7 +82,61 @@ internal readonly record struct IncidentSet(
 
     /// <param name="boots">The boots before this entry.</param>
     public IncidentSet Apply(Entry entry, BootRegistry boots, Instant now) =>
-        ApplyPayload(entry, boots, now).Dated(entry, this);
+        entry.Payload switch
+        {
+            EntryPayload.Opened opened => With(
+                entry,
+                before: null,
+                IncidentChanges.Open(entry, opened, boots.Of(opened.Victim), now),
+                opened.Report
+            ),
+            EntryPayload.Reported reported => ApplyReported(entry, reported, now),
+            EntryPayload.Answered answered => Change(entry, answered.Incident, one =>
+                IncidentChanges.Answer(one, answered)
+            ),
+            EntryPayload.Released released => Change(entry, released.Incident, one => one.After(entry.Index, released)),
+            EntryPayload.FellSilent silent => Change(entry, silent.Incident, static one =>
+                one with
+                {
+                    FellSilent = true,
+                }
+            ),
+            EntryPayload.SilenceSeen seen => Change(entry, seen.Incident, one =>
+                IncidentChanges.AddSilence(one, entry.Index, seen)
+            ),
+            EntryPayload.Closed closed => Change(entry, closed.Incident, one =>
+                IncidentChanges.Close(one, entry.Index, closed, now)
+            ),
+            EntryPayload.HoldDecided hold => Change(entry, hold.Incidents, one =>
+                ActionHold.Apply(one, entry.Index, hold.IsHeld)
+            ),
+            EntryPayload.Notified notified => Change(entry, notified.Incident, one =>
+                IncidentChanges.AddNotification(one, entry.Index, notified)
+            ),
+            EntryPayload.Attached attached => Change(entry, attached.Incident, one =>
+                AttachmentRules.Apply(one, entry.Index, attached.Attachment)
+            ),
+            EntryPayload.ConditionChanged change => Change(entry, change.Incident, one =>
+                one with
+                {
+                    Condition = one.Condition?.After(entry, change),
+                }
+            ),
+            EntryPayload.Ordered { IsChange: true, Order: Order.Annotate { Incident: { } id } order } => Change(
+                entry,
+                id,
+                one => one with { Notes = [.. one.Notes, IncidentNote.Of(entry, order)] }
+            ),
+            EntryPayload.Joined joined when boots.Of(joined.Node)?.Current != joined.Boot => Change(
+                entry,
+                Open.GetValueOrDefault(joined.Node) ?? [],
+                one => IncidentChanges.AfterJoin(one, entry.Index, joined.Boot)
+            ),
+            EntryPayload.AgentsRemoved removed => Change(entry, OpenOf(removed.Nodes), one =>
+                IncidentChanges.Close(one, CloseReason.Operator, removed.Audit.By, entry.Index)
+            ),
+            _ => this,
+        };
 
     public IncidentSet Without(IncidentId id)
     {
@@ -107,53 +161,7 @@ internal readonly record struct IncidentSet(
         );
     }
 
-    private IncidentSet ApplyPayload(Entry entry, BootRegistry boots, Instant now) =>
-        entry.Payload switch
-        {
-            EntryPayload.Opened opened => With(
-                IncidentChanges.Open(entry, opened, boots.Of(opened.Victim), now),
-                opened.Report
-            ),
-            EntryPayload.Reported reported => ApplyReported(entry.Index, reported, now),
-            EntryPayload.Answered answered => Change(answered.Incident, one => IncidentChanges.Answer(one, answered)),
-            EntryPayload.Released released => Change(released.Incident, one => one.After(entry.Index, released)),
-            EntryPayload.FellSilent silent => Change(silent.Incident, static one => one with { FellSilent = true }),
-            EntryPayload.SilenceSeen seen => Change(seen.Incident, one =>
-                IncidentChanges.AddSilence(one, entry.Index, seen)
-            ),
-            EntryPayload.Closed closed => Change(closed.Incident, one =>
-                IncidentChanges.Close(one, entry.Index, closed, now)
-            ),
-            EntryPayload.HoldDecided hold => Change(hold.Incidents, one =>
-                ActionHold.Apply(one, entry.Index, hold.IsHeld)
-            ),
-            EntryPayload.Notified notified => Change(notified.Incident, one =>
-                IncidentChanges.AddNotification(one, entry.Index, notified)
-            ),
-            EntryPayload.Attached attached => Change(attached.Incident, one =>
-                AttachmentRules.Apply(one, entry.Index, attached.Attachment)
-            ),
-            EntryPayload.ConditionChanged change => Change(change.Incident, one =>
-                one with
-                {
-                    Condition = one.Condition?.After(entry, change),
-                }
-            ),
-            EntryPayload.Ordered { IsChange: true, Order: Order.Annotate { Incident: { } id } order } => Change(
-                id,
-                one => one with { Notes = [.. one.Notes, IncidentNote.Of(entry, order)] }
-            ),
-            EntryPayload.Joined joined when boots.Of(joined.Node)?.Current != joined.Boot => Change(
-                Open.GetValueOrDefault(joined.Node) ?? [],
-                one => IncidentChanges.AfterJoin(one, entry.Index, joined.Boot)
-            ),
-            EntryPayload.AgentsRemoved removed => Change(OpenOf(removed.Nodes), one =>
-                IncidentChanges.Close(one, CloseReason.Operator, removed.Audit.By, entry.Index)
-            ),
-            _ => this,
-        };
-
-    private IncidentSet ApplyReported(LogIndex index, EntryPayload.Reported reported, Instant now)
+    private IncidentSet ApplyReported(Entry entry, EntryPayload.Reported reported, Instant now)
     {
         // Look for a duplicate in this incident only, not in ByReport. Nodes forget old incidents at different times,
         // and all must reach the same state.
@@ -165,23 +173,7 @@ internal readonly record struct IncidentSet(
             return this;
         }
 
-        return With(IncidentChanges.AddReport(incident, index, reported, now), reported.Report);
-    }
-
-    /// <summary>Adds an entry's wall-clock time to the incident that it changed, or to those that it closed.</summary>
-    private IncidentSet Dated(Entry entry, IncidentSet before)
-    {
-        if (entry.UnixMs is not { } time)
-        {
-            return this;
-        }
-
-        if (IncidentOf(entry) is not { } id)
-        {
-            return ClosedBy(entry, before).Aggregate(this, (set, closed) => set.With(closed.Dated(entry, time)));
-        }
-
-        return Find(id) is { } incident && incident != before.Find(id) ? With(incident.Dated(entry, time)) : this;
+        return With(entry, incident, IncidentChanges.AddReport(incident, entry.Index, reported, now), reported.Report);
     }
 
     private IEnumerable<IncidentId> OpenOf(EquatableArray<NodeId> nodes)
@@ -190,19 +182,28 @@ internal readonly record struct IncidentSet(
         return nodes.Distinct().SelectMany(node => open.GetValueOrDefault(node) ?? []).Order();
     }
 
-    private IncidentSet Change(IncidentId id, Func<Incident, Incident> change) =>
-        Find(id) is { } incident ? With(change(incident)) : this;
+    private IncidentSet Change(Entry entry, IncidentId id, Func<Incident, Incident> change) =>
+        Find(id) is { } before && change(before) is var after && after != before ? With(entry, before, after) : this;
 
-    private IncidentSet Change(IEnumerable<IncidentId> ids, Func<Incident, Incident> change) =>
-        ids.Aggregate(this, (set, id) => set.Change(id, change));
+    private IncidentSet Change(Entry entry, IEnumerable<IncidentId> ids, Func<Incident, Incident> change) =>
+        ids.Aggregate(this, (set, id) => set.Change(entry, id, change));
 
-    private IncidentSet With(Incident incident, EventReport? newReport = null) =>
-        new(
-            Index.With(incident),
-            OpenAfter(incident, incident.IsOpen),
-            newReport is null ? ByReport : ByReport.SetItem(newReport.Id, incident.Id),
-            Conditions.With(incident.Condition)
+    /// <summary>Stores an incident that an entry has changed. It gets the entry's time if the entry belongs to it or has closed it.</summary>
+    /// <param name="before">Null if the incident is new.</param>
+    private IncidentSet With(Entry entry, Incident? before, Incident after, EventReport? newReport = null)
+    {
+        if (entry.UnixMs is { } time && (IncidentOf(entry) is not null || after.ClosedAt == entry.Index))
+        {
+            after = after.Dated(entry, time);
+        }
+
+        return new(
+            Index.With(after, before),
+            before?.IsOpen == after.IsOpen ? Open : OpenAfter(after, after.IsOpen),
+            newReport is null ? ByReport : ByReport.SetItem(newReport.Id, after.Id),
+            Conditions.With(after.Condition)
         );
+    }
 
     private ImmutableSortedDictionary<NodeId, ImmutableSortedSet<IncidentId>> OpenAfter(Incident incident, bool isOpen)
     {

@@ -10,6 +10,7 @@ internal sealed partial class MasterMachine
     private readonly AgentTurns incidentTurns = new();
     private Instant nextReview;
     private Instant nextSiteReview;
+    private readonly ReviewMemo reviewed = new();
 
     /// <summary>Whether the log records that the node is silent, with or without a report of its failure.</summary>
     public bool IsKnownSilent(NodeId node) =>
@@ -29,11 +30,18 @@ internal sealed partial class MasterMachine
     {
         StepAside();
         CorrelateRefused();
-        foreach (var node in liveness.Suspects().Where(node => !node.IsAgent || MayHaveFallenSilent(node)))
+
+        // With much of a site down, reviewing every agent would take the time that acks need. Members, which come first, are reviewed
+        // every time. Agents then take turns at a longer interval, which also applies to the decision on holds below.
+        var isSiteDue = Appended.Open.Count <= AgentTurns.PerRound || step.Now >= nextSiteReview;
+        nextSiteReview = isSiteDue ? step.Now + AgentTiming.ObserveEvery : nextSiteReview;
+        var suspects = liveness.Suspects().TakeWhile(node => isSiteDue || !node.IsAgent);
+        foreach (var node in suspects.Where(node => !node.IsAgent || MayHaveFallenSilent(node)))
         {
             // Thousands of agents can go silent at once, and their entries must leave room in the log for panics. The next review goes on.
             if (node.IsAgent && raft.UncommittedCount >= options.UnpersistedMax / 2)
             {
+                nextSiteReview = step.Now;
                 break;
             }
 
@@ -43,13 +51,9 @@ internal sealed partial class MasterMachine
             }
         }
 
-        // With much of a site down, reviewing every open incident would take the time that acks need. Members, which sort first, are
-        // reviewed every time. Agents then take turns at a longer interval, which also applies to the decision on holds below.
-        var isSiteDue = Appended.Open.Count <= AgentTurns.PerRound || step.Now >= nextSiteReview;
-        nextSiteReview = isSiteDue ? step.Now + AgentTiming.ObserveEvery : nextSiteReview;
         var victims = Appended
             .Open.Keys.TakeWhile(static node => !node.IsAgent)
-            .Concat(isSiteDue ? incidentTurns.Next(Appended.Open.Keys) : []);
+            .Concat(isSiteDue ? incidentTurns.Next(Appended.Open.Keys).Where(liveness.IsHeard) : []);
         foreach (var id in victims.SelectMany(node => Appended.Open[node]).Order().ToArray())
         {
             // This includes power-offs. A granted one may never happen, and if it stayed open it would be blamed for any later failure.
@@ -64,7 +68,7 @@ internal sealed partial class MasterMachine
             ReviewDismissed(incident);
         }
 
-        if (!isSiteDue)
+        if (!isSiteDue || !reviewed.HasPendingHold(Appended))
         {
             return;
         }
@@ -97,8 +101,7 @@ internal sealed partial class MasterMachine
     /// Skips the agents that are not silent or whose silence is fully recorded, since a whole site can be down for hours.
     /// </summary>
     private bool MayHaveFallenSilent(NodeId agent) =>
-        liveness.MayBeSilent(agent)
-        && !(Appended.OpenFatal(agent) is { FellSilent: true, Silence: not null } && Appended.Open[agent].Count == 1);
+        !reviewed.IsSilenceRecorded(Appended, agent) && liveness.MayBeSilent(agent);
 
     /// <summary>If the node is silent, records that in its open incident, or opens one.</summary>
     private void ReviewNode(NodeId node, NodeBoots boots)

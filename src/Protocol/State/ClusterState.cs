@@ -109,7 +109,8 @@ public sealed partial record ClusterState
     internal IEnumerable<Incident> Dismissed() => IncidentSet.Index.Dismissed.Select(id => Incidents[id]);
 
     /// <summary>A node's panic, reboot, silent and power-off incidents, open or closed, oldest first.</summary>
-    public IEnumerable<Incident> OutagesOf(NodeId victim) => IncidentSet.Index.OutagesOf(victim).Values;
+    public IEnumerable<Incident> OutagesOf(NodeId victim) =>
+        IncidentSet.Index.OutagesOf(victim).Select(id => Incidents[id]);
 
     /// <summary>The incidents with an id below <paramref name="before"/>. Lazy: a page costs only its own length.</summary>
     public IEnumerable<Incident> NewestFirst(long before = long.MaxValue) =>

@@ -73,7 +73,7 @@ public sealed class IncidentIndexTests
         for (var number = 1; number <= 3 * ChangeList<IncidentId>.CountMax; number++)
         {
             var (earlier, id) = (current, new IncidentId(new LogIndex(number)));
-            current = current.With(sample with { Id = id });
+            current = current.With(sample with { Id = id }, before: null);
             var written = current.WrittenSince(earlier).ToList();
             written.ShouldContain(id);
             scans += written.Count > 1 ? 1 : 0;
