@@ -9,9 +9,10 @@ namespace ClusterRas.Transport.Grpc;
 [SuppressMessage("Reliability", "CA1001", Justification = "As its base: the source holds neither timer nor handle.")]
 internal sealed class AcceptedConnection(
     LinkOpening peers,
+    DatagramCiphers ciphers,
     IServerStreamWriter<LinkFrame> frames,
     ServerCallContext frameCall
-) : LinkConnection(isDialled: false, peers, frames)
+) : LinkConnection(isDialled: false, peers, ciphers, frames)
 {
     private static readonly TimeSpan RetireWithin = TimeSpan.FromSeconds(1);
 

@@ -108,6 +108,25 @@ internal sealed class BeatLane(GrpcTransportOptions options, Fabric.NodeId node)
         return through.TrySend(node, to, beat) && isProven;
     }
 
+    /// <summary>Sends the frame as an encrypted datagram, if the path is confirmed and the frame fits.</summary>
+    public bool TrySendUrgent(Frame frame, FrameCipher cipher, Instant now)
+    {
+        HeartbeatSocket through;
+        SocketAddress to;
+        ulong key;
+        lock (gate)
+        {
+            if (socket is null || peer is null || !IsProvenAt(now))
+            {
+                return false;
+            }
+
+            (through, to, key) = (socket, peer, peerKey);
+        }
+
+        return through.TrySendUrgent(node, to, key, FrameCodec.Encode(frame, now), cipher);
+    }
+
     /// <summary>Records a datagram that carries this lane's key.</summary>
     /// <returns>False if it is not from the process at the other end of the stream.</returns>
     public bool TryNote(Beat beat)

@@ -15,11 +15,12 @@ internal sealed class DialledConnection : LinkConnection
 
     public DialledConnection(
         LinkOpening peers,
+        DatagramCiphers ciphers,
         GrpcChannel channel,
         AsyncDuplexStreamingCall<LinkFrame, LinkFrame> frames,
         AsyncDuplexStreamingCall<BulkChunk, BulkChunk> bulk
     )
-        : base(isDialled: true, peers, frames.RequestStream)
+        : base(isDialled: true, peers, ciphers, frames.RequestStream)
     {
         this.channel = channel;
         this.frames = frames;

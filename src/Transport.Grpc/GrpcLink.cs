@@ -44,14 +44,16 @@ internal sealed class GrpcLink(GrpcTransport transport, LinkId id, GrpcLinkAddre
 
     public Instant Now => transport.Options.Clock();
 
-    public TimeSpan FreshFor => transport.Options.FreshFor;
-
     public bool IsOpen => Volatile.Read(ref session) is not null;
 
     /// <summary>The newest connection; null: none.</summary>
     public LinkConnection? Newest => Volatile.Read(ref session)?.Newest;
 
     public int ConnectionCount => Volatile.Read(ref session)?.Connections.Count ?? 0;
+
+    /// <summary>How long ago an answer or handler start was decided, if that is too long to send it; else null.</summary>
+    public TimeSpan? StaleFor(Frame frame, Instant now) =>
+        now - Freshness.DecidedAt(frame.Message) is { } age && age > transport.Options.FreshFor ? age : null;
 
     public ulong NextNumber() => Interlocked.Increment(ref numbers);
 
@@ -60,7 +62,14 @@ internal sealed class GrpcLink(GrpcTransport transport, LinkId id, GrpcLinkAddre
     public SendOutcome Send(Frame frame) =>
         Volatile.Read(ref session) is not { } open ? SendOutcome.LinkDown
         : Beats.TrySend(frame) ? SendOutcome.Queued
-        : open.Queue.Enqueue(frame);
+        : open.Urgent.Send(frame, Now);
+
+    /// <summary>Stops using datagrams for a while, because the link is suspect.</summary>
+    public void Doubt()
+    {
+        Beats.Doubt();
+        Volatile.Read(ref session)?.Urgent.FallBack(Now);
+    }
 
     /// <summary>Called when the peer has sent the key to put in datagrams for it.</summary>
     public void BeginBeats(ulong key)
@@ -88,12 +97,29 @@ internal sealed class GrpcLink(GrpcTransport transport, LinkId id, GrpcLinkAddre
             return ValueTask.CompletedTask;
         }
 
-        lock (gate)
+        return SmallTalk.Is(frame.Message) ? DatagramArrivedAsync(frame) : ValueTask.CompletedTask;
+    }
+
+    /// <summary>Handles an encrypted frame. One that no open connection has the key for is dropped.</summary>
+    public ValueTask TakeUrgent(ReadOnlySpan<byte> bytes)
+    {
+        Span<byte> plain = stackalloc byte[bytes.Length - FrameCipher.OverheadBytes];
+        foreach (var connection in Volatile.Read(ref session)?.Connections ?? [])
         {
-            return session is null || !SmallTalk.Is(frame.Message)
-                ? ValueTask.CompletedTask
-                : transport.Sink.ArrivedAsync(Id, frame, Ending);
+            if (connection.Ciphers.Incoming?.TryOpen(bytes, plain) != true)
+            {
+                continue;
+            }
+
+            if (FrameCodec.TryDecode(plain, Now, out var frame, out var reason))
+            {
+                return DatagramArrivedAsync(frame);
+            }
+
+            Dropped(reason);
         }
+
+        return ValueTask.CompletedTask;
     }
 
     public Task WhenDownAsync(CancellationToken stop) => Volatile.Read(ref down).Task.WaitAsync(stop);
@@ -268,11 +294,21 @@ internal sealed class GrpcLink(GrpcTransport transport, LinkId id, GrpcLinkAddre
                 return;
             }
 
+            Volatile.Read(ref session)?.Urgent.Note(frame, Now);
             await transport.Sink.ArrivedAsync(Id, frame, stop);
         }
         finally
         {
             turn.Release();
+        }
+    }
+
+    private ValueTask DatagramArrivedAsync(Frame frame)
+    {
+        lock (gate)
+        {
+            session?.Urgent.Note(frame, Now);
+            return session is null ? ValueTask.CompletedTask : transport.Sink.ArrivedAsync(Id, frame, Ending);
         }
     }
 

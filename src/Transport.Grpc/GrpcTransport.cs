@@ -187,7 +187,7 @@ public sealed class GrpcTransport : ITransport
     {
         if (links.TryGetValue(link, out var found))
         {
-            found.Link.Beats.Doubt();
+            found.Link.Doubt();
             found.Dialler.DialBeside();
         }
     }

@@ -21,9 +21,9 @@ internal sealed class HeartbeatAuthenticator(PacketKeys keys, Die die, ILogger l
     private long forged;
 
     /// <summary>Fills in the header and trailer around the heartbeat.</summary>
-    public void Sign(NodeId to, Span<byte> datagram)
+    public void Sign(NodeId to, Span<byte> datagram, byte marker = Marker)
     {
-        datagram[0] = Marker;
+        datagram[0] = marker;
         datagram[1] = (byte)keys.Self.Value;
         peers[to.Value].Sign(datagram, datagram.Length - PacketAuthenticator.TrailerBytes);
     }
@@ -31,7 +31,11 @@ internal sealed class HeartbeatAuthenticator(PacketKeys keys, Die die, ILogger l
     /// <summary>Whether the datagram is authentic and new. For one thread.</summary>
     public bool Verify(ReadOnlySpan<byte> datagram)
     {
-        if (datagram.Length < OverheadBytes || datagram[0] != Marker || datagram[1] >= peers.Length)
+        if (
+            datagram.Length < OverheadBytes
+            || datagram[0] is not (Marker or HeartbeatSocket.UrgentMarker)
+            || datagram[1] >= peers.Length
+        )
         {
             return false;
         }

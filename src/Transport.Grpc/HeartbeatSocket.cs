@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Net.Sockets;
@@ -8,11 +9,17 @@ using Google.Protobuf;
 
 namespace ClusterRas.Transport.Grpc;
 
-/// <summary>The UDP sockets for one rail's heartbeats. They are optional, because heartbeats fall back to the gRPC streams.</summary>
+/// <summary>Takes an encrypted frame, and the key of its link's <see cref="BeatLane"/>.</summary>
+internal delegate void UrgentFrameReceiver(ulong key, ReadOnlySpan<byte> bytes);
+
+/// <summary>The UDP sockets for one rail's heartbeats and urgent frames. They are optional, because both fall back to the gRPC streams.</summary>
 internal sealed partial class HeartbeatSocket : IDisposable
 {
     /// <summary>Fits the minimum IPv6 MTU, so that no datagram is fragmented.</summary>
     public const int BytesMax = 1200;
+
+    /// <summary>The first byte of a datagram with an encrypted frame. A second byte, the lane's key and the frame follow.</summary>
+    public const byte UrgentMarker = 2;
 
     // In a flood the socket never runs empty. Without a limit, the heartbeats already read and the other rail's socket would starve.
     private const int TakenAtOnceMax = 1024;
@@ -21,18 +28,34 @@ internal sealed partial class HeartbeatSocket : IDisposable
 
     private static readonly MessageParser<Beat> Parser = Beat.Parser.WithDiscardUnknownFields(true);
 
+    private static readonly BpfInstruction[] Steering =
+    [
+        new(0x30, 0, 0, 0), // Load byte 0,
+        new(0x15, 3, 0, UrgentMarker), // which marks an urgent frame,
+        new(0x15, 0, 3, 0), // or is zero in a kernel's datagram.
+        new(0x30, 0, 0, 5), // Load its type,
+        new(0x15, 1, 0, 4), // which is 4 in a piece of the log.
+        new(0x06, 0, 0, 1), // Urgent.
+        new(0x06, 0, 0, 0), // The rest.
+    ];
+
     // A separate socket, so that senders are never held up by the reader or by a full buffer.
     private readonly Socket outgoing;
 
     private readonly SocketAddress sender;
 
-    private HeartbeatSocket(Socket incoming, Socket outgoing) =>
-        (Incoming, this.outgoing, sender) = (incoming, outgoing, new SocketAddress(incoming.AddressFamily));
+    private HeartbeatSocket(Socket incoming, Socket? urgent, Socket outgoing) =>
+        (Incoming, Urgent, this.outgoing, sender) = (incoming, urgent, outgoing, new(incoming.AddressFamily));
 
     public Socket Incoming { get; }
 
+    /// <summary>Shares the port, and gets urgent frames and kernels' reports. Null if the kernel cannot sort datagrams.</summary>
+    public Socket? Urgent { get; }
+
     /// <summary>Null: heartbeats are not authenticated.</summary>
     public HeartbeatAuthenticator? Authenticator { get; set; }
+
+    private int TrailerBytes => Authenticator is null ? 0 : PacketAuthenticator.TrailerBytes;
 
     /// <summary>Binds the sockets. The kernel queues incoming datagrams from then on.</summary>
     public static bool TryOpen(
@@ -48,9 +71,10 @@ internal sealed partial class HeartbeatSocket : IDisposable
         {
             // Panicked kernels send their logs in bursts. Linux caps this at net.core.rmem_max.
             incoming.ReceiveBufferSize = 1 << 20;
+            SocketSteering.Share(incoming);
             incoming.BindEarly(at);
             outgoing.BindEarly(new IPEndPoint(at.Address, 0));
-            socket = new HeartbeatSocket(incoming, outgoing);
+            socket = new HeartbeatSocket(incoming, OpenUrgent(incoming, at), outgoing);
             return true;
         }
         catch (SocketException e)
@@ -75,24 +99,46 @@ internal sealed partial class HeartbeatSocket : IDisposable
         Span<byte> bytes = stackalloc byte[length];
         beat.WriteTo(Payload(bytes));
         Authenticator?.Sign(node, bytes);
-        try
-        {
-            return outgoing.SendTo(bytes, SocketFlags.None, to) == length;
-        }
-        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        return TrySend(bytes, to);
+    }
+
+    /// <summary>Encrypts an encoded frame and sends it, like <see cref="TrySend(Fabric.NodeId, SocketAddress, Beat)"/>.</summary>
+    public bool TrySendUrgent(Fabric.NodeId node, SocketAddress to, ulong key, byte[] frame, FrameCipher cipher)
+    {
+        var length = HeartbeatAuthenticator.HeaderBytes + sizeof(ulong) + frame.Length + FrameCipher.OverheadBytes;
+        if (length + TrailerBytes > BytesMax)
         {
             return false;
         }
+
+        Span<byte> bytes = stackalloc byte[length + TrailerBytes];
+        var payload = bytes[HeartbeatAuthenticator.HeaderBytes..length];
+        bytes[0] = UrgentMarker;
+        BinaryPrimitives.WriteUInt64LittleEndian(payload, key);
+        if (!cipher.TrySeal(frame, payload[sizeof(ulong)..]))
+        {
+            return false;
+        }
+
+        Authenticator?.Sign(node, bytes, UrgentMarker);
+        return TrySend(bytes, to);
     }
 
     /// <summary>Reads the queued datagrams without blocking, and drops invalid ones.</summary>
+    /// <param name="from"><see cref="Incoming"/> or <see cref="Urgent"/>.</param>
     /// <param name="buffer">Room for <see cref="BytesMax"/>.</param>
     /// <exception cref="ObjectDisposedException">The socket is closed.</exception>
-    public void TakeAll(byte[] buffer, List<Beat> beats, KernelDatagramReceiver? kernels)
+    public void TakeAll(
+        Socket from,
+        byte[] buffer,
+        List<Beat> beats,
+        UrgentFrameReceiver frames,
+        KernelDatagramReceiver? kernels
+    )
     {
         for (var count = 0; count < TakenAtOnceMax; count++)
         {
-            var length = Receive(buffer);
+            var length = Receive(from, buffer);
             if (length < 0)
             {
                 // The socket is empty or has an error. Either way it is read again for the next batch.
@@ -105,7 +151,7 @@ internal sealed partial class HeartbeatSocket : IDisposable
             }
             else if (Authenticator?.Verify(buffer.AsSpan(0, length)) ?? true)
             {
-                Take(Payload(buffer.AsSpan(0, length)), beats);
+                Take(buffer.AsSpan(0, length), beats, frames);
             }
         }
     }
@@ -114,7 +160,37 @@ internal sealed partial class HeartbeatSocket : IDisposable
     public void Dispose()
     {
         Incoming.Dispose();
+        Urgent?.Dispose();
         outgoing.Dispose();
+    }
+
+    private static Socket? OpenUrgent(Socket incoming, IPEndPoint at)
+    {
+        var urgent = new Socket(at.AddressFamily, SocketType.Dgram, ProtocolType.Udp) { Blocking = false };
+        try
+        {
+            SocketSteering.Attach(incoming, Steering);
+            SocketSteering.Share(urgent);
+            urgent.BindEarly(at);
+            return urgent;
+        }
+        catch (SocketException)
+        {
+            urgent.Dispose();
+            return null;
+        }
+    }
+
+    private bool TrySend(ReadOnlySpan<byte> bytes, SocketAddress to)
+    {
+        try
+        {
+            return outgoing.SendTo(bytes, SocketFlags.None, to) == bytes.Length;
+        }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        {
+            return false;
+        }
     }
 
     private Span<byte> Payload(Span<byte> datagram) =>
@@ -123,11 +199,11 @@ internal sealed partial class HeartbeatSocket : IDisposable
             : datagram[HeartbeatAuthenticator.HeaderBytes..^PacketAuthenticator.TrailerBytes];
 
     // Socket.ReceiveFrom throws when nothing is waiting, which is how every batch ends.
-    private int Receive(byte[] buffer)
+    private int Receive(Socket from, byte[] buffer)
     {
         var senderLength = sender.Size;
         return (int)recvfrom(
-            Incoming.SafeHandle,
+            from.SafeHandle,
             buffer,
             (nuint)buffer.Length,
             DontWait,
@@ -160,9 +236,16 @@ internal sealed partial class HeartbeatSocket : IDisposable
         ref int senderLength
     );
 
-    private static void Take(ReadOnlySpan<byte> bytes, List<Beat> beats)
+    private void Take(Span<byte> datagram, List<Beat> beats, UrgentFrameReceiver frames)
     {
-        if (ProtoBytes.TryParse(Parser, bytes, out var beat, out _))
+        if (datagram[..^TrailerBytes] is [UrgentMarker, _, .. var payload])
+        {
+            if (payload.Length >= sizeof(ulong) + FrameCipher.OverheadBytes)
+            {
+                frames(BinaryPrimitives.ReadUInt64LittleEndian(payload), payload[sizeof(ulong)..]);
+            }
+        }
+        else if (ProtoBytes.TryParse(Parser, Payload(datagram), out var beat, out _))
         {
             beats.Add(beat);
         }

@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using ClusterRas.Fabric;
 using ClusterRas.Wire.V1;
+using Grpc.Core;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterRas.Transport.Grpc;
@@ -11,6 +13,7 @@ namespace ClusterRas.Transport.Grpc;
 internal sealed class HeartbeatSockets(GrpcTransportOptions options, ILogger log) : IDisposable
 {
     private readonly ConcurrentDictionary<ulong, Func<Beat, ValueTask>> takers = [];
+    private readonly ConcurrentDictionary<ulong, GrpcLink> links = [];
     private HeartbeatSocket?[] sockets = [];
     private Thread? reading;
     private volatile bool isClosed;
@@ -38,7 +41,14 @@ internal sealed class HeartbeatSockets(GrpcTransportOptions options, ILogger log
     public HeartbeatSocket? Of(Die die) => die.Value < sockets.Length ? sockets[die.Value] : null;
 
     /// <summary>Registers the link and returns the key for its peer's datagrams, or 0 if the rail has no socket.</summary>
-    public ulong KeyFor(GrpcLink link) => KeyFor(link.Id.Die, link.Beats, link.TakeBeat);
+    public ulong KeyFor(GrpcLink link)
+    {
+        links[link.Beats.Key] = link;
+        return KeyFor(link.Id.Die, link.Beats, link.TakeBeat);
+    }
+
+    /// <summary>The headers for a new connection's frame stream. They have a key if the rail can receive urgent frames.</summary>
+    public Metadata NewOffer(Die die) => Of(die)?.Urgent is null ? [] : FrameCipher.NewOffer();
 
     /// <summary>Registers the lane and returns its key, or 0 if the rail has no socket.</summary>
     /// <param name="taker">Called and awaited for each datagram with that key, one at a time.</param>
@@ -53,10 +63,18 @@ internal sealed class HeartbeatSockets(GrpcTransportOptions options, ILogger log
         return lane.Key;
     }
 
-    public void Forget(GrpcLink link) => takers.TryRemove(link.Beats.Key, out _);
+    public void Forget(GrpcLink link)
+    {
+        takers.TryRemove(link.Beats.Key, out _);
+        links.TryRemove(link.Beats.Key, out _);
+    }
 
     /// <summary>The transport has ended; the sockets stay open for the next one.</summary>
-    public void ForgetAll() => takers.Clear();
+    public void ForgetAll()
+    {
+        takers.Clear();
+        links.Clear();
+    }
 
     /// <summary>Nothing arrives after this has returned.</summary>
     public void Dispose()
@@ -82,24 +100,47 @@ internal sealed class HeartbeatSockets(GrpcTransportOptions options, ILogger log
         return null;
     }
 
+    /// <summary>Delivers heartbeats in batches, so that the consumer wakes once for many, and urgent frames at once.</summary>
     private void Read()
     {
         var open = sockets.OfType<HeartbeatSocket>().ToArray();
+        Socket[] urgent = [.. open.Select(socket => socket.Urgent).OfType<Socket>()];
+        Socket[] all = [.. urgent, .. open.Select(socket => socket.Incoming)];
         var ready = new List<Socket>();
         var buffer = new byte[HeartbeatSocket.BytesMax];
         var beats = new List<Beat>();
+        UrgentFrameReceiver frames = HandUp;
+        long? gatheringSince = null;
         while (!isClosed)
         {
             try
             {
-                ready.Clear();
-                ready.AddRange(open.Select(socket => socket.Incoming));
-                Socket.Select(ready, null, null, Timeout.Infinite);
+                var left = gatheringSince is { } since ? Gather - Stopwatch.GetElapsedTime(since) : (TimeSpan?)null;
+                if (left <= TimeSpan.Zero)
+                {
+                    Array.ForEach(open, socket => Take(socket, socket.Incoming));
+                    beats.ForEach(HandUp);
+                    beats.Clear();
+                    gatheringSince = null;
+                    continue;
+                }
 
-                // Read before the pause too, so that it does not delay a panicked kernel that waits for its ack.
-                TakeAll();
-                Thread.Sleep(Gather);
-                TakeAll();
+                ready.Clear();
+                ready.AddRange(left is null ? all : urgent);
+                Wait(ready, left);
+                foreach (var socket in open)
+                {
+                    if (socket.Urgent is { } first && ready.Contains(first))
+                    {
+                        Take(socket, first);
+                    }
+
+                    if (ready.Contains(socket.Incoming))
+                    {
+                        Take(socket, socket.Incoming);
+                        gatheringSince = Stopwatch.GetTimestamp();
+                    }
+                }
             }
             catch (SocketException)
             {
@@ -110,35 +151,49 @@ internal sealed class HeartbeatSockets(GrpcTransportOptions options, ILogger log
             {
                 return;
             }
-
-            // Deliver the batch all at once, so that the consumer wakes only once for it.
-            foreach (var beat in beats)
-            {
-                HandUp(beat);
-            }
-
-            beats.Clear();
         }
 
-        void TakeAll()
+        void Take(HeartbeatSocket socket, Socket from) =>
+            socket.TakeAll(from, buffer, beats, frames, options.KernelDatagrams);
+    }
+
+    /// <summary>Leaves the readable sockets in the list.</summary>
+    /// <param name="timeout">Null: none.</param>
+    private static void Wait(List<Socket> ready, TimeSpan? timeout)
+    {
+        var ms = timeout is { } left ? (int)Math.Ceiling(left.TotalMilliseconds) : Timeout.Infinite;
+        if (ready.Count == 0)
         {
-            foreach (var socket in open)
-            {
-                socket.TakeAll(buffer, beats, options.KernelDatagrams);
-            }
+            Thread.Sleep(ms);
+        }
+        else
+        {
+            Socket.Select(ready, null, null, TimeSpan.FromMilliseconds(ms));
         }
     }
 
     /// <summary>Blocks while the consumer does.</summary>
+    private static void Await(ValueTask taking)
+    {
+        if (!taking.IsCompletedSuccessfully)
+        {
+            Task.WhenAny(taking.AsTask()).Wait();
+        }
+    }
+
     private void HandUp(Beat beat)
     {
         if (takers.TryGetValue(beat.Key, out var taker))
         {
-            var taking = taker(beat);
-            if (!taking.IsCompletedSuccessfully)
-            {
-                Task.WhenAny(taking.AsTask()).Wait();
-            }
+            Await(taker(beat));
+        }
+    }
+
+    private void HandUp(ulong key, ReadOnlySpan<byte> bytes)
+    {
+        if (links.TryGetValue(key, out var link))
+        {
+            Await(link.TakeUrgent(bytes));
         }
     }
 }

@@ -38,8 +38,10 @@ internal sealed class LinkAttempt(GrpcLink link, GrpcTransport transport)
         {
             var number = link.NextNumber();
             var client = new Link.LinkClient(channel);
+            var offer = transport.Beats.NewOffer(link.Id.Die);
+
             // The calls outlive the attempt.
-            frames = client.Open(cancellationToken: CancellationToken.None);
+            frames = client.Open(offer, cancellationToken: CancellationToken.None);
             var opening = new LinkFrame { Opening = Opening(number) };
             var answer = (await AskAsync(frames, opening, within.Token)).Opening;
             if (!IsAnswer(answer, number))
@@ -54,7 +56,8 @@ internal sealed class LinkAttempt(GrpcLink link, GrpcTransport transport)
                 return null;
             }
 
-            var connection = new DialledConnection(answer, channel, frames, bulk);
+            var ciphers = new DatagramCiphers(offer, await frames.ResponseHeadersAsync);
+            var connection = new DialledConnection(answer, ciphers, channel, frames, bulk);
             (frames, bulk, channel) = (null, null, null);
             link.BeginBeats(answer.BeatKey);
             return connection;

@@ -12,7 +12,12 @@ namespace ClusterRas.Transport.Grpc;
     "CA1001",
     Justification = "Whoever aborts it may come after its end; the sources hold neither timers nor handles."
 )]
-internal abstract class LinkConnection(bool isDialled, LinkOpening peers, IAsyncStreamWriter<LinkFrame> frames)
+internal abstract class LinkConnection(
+    bool isDialled,
+    LinkOpening peers,
+    DatagramCiphers ciphers,
+    IAsyncStreamWriter<LinkFrame> frames
+)
 {
     private readonly Lock gate = new();
     private readonly CancellationTokenSource ending = new();
@@ -29,6 +34,11 @@ internal abstract class LinkConnection(bool isDialled, LinkOpening peers, IAsync
     private volatile bool isOver;
 
     public bool IsDialled => isDialled;
+
+    public DatagramCiphers Ciphers => ciphers;
+
+    /// <summary>A frame has come on its stream.</summary>
+    public bool HasReceived => hasReceived;
 
     public ulong Number { get; } = peers.Connection;
 
@@ -228,7 +238,11 @@ internal abstract class LinkConnection(bool isDialled, LinkOpening peers, IAsync
         }
     }
 
-    protected void NoteEnded() => ended.TrySetResult();
+    protected void NoteEnded()
+    {
+        ciphers.Dispose();
+        ended.TrySetResult();
+    }
 
     private async Task<bool> NextAsync<T>(IAsyncStreamReader<T> reader, bool isFrames, CancellationToken stop)
     {

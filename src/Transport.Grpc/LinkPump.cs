@@ -54,10 +54,10 @@ internal sealed class LinkPump(GrpcLink link, LinkSession session)
     private V1.Frame? ToWire(Frame frame)
     {
         var now = link.Now;
-        if (Freshness.DecidedAt(frame.Message) is { } decided && now - decided > link.FreshFor)
+        if (link.StaleFor(frame, now) is { } age)
         {
             // This process was stopped and has woken up: somebody else may be the master by now.
-            link.DroppedStale(now - decided);
+            link.DroppedStale(age);
             return null;
         }
 

@@ -23,7 +23,9 @@ public sealed class LinkService : Link.LinkBase
     {
         var opening = (await FirstAsync(requestStream, context))?.Opening;
         var link = LinkOf(opening, context, out var named);
-        var connection = new AcceptedConnection(named, responseStream, context);
+        var offer = transport.Beats.NewOffer(link.Id.Die);
+        using var ciphers = new DatagramCiphers(offer, context.RequestHeaders);
+        var connection = new AcceptedConnection(named, ciphers, responseStream, context);
         link.BeginBeats(named.BeatKey);
         if (!await link.TryAdmitAsync(connection, AnswerAsync))
         {
@@ -32,8 +34,11 @@ public sealed class LinkService : Link.LinkBase
 
         await connection.RunAsync(link, requestStream);
 
-        Task AnswerAsync() =>
-            responseStream.WriteAsync(new LinkFrame { Opening = AnswerTo(named, transport.Beats.KeyFor(link)) });
+        async Task AnswerAsync()
+        {
+            await context.WriteResponseHeadersAsync(offer);
+            await responseStream.WriteAsync(new LinkFrame { Opening = AnswerTo(named, transport.Beats.KeyFor(link)) });
+        }
     }
 
     /// <inheritdoc />

@@ -3,17 +3,27 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Transport.Grpc;
 
 /// <summary>The queue and connections of a link from when it opens until it closes. There is usually one connection.</summary>
-internal sealed class LinkSession(GrpcLink link, int queueFramesMax)
+internal sealed class LinkSession
 {
     private static readonly TimeSpan LingerMax = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StuckAfter = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock gate = new();
+    private readonly GrpcLink link;
     private LinkConnection[] newestFirst = [];
     private Task pumpingFrames = Task.CompletedTask;
     private Task pumping = Task.CompletedTask;
 
-    public LinkQueue Queue { get; } = new(queueFramesMax);
+    public LinkSession(GrpcLink link, int queueFramesMax)
+    {
+        this.link = link;
+        Queue = new(queueFramesMax);
+        Urgent = new(Queue, TrySendDatagram);
+    }
+
+    public LinkQueue Queue { get; }
+
+    public UrgentLane Urgent { get; }
 
     /// <summary>Whether the session refuses further frames and connections.</summary>
     public bool IsFinishing { get; private set; }
@@ -138,4 +148,11 @@ internal sealed class LinkSession(GrpcLink link, int queueFramesMax)
             }
         }
     }
+
+    // Until a frame has come on the connection, the peer may not have installed its key.
+    private bool TrySendDatagram(Frame frame, Instant now) =>
+        !IsFinishing
+        && Current is { HasReceived: true, Ciphers.Outgoing: { } cipher }
+        && link.StaleFor(frame, now) is null
+        && link.Beats.TrySendUrgent(frame, cipher, now);
 }

@@ -7,6 +7,7 @@ internal sealed class SmallTalk(TimeSpan quietAfter)
 {
     private Instant? spokenAt;
     private Message.Presence? lastPresence;
+    private LogIndex lastMatched;
 
     /// <summary>Of a kind that may come as a datagram.</summary>
     public static bool Is(Message message) =>
@@ -28,9 +29,10 @@ internal sealed class SmallTalk(TimeSpan quietAfter)
                 return true;
             case Message.AppendEntries { Entries.Count: 0 }:
                 return IsQuiet(now);
-            case Message.AppendEntriesReply:
-                // One that says something new wants to be acknowledged.
-                return frame.Sequence == 0 && IsQuiet(now);
+            case Message.AppendEntriesReply reply:
+                var isNews = frame.Sequence != 0 || reply.Matched != lastMatched;
+                lastMatched = reply.Matched;
+                return !isNews && IsQuiet(now);
             case Message.Presence presence:
                 var isRepeated = presence == lastPresence;
                 lastPresence = presence;

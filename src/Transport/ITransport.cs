@@ -6,7 +6,8 @@ namespace ClusterRas.Transport;
 /// <summary>Carries frames to all peers over one kind of network. The core decides which link each frame takes.</summary>
 /// <remarks>
 /// Each (peer, DIE) link is dialled independently, with its own back-off. Frames on one connection arrive in order, except that beats, link
-/// acks and bulk data may be reordered. Durations in a frame are computed when it is encoded, so a transport queues frames rather than
+/// acks, bulk data and frames that left as datagrams may be overtaken or come twice.
+/// Durations in a frame are computed when it is encoded, so a transport queues frames rather than
 /// bytes (<see cref="LinkQueue"/>) and encodes just before writing.
 /// </remarks>
 public interface ITransport : IAsyncDisposable

@@ -109,6 +109,46 @@ public sealed class BeatLaneTests
             );
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task UrgentFrames_PassAFrozenStream(bool isSigned)
+    {
+        await using var pair = NewPair(isSigned);
+        await pair.StartAsync();
+        using var toB = new DatagramCable(pair.CablesToB[0].At, pair.SocketOfB);
+        using var toA = new DatagramCable(pair.CablesToA[0].At, pair.SocketOfA);
+        var (number, link) = (0, pair.ToB(Die0));
+        pair.B.Send(pair.ToA(Die0), NumberedFrames.Word(1));
+        await pair.AtA.WaitForFramesAsync(link, 1);
+
+        // A report that is sent while the path is unconfirmed waits in the frozen stream, so each round sends another.
+        pair.CablesToB[0].Freeze();
+        pair.CablesToA[0].Freeze();
+        await Until.SoAsync(() =>
+        {
+            pair.A.Send(link, NumberedFrames.Beat(0));
+            pair.B.Send(pair.ToA(Die0), NumberedFrames.Beat(0) with { AckHighest = (ulong)number });
+            pair.A.Send(link, NumberedFrames.Word(++number));
+            return pair.AtB.Frames(pair.ToA(Die0)).Any(frame => frame.Message is Message.Reporting);
+        });
+    }
+
+    [Fact]
+    public async Task UrgentFrame_WhoseDatagramIsLost_ArrivesOnTheStream()
+    {
+        await using var pair = NewPair();
+        await pair.StartAsync();
+        using var toB = new DatagramCable(pair.CablesToB[0].At, pair.SocketOfB);
+        using var toA = new DatagramCable(pair.CablesToA[0].At, pair.SocketOfA);
+        await BeatUntilAsync(pair, () => Lane(pair).IsProven);
+
+        toB.IsCut = true;
+        pair.A.Send(pair.ToB(Die0), NumberedFrames.Word(1_000_000));
+
+        await BeatUntilAsync(pair, () => pair.AtB.Frames(pair.ToA(Die0)).Any(frame => frame.Sequence == 1_000_000));
+    }
+
     private static BeatLane Lane(GrpcPair pair) => pair.TransportA.BeatsOf(pair.ToB(Die0));
 
     private static GrpcPair NewPair(bool isSigned = false) =>
@@ -130,7 +170,7 @@ public sealed class BeatLaneTests
         await Until.SoAsync(() =>
         {
             pair.A.Send(pair.ToB(Die0), NumberedFrames.Beat(++number));
-            pair.B.Send(pair.ToA(Die0), NumberedFrames.Beat(number));
+            pair.B.Send(pair.ToA(Die0), NumberedFrames.Beat(number) with { AckHighest = (ulong)number });
             return isSo();
         });
     }

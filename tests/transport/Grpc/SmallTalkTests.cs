@@ -36,6 +36,14 @@ public sealed class SmallTalkTests
     }
 
     [Fact]
+    public void Reply_AfterAWrite_IsNotHeldWithTheHeartbeats()
+    {
+        var talk = new SmallTalk(QuietAfter);
+        MayFly(talk, Reply(sequence: 0), 0).ShouldBeFalse();
+        MayFly(talk, Reply(sequence: 0), 100).ShouldBeTrue();
+    }
+
+    [Fact]
     public void Presence_ThatIsRepeated_MayFly()
     {
         var talk = new SmallTalk(QuietAfter);
