@@ -6,7 +6,7 @@ namespace ClusterRas.Protocol;
 /// carried out, as after a pause of the process, the I/O layer hands it back by <see cref="Input.Returned"/>.</summary>
 public readonly record struct Decision(Term Term, Instant At);
 
-/// <summary>What the core asks the I/O layer to do. Effects are carried out in order.</summary>
+/// <summary>What the core asks the I/O layer to do. The effects for one link, and those for the ledger, are carried out in order.</summary>
 public closed record Effect
 {
     /// <summary>Send a frame, which may be lost. Its instants mean nothing on another machine, so the transport turns them into durations
@@ -29,7 +29,13 @@ public closed record Effect
     ) : Effect;
 
     /// <summary>Write to disk and fsync, after all earlier ones; answered by <see cref="Input.Persisted"/>.</summary>
-    public sealed record Persist(Ticket Ticket, DiskWrite Write) : Effect;
+    public sealed record Persist(Ticket Ticket, DiskWrite Write) : Effect
+    {
+        /// <summary>A follower's reply, which the I/O layer may send as soon as the write is on disk, without waiting for another step.</summary>
+        /// <remarks>It must queue <see cref="Input.Persisted"/> first. Otherwise the next beat could overtake that input, and the reply to
+        /// the beat would report fewer entries than this one, like a disk that was rolled back (B5).</remarks>
+        public Send? Reply { get; init; }
+    }
 
     /// <summary>Send to the external store (etcd); answered by <see cref="Input.FromStore"/>.</summary>
     public sealed record ToStore(StoreRequest Request) : Effect;

@@ -53,7 +53,8 @@ public closed record Input
     public sealed record Released(ReportId Report, ReleaseOutcome Outcome) : Input;
 
     /// <summary>This write and all before it are on disk. These inputs arrive in the order of the writes.</summary>
-    public sealed record Persisted(Ticket Ticket) : Input;
+    /// <param name="IsReplied">The I/O layer sends the newest <see cref="Effect.Persist.Reply"/>, so the core need not.</param>
+    public sealed record Persisted(Ticket Ticket, bool IsReplied = false) : Input;
 
     /// <summary>Writes to the disk fail. The ledger keeps retrying them.</summary>
     public sealed record StorageStalled(string Reason) : Input;

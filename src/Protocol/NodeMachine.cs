@@ -301,7 +301,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
 
                 break;
             case Input.Persisted persisted:
-                OnPersisted(persisted.Ticket);
+                OnPersisted(persisted);
                 break;
             case Input.FromStore from:
                 OnStoreEvent(from.News);
@@ -427,7 +427,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         proposals.Wake();
     }
 
-    private void OnPersisted(Ticket ticket)
+    private void OnPersisted(Input.Persisted persisted)
     {
         if (storageStalled is not null)
         {
@@ -435,8 +435,8 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
             step.Note(new DiagnosticEvent.StorageResumed());
         }
 
-        step.OnPersisted(ticket);
-        raft.OnPersisted(ticket);
+        step.OnPersisted(persisted.Ticket, persisted.IsReplied);
+        raft.OnPersisted(persisted.Ticket);
     }
 
     private void OnRaised(Input.Raised raised)

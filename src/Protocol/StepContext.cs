@@ -37,6 +37,8 @@ internal sealed class StepContext(LinkTable links)
     private HardState? hardState;
     private LogIndex? truncateFrom;
     private Snapshot? snapshot;
+    private Effect.Send? reply;
+    private Message? lastReply;
     private Ticket issued;
 
     // The newest write that the disk will confirm with Input.Persisted. A write that only drops reports is not confirmed.
@@ -52,6 +54,9 @@ internal sealed class StepContext(LinkTable links)
 
     /// <summary>Everything up to here is on disk.</summary>
     public Ticket Persisted { get; private set; }
+
+    /// <summary>The reply of <see cref="ReplyAfterWrite"/>, if the I/O layer has sent it with the last confirmed write.</summary>
+    public Message? SentReply { get; private set; }
 
     /// <summary>The ticket that the current step's write will get, or the last ticket if the step has written nothing so far.</summary>
     public Ticket Latest => HasWrite ? new Ticket(issued.Value + 1) : issued;
@@ -90,7 +95,11 @@ internal sealed class StepContext(LinkTable links)
                         new([.. outboxDrop])
                     )
                 )
+                {
+                    Reply = reply,
+                }
             );
+            reply = null;
             hardState = null;
             truncateFrom = null;
             snapshot = null;
@@ -121,12 +130,17 @@ internal sealed class StepContext(LinkTable links)
     public bool Send(NodeId to, Message message, Spread spread = Spread.One) =>
         links.Send(Now, to, message, spread, this);
 
+    /// <summary>Offers the I/O layer a reply to send once this step's write is on disk. It needs a direct link that is up.</summary>
+    public void ReplyAfterWrite(NodeId to, Message.AppendEntriesReply message) =>
+        (reply, lastReply) = (links.PrepareReply(to, message, this), message);
+
     /// <summary>Runs an action once a write is on disk. The write must still be pending, because only <see cref="OnPersisted"/> runs
     /// actions.</summary>
     public void AfterWrites(Ticket after, Action then) => gated.Enqueue((after, then));
 
-    public void OnPersisted(Ticket ticket)
+    public void OnPersisted(Ticket ticket, bool isReplied = false)
     {
+        SentReply = isReplied ? lastReply : null;
         Persisted = ticket;
         while (gated.TryPeek(out var first) && first.After.CompareTo(Persisted) <= 0)
         {

@@ -86,7 +86,7 @@ internal static class StepReader
                     check.Outcome(wire.Released.Outcome)
                 );
             case V1.RecordedStep.InputOneofCase.PersistedTicket:
-                return new Input.Persisted(new Ticket(wire.PersistedTicket));
+                return new Input.Persisted(new Ticket(wire.PersistedTicket), wire.IsReplied);
             case V1.RecordedStep.InputOneofCase.StorageStalled:
                 return new Input.StorageStalled(wire.StorageStalled);
             case V1.RecordedStep.InputOneofCase.JobDone when Enum.IsDefined((JobKind)wire.JobDone):

@@ -33,6 +33,7 @@ internal sealed class CoreInstance : IAsyncDisposable
     private readonly CoreGateway gateway;
     private readonly StatusFeed feed;
     private readonly NodeTransports transports;
+    private readonly EffectRunner runner;
     private readonly NodeLoop loop;
     private readonly JobThread jobs;
     private readonly TimingWatch timing;
@@ -71,7 +72,8 @@ internal sealed class CoreInstance : IAsyncDisposable
         recording = RunRecording.Begin(options, start, log);
         etcd = EtcdWiring.Create(options, start.Stored.HardState.Cluster, Post);
         jobs = new JobThread(Post);
-        var (machine, runner) = (start.NewMachine(), NewRunner(sources));
+        var machine = start.NewMachine();
+        runner = NewRunner(sources);
         runner.Archive?.Follow(start.Stored, options.Protocol, ledger);
         var revocations = services.GetService<Security.RevocationKeeper>();
         revocations?.Follow(machine.State);
@@ -128,13 +130,7 @@ internal sealed class CoreInstance : IAsyncDisposable
     /// <summary>Starts the ledger, the observers and the loop.</summary>
     public void Start()
     {
-        ledger.Start(
-            new LedgerSignals(
-                ticket => Post(new Input.Persisted(ticket)),
-                reason => Post(new Input.StorageStalled(reason)),
-                Fail
-            )
-        );
+        ledger.Start(new LedgerSignals(OnPersisted, reason => Post(new Input.StorageStalled(reason)), Fail));
         gateway.Attach(loop);
 
         // Before the loop, so that notification channels are declared before any incident.
@@ -272,6 +268,18 @@ internal sealed class CoreInstance : IAsyncDisposable
         }
 
         return runner;
+    }
+
+    private void OnPersisted(Ticket ticket)
+    {
+        if (runner.TakeReply(ticket) is { } reply)
+        {
+            loop.Post(new Input.Persisted(ticket, IsReplied: true), () => transports.All.Send(reply.Link, reply.Frame));
+        }
+        else
+        {
+            loop.Post(new Input.Persisted(ticket));
+        }
     }
 
     private void Post(Input input)

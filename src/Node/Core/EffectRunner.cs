@@ -26,6 +26,9 @@ internal sealed class EffectRunner(
 {
     private readonly Dictionary<int, IEventSource> sources = [];
 
+    // The newest write that has a reply, until it is on disk.
+    private Effect.Persist? replying;
+
     /// <summary>Posts an input to the loop.</summary>
     public required Action<Input> Post { get; init; }
 
@@ -62,18 +65,29 @@ internal sealed class EffectRunner(
     /// <summary>Registers a source, so that the acks for its reports go back to it.</summary>
     public void Add(IEventSource source) => sources.Add(source.Number, source);
 
-    /// <summary>Carries out the effects of one step, in order; on the loop's thread.</summary>
+    /// <summary>Carries out the effects of one step, first those that an ack may wait for; on the loop's thread.</summary>
     public void Run(IReadOnlyList<Effect> effects)
     {
-        var isNews = false;
-        foreach (var effect in effects)
+        for (var at = 0; at < effects.Count; at++)
         {
-            isNews |=
-                effect
-                    is Effect.Committed
-                        or Effect.Restored
-                        or Effect.Note { Diagnostic: not DiagnosticEvent.FrameDropped };
-            Run(effect);
+            if (IsUrgent(effects[at]))
+            {
+                Run(effects[at]);
+            }
+        }
+
+        var isNews = false;
+        for (var at = 0; at < effects.Count; at++)
+        {
+            if (effects[at] is var effect && !IsUrgent(effect))
+            {
+                isNews |=
+                    effect
+                        is Effect.Committed
+                            or Effect.Restored
+                            or Effect.Note { Diagnostic: not DiagnosticEvent.FrameDropped };
+                Run(effect);
+            }
         }
 
         if (isNews)
@@ -81,6 +95,25 @@ internal sealed class EffectRunner(
             Touched();
         }
     }
+
+    /// <summary>Takes the <see cref="Effect.Persist.Reply"/> that a confirmed write has made true, if any; on the ledger's thread.</summary>
+    public Effect.Send? TakeReply(Ticket persisted) =>
+        Volatile.Read(ref replying) is { } write
+        && write.Ticket.CompareTo(persisted) <= 0
+        && ReferenceEquals(Interlocked.CompareExchange(ref replying, null, write), write)
+            ? write.Reply
+            : null;
+
+    // Changes of links are included, because they must keep their place among the frames.
+    private static bool IsUrgent(Effect effect) =>
+        effect
+            is Effect.Release
+                or Effect.Send
+                or Effect.Persist
+                or Effect.ToStore
+                or Effect.Relink
+                or Effect.CloseLink
+                or Effect.TopologyTaken;
 
     private void Run(Effect effect)
     {
@@ -100,6 +133,11 @@ internal sealed class EffectRunner(
                 TopologyTaken(taken);
                 break;
             case Effect.Persist persist:
+                if (persist.Reply is not null)
+                {
+                    Volatile.Write(ref replying, persist);
+                }
+
                 MustTake(ledger.Enqueue(persist.Ticket, persist.Write));
                 break;
             case Effect.ToStore store when Etcd is not null:

@@ -72,6 +72,9 @@ internal sealed class NodeLoop : IDisposable
         Put(input);
     }
 
+    /// <summary>Queues an input, and does something more urgent before it wakes the loop.</summary>
+    public void Post(Input input, Action beforeWake) => Put(input, beforeWake);
+
     /// <summary>Reads from the machine between two steps.</summary>
     public Task<T> AskAsync<T>(Func<NodeMachine, Instant, T> question)
     {
@@ -172,7 +175,7 @@ internal sealed class NodeLoop : IDisposable
     }
 
     /// <summary>Only the first item of a burst signals the loop, which checks the queue again before it sleeps.</summary>
-    private void Put(object item)
+    private void Put(object item, Action? beforeWake = null)
     {
         bool wasWaiting;
         lock (gate)
@@ -181,6 +184,7 @@ internal sealed class NodeLoop : IDisposable
             (wasWaiting, isWaiting) = (isWaiting, false);
         }
 
+        beforeWake?.Invoke();
         if (wasWaiting)
         {
             wake.Set();

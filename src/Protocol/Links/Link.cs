@@ -201,6 +201,10 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
         };
     }
 
+    /// <summary>A frame that may never be sent, and so changes nothing here.</summary>
+    public Frame UntrackedFrame(Message message, Lineage lineage, ProcessMark own) =>
+        new(0, ackHighest, ackBits, message) { Lineage = lineage, Process = own };
+
     /// <summary>A large snapshot can take seconds on a healthy rail, so it neither needs an acknowledgement nor settles one that we
     /// owe.</summary>
     /// <remarks>Either would time out and get the connection replaced in mid-transfer. The frames around the snapshot still reveal a broken
@@ -262,13 +266,7 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
         for (var at = pending.Count - 1; at >= 0; at--)
         {
             var sequence = pending[at].Sequence;
-            var isAcked =
-                sequence == highest
-                || (
-                    sequence < highest
-                    && highest - sequence <= 64
-                    && (bits & (1UL << (int)(highest - sequence - 1))) != 0
-                );
+            var isAcked = LinkAcks.Include(highest, bits, sequence);
             if (isAcked)
             {
                 any = true;

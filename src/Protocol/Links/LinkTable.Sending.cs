@@ -19,6 +19,12 @@ internal sealed partial class LinkTable
     public static void Emit(Instant now, Link link, Message message, StepContext step, bool rerouted = false) =>
         step.Emit(new Effect.Send(link.Id, link.Frame(now, message, step.Lineage(), rerouted, step.Process)));
 
+    /// <summary>The frame for a reply that is sent later, or null if the link that brought the request is not up.</summary>
+    /// <remarks>It asks for no acknowledgement, whose timeout would blame the link for a slow disk. If it is lost, the reply to the next
+    /// beat says the same.</remarks>
+    public Effect.Send? PrepareReply(NodeId to, Message.AppendEntriesReply reply, StepContext step) =>
+        WayBack(to, reply) is { } link ? new(link.Id, link.UntrackedFrame(reply, step.Lineage(), step.Process)) : null;
+
     /// <summary>Reroutes the unacknowledged messages of a closed connection, because they may never have arrived.</summary>
     public void TakeElsewhere(Instant now, Link link, StepContext step) =>
         SendElsewhere(now, link, link.TakeOverdue(Instant.Never, TimeSpan.Zero), step);

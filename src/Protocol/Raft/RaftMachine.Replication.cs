@@ -367,6 +367,7 @@ internal sealed partial class RaftMachine
             return;
         }
 
+        var wasDiskIdle = appendsInFlight.Count == 0 && termTicket.CompareTo(step.Persisted) <= 0;
         if (!TakeEntries(append.Entries))
         {
             Say(from, new Message.AppendEntriesReply(term, disk, false, log.LastIndex, append.Probe));
@@ -387,6 +388,11 @@ internal sealed partial class RaftMachine
         if (append.Entries.Count == 0 || durableIndex.CompareTo(last) >= 0)
         {
             TellDurable(from, append.Probe);
+        }
+        else if (wasDiskIdle && DurableSpread == Spread.One)
+        {
+            // An ack may be waiting for this write, so save it the step after the fsync.
+            step.ReplyAfterWrite(from, new Message.AppendEntriesReply(term, disk, true, last, append.Probe));
         }
     }
 
@@ -473,19 +479,25 @@ internal sealed partial class RaftMachine
         return !cluster.IsNone;
     }
 
+    /// <summary>A voter replies on every rail until the term's first commit. The new leader sends on all of them, and the rail that
+    /// brought the last copy is the slowest.</summary>
+    private Spread DurableSpread => IsVoter && log.TermAt(CommitIndex) != term ? Spread.All : Spread.One;
+
     private void TellLeaderDurable()
     {
-        if (Leader is { } leader && leader != self)
+        if (
+            Leader is { } leader
+            && leader != self
+            && DurableReply(lastProbeSeen) is var reply
+            && reply != step.SentReply
+        )
         {
-            // Reply on every rail until the term's first commit. The new leader sends on all of them, and the rail that brought the last
-            // copy is the slowest.
-            TellDurable(leader, lastProbeSeen, IsVoter && log.TermAt(CommitIndex) != term ? Spread.All : Spread.One);
+            Say(leader, reply, DurableSpread);
         }
     }
 
-    private void TellDurable(NodeId leader, ulong answering, Spread spread = Spread.One)
-    {
-        var matched = LogIndex.Min(durableIndex, verifiedIndex);
-        Say(leader, new Message.AppendEntriesReply(term, disk, true, matched, answering), spread);
-    }
+    private void TellDurable(NodeId leader, ulong answering) => Say(leader, DurableReply(answering));
+
+    private Message.AppendEntriesReply DurableReply(ulong answering) =>
+        new(term, disk, true, LogIndex.Min(durableIndex, verifiedIndex), answering);
 }

@@ -44,6 +44,11 @@ internal sealed class EffectDigest : IDisposable
             case Effect.Persist persist:
                 Add(persist.Ticket.Value);
                 Add(persist.Write);
+                if (persist.Reply is { } reply)
+                {
+                    Add(now, reply);
+                }
+
                 break;
             case Effect.Committed committed:
                 Add(committed.CommitIndex.Value);

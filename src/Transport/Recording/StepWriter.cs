@@ -87,6 +87,7 @@ internal static class StepWriter
                 break;
             case Input.Persisted persisted:
                 into.PersistedTicket = persisted.Ticket.Value;
+                into.IsReplied = persisted.IsReplied;
                 break;
             case Input.StorageStalled stalled:
                 into.StorageStalled = stalled.Reason;

@@ -36,6 +36,7 @@ internal sealed class AgentProcess
     private int crashAfter = -1;
     private readonly NotificationSender? notifications;
     private TimeSpan pauseBeforeEffectsUntil;
+    private Effect.Persist? replying;
 
     public AgentProcess(Cluster cluster, Host host, HostKernel kernel, Prng chance)
     {
@@ -142,6 +143,24 @@ internal sealed class AgentProcess
 
     /// <summary>The loop takes this input, now or when the process runs again.</summary>
     public void Give(Input input) => inbox.Put(input);
+
+    /// <summary>The disk confirms a write. Like the ledger's thread, this sends the write's reply, unless the process is not running.</summary>
+    public void Confirm(Ticket ticket)
+    {
+        Effect.Send? reply = null;
+        if (replying?.Ticket.CompareTo(ticket) <= 0)
+        {
+            reply = ended || paused || stepping ? null : replying.Reply;
+            replying = null;
+        }
+
+        if (reply is not null)
+        {
+            CarryOut(reply);
+        }
+
+        Give(new Input.Persisted(ticket, IsReplied: reply is not null));
+    }
 
     /// <summary>As before, of a frame.</summary>
     public void Give(LinkId link, PackedFrame packed) => inbox.Put(link, packed);
@@ -396,6 +415,7 @@ internal sealed class AgentProcess
 
     private void CarryOut(Effect effect)
     {
+        replying = effect is Effect.Persist { Reply: not null } write ? write : replying;
         if (runner is not null)
         {
             RunBy(runner, effect);

@@ -258,7 +258,7 @@ internal sealed class Disk(Cluster cluster, Host host, DiskId id, Prng chance)
         {
             foreach (var ticket in WriteLedger())
             {
-                host.Process?.Give(new Input.Persisted(ticket));
+                host.Process?.Confirm(ticket);
             }
         }
         else
@@ -279,7 +279,7 @@ internal sealed class Disk(Cluster cluster, Host host, DiskId id, Prng chance)
         var tickets = done.Where(work => work.Ticket is not null).Select(work => work.Ticket!.Value).ToArray();
         for (var i = onlyLast ? Math.Max(0, tickets.Length - 1) : 0; i < tickets.Length; i++)
         {
-            host.Process?.Give(new Input.Persisted(tickets[i]));
+            host.Process?.Confirm(tickets[i]);
         }
     }
 

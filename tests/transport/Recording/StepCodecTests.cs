@@ -24,6 +24,7 @@ public sealed class StepCodecTests
             new Input.DeviceReopened(Device),
             new Input.Released(Samples.DeviceId, ReleaseOutcome.NoSuchMessage),
             new Input.Persisted(new Ticket(77)),
+            new Input.Persisted(new Ticket(78), IsReplied: true),
             new Input.StorageStalled("full"),
             new Input.HandlersPresent(["fence-it", "tell"]),
             new Input.HandlersPresent([]),
