@@ -13,7 +13,7 @@ using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Node.Archive;
 
-/// <summary>Keeps the archive current and within its limits. The core only tells it the commit index, and no failure here stops the daemon.</summary>
+/// <summary>Keeps the archive current and within its limits. The core only tells it what is committed, and no failure here stops the daemon.</summary>
 /// <param name="storm">Entries stay in the ledger during a storm, even if a query waits for them.</param>
 internal sealed partial class ArchiveWorker(
     string folder,
@@ -27,8 +27,9 @@ internal sealed partial class ArchiveWorker(
     /// <summary>The rest of a disk belongs to the ledger.</summary>
     public const long FreeBytesMin = 128 << 20;
 
-    // Entries are collected for this long, unless a query waits for them.
-    private static readonly TimeSpan WriteAfter = TimeSpan.FromSeconds(1);
+    // Entries are collected until the log is quiet or a query waits for them, so that a burst writes each incident once.
+    private static readonly TimeSpan QuietFor = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CollectForMax = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan SyncWithin = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryEvery = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan CheckSizeEvery = TimeSpan.FromMinutes(1);
@@ -40,6 +41,7 @@ internal sealed partial class ArchiveWorker(
     private readonly Channel<bool> gaps = Signal();
     private readonly Channel<bool> damage = Signal();
     private readonly ConcurrentDictionary<(V1.ArchiveTable, long), V1.DamagedRow> reportedRows = [];
+    private readonly RecentEntries recent = new();
     private readonly SemaphoreSlim gate = new(1);
     private readonly Lock gapGate = new();
     private ArchiveFile? file;
@@ -95,20 +97,22 @@ internal sealed partial class ArchiveWorker(
         Volatile.Write(ref flushedIndex, 0);
         closedMax = options.ClosedIncidentsMax;
         Volatile.Write(ref restoredIndex, 0);
+        recent.Clear();
         Follow(stored.CommitIndex);
     }
 
     public void Follow(Effect.Restored restored)
     {
         Volatile.Write(ref restoredIndex, restored.Snapshot.LastIndex.Value);
+        recent.Clear();
         Follow(restored.Snapshot.LastIndex);
     }
 
-    /// <param name="committed">The ledger has written the entries up to this one, perhaps only to its journal.</param>
-    public void Follow(LogIndex committed)
+    /// <param name="committed">The ledger has written them, perhaps only to its journal.</param>
+    public void Follow(EquatableArray<Entry> committed)
     {
-        Volatile.Write(ref commitIndex, committed.Value);
-        due.Writer.TryWrite(true);
+        recent.Add(committed.AsSpan());
+        Follow(committed[^1].Index);
     }
 
     /// <summary>A query has failed. The writer may never read the damaged page, so it checks the whole file.</summary>
@@ -206,6 +210,12 @@ internal sealed partial class ArchiveWorker(
 
     private static bool IsDue(long last, TimeSpan every) => last == 0 || Stopwatch.GetElapsedTime(last) >= every;
 
+    private void Follow(LogIndex committed)
+    {
+        Volatile.Write(ref commitIndex, committed.Value);
+        due.Writer.TryWrite(true);
+    }
+
     private async Task<bool> UseAsync(Func<ArchiveFile, Task> use, bool needsRoom, CancellationToken stop)
     {
         await gate.WaitAsync(stop);
@@ -237,10 +247,17 @@ internal sealed partial class ArchiveWorker(
 
     private async Task CollectAsync(CancellationToken stop)
     {
-        using var collected = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        collected.CancelAfter(WriteAfter);
-        Task asked = urgent.Reader.ReadAsync(collected.Token).AsTask();
-        await asked.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var startedAt = Stopwatch.GetTimestamp();
+        bool isBusy;
+        do
+        {
+            var before = Volatile.Read(ref commitIndex);
+            using var quiet = CancellationTokenSource.CreateLinkedTokenSource(stop);
+            quiet.CancelAfter(QuietFor);
+            Task asked = urgent.Reader.ReadAsync(quiet.Token).AsTask();
+            await asked.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            isBusy = asked.IsCanceled && Volatile.Read(ref commitIndex) != before;
+        } while (isBusy && Stopwatch.GetElapsedTime(startedAt) < CollectForMax && !stop.IsCancellationRequested);
     }
 
     private ArchiveFile Open(bool needsRoom)
@@ -290,7 +307,7 @@ internal sealed partial class ArchiveWorker(
 
             var committed = Volatile.Read(ref commitIndex);
             open.ClosedMax = closedMax;
-            if (open.CatchUp(committed) && open.Summary.Archive.LogIndex < committed)
+            if (open.CatchUp(committed, recent) && open.Summary.Archive.LogIndex < committed)
             {
                 return true;
             }

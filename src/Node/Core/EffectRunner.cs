@@ -148,7 +148,7 @@ internal sealed class EffectRunner(
                 break;
             case Effect.Committed committed:
                 MustTake(ledger.Enqueue(committed));
-                Archive?.Follow(committed.Entries[^1].Index);
+                Archive?.Follow(committed.Entries);
                 break;
             case Effect.Restored restored:
                 Archive?.Follow(restored);

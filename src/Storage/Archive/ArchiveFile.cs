@@ -73,8 +73,9 @@ public sealed class ArchiveFile : IDisposable
     }
 
     /// <summary>Archives some of the ledger's entries up to a committed one.</summary>
+    /// <param name="recent">Entries that need not be read from the ledger.</param>
     /// <returns>False: there was nothing to do.</returns>
-    public bool CatchUp(long commitIndex)
+    public bool CatchUp(long commitIndex, RecentEntries? recent = null)
     {
         using var ledger = new LedgerTail(folder);
         if (ledger.Cluster == NoCluster)
@@ -94,7 +95,7 @@ public sealed class ArchiveFile : IDisposable
             // The log has skipped the archive's last entry, so that one is from lost history.
             Rewind(ledger, next.Previous.Next.Value);
         }
-        else if (ledger.After(index, commitIndex, EntriesPerTransaction) is [_, ..] entries)
+        else if (NextEntries(ledger, recent, commitIndex) is [_, ..] entries)
         {
             Change(transaction => new ArchiveRecorder(transaction).Apply(entries));
         }
@@ -286,6 +287,16 @@ public sealed class ArchiveFile : IDisposable
         using var transaction = new ArchiveTransaction(database);
         change(transaction);
         Summary = transaction.Commit();
+    }
+
+    /// <remarks>It never goes beyond the ledger's database, against which <see cref="CatchUp"/> checks the archive's last entry.</remarks>
+    private List<Entry> NextEntries(LedgerTail ledger, RecentEntries? recent, long commitIndex)
+    {
+        var after = Summary.Archive.LogIndex;
+        var upTo = Math.Min(commitIndex, Math.Max(ledger.LastIndex, ledger.SnapshotIndex));
+        return recent?.Take(after, upTo) is [_, ..] taken
+            ? taken
+            : ledger.After(after, commitIndex, EntriesPerTransaction);
     }
 
     /// <summary>Makes this the archive of the ledger's cluster.</summary>

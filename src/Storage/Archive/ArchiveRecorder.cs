@@ -13,7 +13,7 @@ internal sealed class ArchiveRecorder
     private readonly IncidentTable incidents;
     private readonly NodeTable nodes;
     private readonly HistoryRecorder history;
-    private readonly SortedDictionary<long, ReplayableIncident> unsaved = [];
+    private readonly PendingIncidents pending;
 
     // Boots and outages from release 0.4.0 can be ahead of the rest.
     private long historyIndex;
@@ -24,6 +24,7 @@ internal sealed class ArchiveRecorder
         (extent, historyIndex) = (summary.Archive, summary.LogIndex);
         nodes = new(database);
         history = new(new(database), nodes);
+        pending = new(incidents);
     }
 
     /// <summary>A recovery is appended without the master's time.</summary>
@@ -43,28 +44,20 @@ internal sealed class ArchiveRecorder
     {
         foreach (var entry in entries)
         {
-            Note(entry);
-            if (!nodes.Apply(entry))
+            // An outage is recorded against the maintenance that was in force when its incident opened.
+            if (entry.Payload is EntryPayload.Muted { IsMaintenance: true } or EntryPayload.Unmuted)
             {
-                continue;
+                Save();
             }
 
+            Note(entry);
             if (entry.Payload is EntryPayload.Opened opened)
             {
-                var archived = unsaved[entry.Index.Value] = ReplayableIncident.Of([
-                    .. nodes.BootsOf(opened.Victim),
-                    entry,
-                ]);
-                RecordOutage(archived);
-                continue;
+                Open(entry, opened);
             }
-
-            foreach (var id in Affected(entry))
+            else if (nodes.Apply(entry))
             {
-                if ((unsaved.GetValueOrDefault(id) ?? incidents.Find(id)) is { } archived)
-                {
-                    unsaved[id] = archived.After(entry);
-                }
+                pending.Add(entry, nodes);
             }
         }
 
@@ -193,53 +186,40 @@ internal sealed class ArchiveRecorder
         summary.LogIndex = Math.Max(summary.LogIndex, index.Value);
     }
 
-    private List<long> Affected(Entry entry)
+    private void Open(Entry entry, EntryPayload.Opened opened)
     {
-        List<long> ids = [.. ReplayableIncident.NamedBy(entry).Select(static id => id.Index.Value)];
-        foreach (var node in ReplayableIncident.NodesAffectedBy(entry))
-        {
-            Save();
-            var open = database.Statement(
-                "SELECT id FROM incidents INDEXED BY incidents_ongoing WHERE ongoing AND open AND node = ?1"
-            );
-            ids.AddRange(open.Bind(1, node.Value).Numbers());
-        }
+        Entry[] opening = [.. nodes.BootsOf(opened.Victim), entry];
+        pending.Open(opened.Victim, opening);
 
-        if (entry.Payload is EntryPayload.BootDescribed described)
+        // The outage of an unregistered boot, or one without a usable time, depends on the rows and the time of this moment.
+        if (
+            !HistoryRecorder.IsPlausible(entry.UnixMs - opened.AgeMs)
+            || !Array.Exists(opening, one => (one.Payload as EntryPayload.Joined)?.Boot == opened.Boot)
+        )
         {
-            Save();
-            var ofBoot = database
-                .Statement("SELECT id FROM incidents WHERE node = ?1 AND id > ?2 AND boot = ?3")
-                .Bind(1, described.Node.Value)
-                .Bind(2, nodes.BootsOf(described.Node) is [var first, _, _, ..] ? first.Index.Value : 0)
-                .Bind(3, IncidentTable.KeyOf(described.Boot));
-            ids.AddRange(ofBoot.Numbers());
+            RecordOutage(ReplayableIncident.Of(opening));
         }
-
-        return ids;
     }
 
     private void Save()
     {
-        foreach (var archived in unsaved.Values)
+        foreach (var (stored, current) in pending.Drain())
         {
-            Put(archived);
+            Put(current, stored);
         }
-
-        unsaved.Clear();
     }
 
-    private void Put(ReplayableIncident archived)
+    private void Put(ReplayableIncident archived, Incident? stored = null)
     {
-        incidents.Put(archived);
+        incidents.Put(archived, stored: stored);
         RecordOutage(archived);
     }
 
     private void RecordOutage(ReplayableIncident archived)
     {
-        if (archived.Changed.Value > historyIndex)
+        if (archived.Changed.Value is var changed && changed > historyIndex)
         {
-            history.Record(archived, summary.NewestUnixMs);
+            history.Record(archived.Incident, changed, summary.NewestUnixMs);
         }
     }
 }

@@ -101,7 +101,11 @@ internal sealed class ArchiveRepair(ArchiveTransaction transaction)
         // The outage has missed the entries that came while its incident could not be read.
         if (history.FindOutage(archived.Incident.Id.Index.Value)?.Changed < archived.Changed.Value)
         {
-            new HistoryRecorder(history, nodes).Record(archived, transaction.Summary.NewestUnixMs);
+            new HistoryRecorder(history, nodes).Record(
+                archived.Incident,
+                archived.Changed.Value,
+                transaction.Summary.NewestUnixMs
+            );
         }
     }
 }

@@ -11,6 +11,8 @@ internal sealed class HistoryRecorder(HistoryTables tables, NodeTable nodes)
     // 2020. An earlier time comes from a master whose clock was not set yet.
     private const long PlausibleFromUnixMs = 1_577_836_800_000;
 
+    public static bool IsPlausible(long? unixMs) => unixMs >= PlausibleFromUnixMs;
+
     /// <param name="newest">The latest time of any entry so far.</param>
     public void Record(Entry entry, long newest)
     {
@@ -19,14 +21,14 @@ internal sealed class HistoryRecorder(HistoryTables tables, NodeTable nodes)
             return;
         }
 
-        var (index, time) = (entry.Index.Value, given < PlausibleFromUnixMs ? newest : given);
+        var (index, time) = (entry.Index.Value, IsPlausible(given) ? given : newest);
         switch (entry.Payload)
         {
             case EntryPayload.Joined joined:
                 tables.Put(Running(joined.Node, joined.Boot.Id) with { Changed = index });
                 break;
             case EntryPayload.BootDescribed boot:
-                tables.Put(Running(boot.Node, boot.Boot) with { Details = boot.Details, Changed = index });
+                tables.Describe(Running(boot.Node, boot.Boot) with { Details = boot.Details, Changed = index });
                 break;
             case EntryPayload.AgentsRemoved removed:
                 Remove(removed.Nodes);
@@ -59,17 +61,17 @@ internal sealed class HistoryRecorder(HistoryTables tables, NodeTable nodes)
     }
 
     /// <summary>The first call for an incident decides whether it was in maintenance.</summary>
-    public void Record(ReplayableIncident archived, long newest)
+    /// <param name="changed">The latest entry that changed it.</param>
+    public void Record(Incident incident, long changed, long newest)
     {
-        var incident = archived.Incident;
         if (incident.IsDrill || incident.Kind.IsOnlyNoted() || incident.OpenedUnixMs is not { } start)
         {
             return;
         }
 
-        var (id, changed) = (incident.Id.Index.Value, archived.Changed.Value);
+        var id = incident.Id.Index.Value;
         var known = tables.FindOutage(id);
-        start = start < PlausibleFromUnixMs ? known?.StartUnixMs ?? newest : start;
+        start = IsPlausible(start) ? start : known?.StartUnixMs ?? newest;
         var inMaintenance = known?.InMaintenance ?? nodes.IsInMaintenance(incident.Victim, start);
         var (boot, diagnosis) = (BootOf(incident, start, changed), Diagnosis.Of(incident));
 
@@ -90,7 +92,8 @@ internal sealed class HistoryRecorder(HistoryTables tables, NodeTable nodes)
             {
                 LostJobs = Casualties.Of(incident)?.NewCount ?? 0,
                 Changed = changed,
-            }
+            },
+            known
         );
     }
 

@@ -13,6 +13,8 @@ internal sealed class HistoryTables(SqliteConnection database)
             SELECT node, ifnull(max(id) FILTER (WHERE start_ms < ?1), min(id)) AS id FROM boots GROUP BY node)
         """;
 
+    private const string IntoBoots = "INTO boots VALUES(?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10)";
+
     public static BootRow ReadBoot(SqliteStatement row) =>
         new(
             row.Long(0),
@@ -72,9 +74,35 @@ internal sealed class HistoryTables(SqliteConnection database)
     public OutageRow? FindOutage(long id) =>
         database.Statement("SELECT * FROM outages WHERE id = ?1").Bind(1, id).First(row => (OutageRow?)ReadOutage(row));
 
-    public void Put(BootRow boot) =>
+    public void Put(BootRow boot) => Write(boot, $"INSERT OR REPLACE {IntoBoots}");
+
+    /// <summary>Like <c>Put</c>, but an existing row gets only its details, so its index stays as it is.</summary>
+    public void Describe(BootRow boot) =>
+        Write(
+            boot,
+            $"INSERT {IntoBoots} ON CONFLICT DO UPDATE SET kernel = ?6, taint = ?7, model = ?8, firmware = ?9, changed = ?10"
+        );
+
+    /// <param name="stored">The row as the table has it; null: unknown, or there is none.</param>
+    public void Put(OutageRow outage, OutageRow? stored = null)
+    {
+        if (stored is not { } known || known with { Kind = outage.Kind, Changed = outage.Changed } != outage)
+        {
+            Replace(outage);
+            return;
+        }
+
         database
-            .Statement("INSERT OR REPLACE INTO boots VALUES(?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10)")
+            .Statement("UPDATE outages SET kind = ?2, changed = ?3 WHERE id = ?1")
+            .Bind(1, outage.Id)
+            .Bind(2, (long)outage.Kind)
+            .Bind(3, outage.Changed)
+            .Run();
+    }
+
+    private void Write(BootRow boot, string sql) =>
+        database
+            .Statement(sql)
             .Bind(1, boot.Id)
             .Bind(2, boot.Node.Value)
             .Bind(3, LedgerSchema.Spell(boot.Boot.Value))
@@ -87,7 +115,7 @@ internal sealed class HistoryTables(SqliteConnection database)
             .Bind(10, boot.Changed)
             .Run();
 
-    public void Put(OutageRow outage) =>
+    private void Replace(OutageRow outage) =>
         database
             .Statement("INSERT OR REPLACE INTO outages VALUES(?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)")
             .Bind(1, outage.Id)

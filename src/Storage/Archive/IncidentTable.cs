@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using ClusterRas.Storage.Sqlite;
 using V1 = ClusterRas.Wire.V1;
@@ -34,62 +35,65 @@ internal sealed class IncidentTable(SqliteConnection database, DamageTracker dam
         return archived;
     }
 
-    /// <param name="textsDropped">The texts that were attached up to this entry are not kept.</param>
-    public void Put(ReplayableIncident archived, long textsDropped = 0)
-    {
-        var (incident, id) = (archived.Incident, archived.Incident.Id.Index.Value);
-        var known = database.Statement("SELECT texts_dropped FROM incidents WHERE id = ?1").Bind(1, id).Number();
-        textsDropped = Math.Max(textsDropped, known ?? 0);
-        CountChange += known is null ? 1 : 0;
-        var diagnosis = Diagnosis.Of(incident);
-        var crashedIn = diagnosis.Signature.Length > 0 ? archived.Boot?.Details : null;
+    public List<long> OpenOf(NodeId node) =>
         database
-            .Statement(
-                "INSERT OR REPLACE INTO incidents VALUES(?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15)"
-            )
+            .Statement("SELECT id FROM incidents INDEXED BY incidents_ongoing WHERE ongoing AND open AND node = ?1")
+            .Bind(1, node.Value)
+            .Numbers();
+
+    /// <summary>A boot's incidents that opened after an entry.</summary>
+    public List<long> OfBoot(NodeId node, BootId boot, long after) =>
+        database
+            .Statement("SELECT id FROM incidents WHERE node = ?1 AND id > ?2 AND boot = ?3")
+            .Bind(1, node.Value)
+            .Bind(2, after)
+            .Bind(3, KeyOf(boot))
+            .Numbers();
+
+    /// <param name="textsDropped">The texts that were attached up to this entry are not kept.</param>
+    /// <param name="stored">The incident as <see cref="Find"/> has just returned it, so that only the differences are written.</param>
+    public void Put(ReplayableIncident archived, long textsDropped = 0, Incident? stored = null)
+    {
+        var (incident, id, entries) = (archived.Incident, archived.Incident.Id.Index.Value, archived.Entries.ToList());
+        var known = database
+            .Statement($"SELECT {Keys.Columns} FROM incidents WHERE id = ?1")
             .Bind(1, id)
-            .Bind(2, incident.Victim.Value)
-            .Bind(3, (long)incident.Kind)
-            .Bind(4, incident.IsOpen)
-            .Bind(5, incident.IsOngoing)
-            .Bind(6, incident.IsDrill)
-            .Bind(7, incident.OpenedUnixMs)
-            .Bind(8, diagnosis.Signature.ToLowerInvariant())
-            .Bind(9, KeyOf(incident.Boot.Id))
-            .Bind(10, Hash(FamilyOf(incident, diagnosis)))
-            .Bind(11, Hash(crashedIn?.Kernel))
-            .Bind(12, Hash(crashedIn?.Model))
-            .Bind(13, IncidentFilter.ListsOnlySomeJobs(incident))
-            .Bind(14, archived.Changed.Value)
-            .Bind(15, textsDropped)
+            .First(Keys.Read);
+        textsDropped = Math.Max(textsDropped, known?.TextsDropped ?? 0);
+        CountChange += known is null ? 1 : 0;
+
+        // SQLite rewrites every index that has an assigned column, even if its value stays the same.
+        var keys = Keys.Of(archived, textsDropped);
+        var row =
+            keys == known
+                ? database.Statement("UPDATE incidents SET open = ?2, ongoing = ?3, changed = ?4 WHERE id = ?1")
+                : keys.BindTo(
+                    database.Statement(
+                        $"INSERT OR REPLACE INTO incidents(id, open, ongoing, changed, {Keys.Columns}) "
+                            + "VALUES(?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15)"
+                    )
+                );
+        row.Bind(1, id)
+            .Bind(2, incident.IsOpen)
+            .Bind(3, incident.IsOngoing)
+            .Bind(4, entries.Max(static entry => entry.Index.Value))
             .Run();
         database
             .Statement("INSERT OR REPLACE INTO stories VALUES(?1, ?2)")
             .Bind(1, id)
-            .Bind(2, HistoryMessages.Encode(archived.Entries))
+            .Bind(2, HistoryMessages.Encode(entries))
             .Run();
+        if (stored?.Attachments == incident.Attachments && stored.Message == incident.Message)
+        {
+            return;
+        }
+
         if (known is not null)
         {
             DeleteJobsAndTexts(id);
         }
 
-        foreach (var name in IncidentFilter.JobNamesOf(incident))
-        {
-            database.Statement("INSERT OR IGNORE INTO jobs VALUES(?1, ?2)").Bind(1, id).Bind(2, name).Run();
-        }
-
-        foreach (var (index, attachment) in incident.Attachments)
-        {
-            if (attachment.Sha256.Length > 0 && index.Value > textsDropped)
-            {
-                database
-                    .Statement("INSERT OR IGNORE INTO texts VALUES(?1, ?2, ?3)")
-                    .Bind(1, id)
-                    .Bind(2, attachment.Sha256)
-                    .Bind(3, attachment.Size)
-                    .Run();
-            }
-        }
+        PutJobsAndTexts(incident, textsDropped);
     }
 
     public void Delete(long id)
@@ -119,9 +123,99 @@ internal sealed class IncidentTable(SqliteConnection database, DamageTracker dam
             ? 0
             : BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text))) >> 16;
 
+    private void PutJobsAndTexts(Incident incident, long textsDropped)
+    {
+        var id = incident.Id.Index.Value;
+        foreach (var name in IncidentFilter.JobNamesOf(incident))
+        {
+            database.Statement("INSERT OR IGNORE INTO jobs VALUES(?1, ?2)").Bind(1, id).Bind(2, name).Run();
+        }
+
+        foreach (var (index, attachment) in incident.Attachments)
+        {
+            if (attachment.Sha256.Length > 0 && index.Value > textsDropped)
+            {
+                database
+                    .Statement("INSERT OR IGNORE INTO texts VALUES(?1, ?2, ?3)")
+                    .Bind(1, id)
+                    .Bind(2, attachment.Sha256)
+                    .Bind(3, attachment.Size)
+                    .Run();
+            }
+        }
+    }
+
     private void DeleteJobsAndTexts(long id)
     {
         database.Statement("DELETE FROM jobs WHERE incident = ?1").Bind(1, id).Run();
         database.Statement("DELETE FROM texts WHERE incident = ?1").Bind(1, id).Run();
+    }
+
+    /// <summary>The columns that stay the same when an incident closes.</summary>
+    private sealed record Keys(
+        long Node,
+        long Kind,
+        bool IsDrill,
+        long? OpenedMs,
+        string Signature,
+        long Boot,
+        long Family,
+        long Kernel,
+        long Model,
+        bool IsPartlyListed,
+        long TextsDropped
+    )
+    {
+        public const string Columns =
+            "node, kind, drill, opened_ms, signature, boot, family, kernel, model, partly_listed, texts_dropped";
+
+        public static Keys Of(ReplayableIncident archived, long textsDropped)
+        {
+            var (incident, diagnosis) = (archived.Incident, Diagnosis.Of(archived.Incident));
+            var crashedIn = diagnosis.Signature.Length > 0 ? archived.Boot?.Details : null;
+            return new(
+                incident.Victim.Value,
+                (long)incident.Kind,
+                incident.IsDrill,
+                incident.OpenedUnixMs,
+                diagnosis.Signature.ToLowerInvariant(),
+                KeyOf(incident.Boot.Id),
+                Hash(FamilyOf(incident, diagnosis)),
+                Hash(crashedIn?.Kernel),
+                Hash(crashedIn?.Model),
+                IncidentFilter.ListsOnlySomeJobs(incident),
+                textsDropped
+            );
+        }
+
+        public static Keys Read(SqliteStatement row) =>
+            new(
+                row.Long(0),
+                row.Long(1),
+                row.Long(2) != 0,
+                row.LongOrNull(3),
+                row.Text(4),
+                row.Long(5),
+                row.Long(6),
+                row.Long(7),
+                row.Long(8),
+                row.Long(9) != 0,
+                row.Long(10)
+            );
+
+        /// <summary>Binds them from parameter 5 on.</summary>
+        public SqliteStatement BindTo(SqliteStatement statement) =>
+            statement
+                .Bind(5, Node)
+                .Bind(6, Kind)
+                .Bind(7, IsDrill)
+                .Bind(8, OpenedMs)
+                .Bind(9, Signature)
+                .Bind(10, Boot)
+                .Bind(11, Family)
+                .Bind(12, Kernel)
+                .Bind(13, Model)
+                .Bind(14, IsPartlyListed)
+                .Bind(15, TextsDropped);
     }
 }

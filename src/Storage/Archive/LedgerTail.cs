@@ -38,6 +38,9 @@ internal sealed class LedgerTail : IDisposable
 
     public long SnapshotIndex => Guarded(() => ledger.Number("SELECT last_index FROM snapshot")) ?? 0;
 
+    /// <summary>The last entry of the log after the snapshot; 0: there is none.</summary>
+    public long LastIndex => Guarded(() => ledger.Number("SELECT max(log_index) FROM entries")) ?? 0;
+
     /// <summary>The newest incident in the tables of releases up to 0.4.0; null: there are no such tables.</summary>
     public long? LastTabledIncident =>
         HasTable("incidents") ? Guarded(() => ledger.Number("SELECT ifnull(max(id), 0) FROM incidents")) : null;

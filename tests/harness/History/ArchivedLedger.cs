@@ -9,6 +9,7 @@ namespace ClusterRas.Harness.History;
 public sealed class ArchivedLedger : IDisposable
 {
     private readonly ArchiveProgress progress = new();
+    private readonly RecentEntries recent = new();
     private readonly int closedMax;
     private Ledger ledger;
     private long ticket;
@@ -48,6 +49,7 @@ public sealed class ArchivedLedger : IDisposable
         {
             Write(DiskWrite.Nothing with { Append = [.. entries] }, last.Index);
             ledger.Enqueue(new Effect.Committed([.. entries], last.Index));
+            recent.Add([.. entries]);
         }
     }
 
@@ -57,7 +59,7 @@ public sealed class ArchivedLedger : IDisposable
 
     public void CatchUp()
     {
-        while (Archive.CatchUp(CommitIndex))
+        while (Archive.CatchUp(CommitIndex, recent))
         {
             progress.Index = Archive.Summary.Archive.LogIndex;
         }
@@ -86,6 +88,7 @@ public sealed class ArchivedLedger : IDisposable
     public void Reopen()
     {
         Archive.Dispose();
+        recent.Clear();
         (progress.Index, Archive) = (0, new(Folder) { ClosedMax = closedMax });
     }
 
@@ -93,6 +96,7 @@ public sealed class ArchivedLedger : IDisposable
     public void LoseLedger()
     {
         ledger.Dispose();
+        recent.Clear();
         Array.ForEach(Directory.GetFiles(Folder, "ledger.*"), File.Delete);
         (ledger, CommitIndex) = (OpenLedger(), 0);
     }

@@ -66,6 +66,36 @@ public sealed class ArchiveTests
     }
 
     [Fact]
+    public void OneBatch_GivesTheSameRows_AsSmallOnesFromTheLedger()
+    {
+        var log = RandomLog.Of(9, 150);
+        using ArchivedLedger whole = Whole(log),
+            stepwise = new(ClosedMax);
+        stepwise.Commit(log);
+        for (var index = 1; index <= log.Count; index += 2)
+        {
+            stepwise.Archive.CatchUp(index).ShouldBeTrue();
+        }
+
+        stepwise.CatchUp();
+
+        Rows(whole).ShouldBe(Rows(stepwise));
+    }
+
+    [Fact]
+    public void RecentEntries_AreGivenOnlyWithNoneMissing()
+    {
+        var (log, recent) = (RandomLog.Of(1, 10).Take(12).ToArray(), new RecentEntries());
+        recent.Add(log.AsSpan(0, 3));
+        recent.Add(log.AsSpan(5));
+
+        recent.Take(after: 0, upTo: 12).ShouldBeEmpty();
+        recent.Take(after: 7, upTo: 10).ShouldBe(log[7..10]);
+        recent.Take(after: 7, upTo: 12).ShouldBeEmpty();
+        recent.Take(after: 10, upTo: 99).ShouldBe(log[10..]);
+    }
+
+    [Fact]
     public void TwoServersThatLackDifferentPeriods_TakeNoGapFromEachOther()
     {
         var log = RandomLog.Of(1, 300);
