@@ -69,7 +69,7 @@ internal sealed class AttachmentTexts(
     /// <summary>Once the ledger has caught up after the start, tells health what the first repair will have to copy.</summary>
     public async Task CountMissingAsync(CancellationToken stop)
     {
-        var status = await feed.ReadInSyncAsync(TimeSpan.MaxValue, stop);
+        var status = await feed.ReadInSyncAsync(stop);
         var (retained, _) = await kept.ListAsync(status, stop);
         textsToCopy = (await MissingAsync(status, retained, stop)).Count;
         board.NoteStarted();

@@ -45,7 +45,7 @@ internal sealed class AgentConditionCalls(CurrentTopology currentTopology, Statu
         if (status.IsCatchingUp)
         {
             // An agent that has just started names no index, and would take what this copy lacks for lost.
-            status = await feed.ReadInSyncAsync(TimeSpan.MaxValue, stop);
+            status = await feed.ReadInSyncAsync(stop);
         }
 
         if (request.Condition is { } wire)

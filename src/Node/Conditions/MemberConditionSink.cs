@@ -15,7 +15,7 @@ internal sealed class MemberConditionSink(CurrentTopology currentTopology, Statu
         await WhenReadyAsync(stop);
 
         // What a copy that is still catching up lacks has been neither cleared nor lost.
-        var status = await feed.ReadInSyncAsync(TimeSpan.MaxValue, stop);
+        var status = await feed.ReadInSyncAsync(stop);
         return ConditionLog.Of(status, status.Node, incidents) with { Boot = status.Boot.Id };
     }
 

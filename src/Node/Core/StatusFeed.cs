@@ -46,14 +46,13 @@ internal sealed class StatusFeed(
         }
     }
 
-    /// <summary>The state once this node is in sync with a master, or when the time is over.</summary>
-    public async Task<NodeStatus> ReadInSyncAsync(TimeSpan within, CancellationToken stop)
+    /// <summary>The state once this node is in sync with a master.</summary>
+    public async Task<NodeStatus> ReadInSyncAsync(CancellationToken stop)
     {
-        var waiting = System.Diagnostics.Stopwatch.StartNew();
         while (true)
         {
             var status = await ReadAsync().WaitAsync(stop);
-            if (status.CopyAge is not null || waiting.Elapsed >= within)
+            if (status.CopyAge is not null)
             {
                 return status;
             }

@@ -28,7 +28,7 @@ internal sealed class FirstCatchUp(StatusFeed feed, ClusterClient cluster, Curre
         while (!Done.IsCompleted)
         {
             // Matching a heartbeat is not enough: a new master's commit index can be behind until its first entry commits.
-            await feed.ReadInSyncAsync(TimeSpan.MaxValue, stop);
+            await feed.ReadInSyncAsync(stop);
             var read = await cluster.CommitAsync(new EntryPayload.NoOp(), CommitPolicy.Repeatable, stop);
             if (read.IsCommitted)
             {
