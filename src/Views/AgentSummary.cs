@@ -24,11 +24,19 @@ public sealed record AgentSummary(
     /// <summary>Where a group's host list is cut.</summary>
     public const int HostsLengthMax = 120;
 
+    private const int MassOutageFrom = 1000;
+
+    // In a mass outage, every status differs from the last, and a console asks for 20 a second.
+    private static readonly TimeSpan ReusedInMassOutageFor = TimeSpan.FromSeconds(2);
+
     // A shutdown comes to hang without any other change.
     private static readonly TimeSpan CachedFor = TimeSpan.FromSeconds(10);
 
     // Watchers, the console and the health judgement read each status several times.
     private static readonly ConditionalWeakTable<AgentRegistry, Cached> Last = [];
+
+    /// <summary>So many nodes have an open incident that views of all of them are refreshed less often.</summary>
+    public static bool IsMassOutage(ClusterState state) => state.Open.Count > MassOutageFrom;
 
     /// <summary>Null: the cluster has no agents and takes none.</summary>
     public static AgentSummary? Of(NodeStatus status)
@@ -39,7 +47,16 @@ public sealed record AgentSummary(
             return null;
         }
 
-        var absences = new PlannedAbsences(status);
+        Last.TryGetValue(state.Agents, out var cached);
+        if (
+            cached is { IsOfMassOutage: true }
+            && IsMassOutage(state)
+            && (status.At - cached.At).Duration() < ReusedInMassOutageFor
+        )
+        {
+            return cached.Summary;
+        }
+
         object?[] inputs =
         [
             state.NodeBoots,
@@ -52,12 +69,13 @@ public sealed record AgentSummary(
             state.NotificationRules.Active(ClusterTime.UnixMs).LastOrDefault().Mute,
         ];
         if (
-            !Last.TryGetValue(state.Agents, out var cached)
+            cached is null
             || (status.At - cached.At).Duration() > CachedFor
             || !cached.Inputs.SequenceEqual(inputs, ReferenceEqualityComparer.Instance)
         )
         {
-            Last.AddOrUpdate(state.Agents, cached = new(inputs, status.At, Summarize(status, absences)));
+            cached = new(inputs, status.At, IsMassOutage(state), Summarize(status));
+            Last.AddOrUpdate(state.Agents, cached);
         }
 
         return cached.Summary;
@@ -166,8 +184,9 @@ public sealed record AgentSummary(
             _ => EnumNames.Text(state),
         };
 
-    private static AgentSummary Summarize(NodeStatus status, PlannedAbsences absences)
+    private static AgentSummary Summarize(NodeStatus status)
     {
+        var absences = new PlannedAbsences(status);
         var states = new Tally<NodeState>(static state => state != NodeState.Up);
         var reporting = new Tally<NodeCapture>(static capture => capture.IsImpaired);
         var knownDown = new List<string>();
@@ -213,7 +232,7 @@ public sealed record AgentSummary(
             },
         };
 
-    private sealed record Cached(object?[] Inputs, Instant At, AgentSummary Summary);
+    private sealed record Cached(object?[] Inputs, Instant At, bool IsOfMassOutage, AgentSummary Summary);
 
     /// <summary>Counts agents by state, and keeps their names only for the states that are problems.</summary>
     private sealed class Tally<TState>(Func<TState, bool> isProblem)

@@ -48,6 +48,25 @@ public sealed class AgentViewBuilderTests(ITestOutputHelper output)
             .Fix.ShouldContain("for the others, check the network");
     }
 
+    [Theory]
+    [InlineData(10, 11)]
+    [InlineData(1001, 1001)]
+    public void Summary_IsReusedForAMoment_OnlyInAMassOutage(int panics, int shown)
+    {
+        var site = new KnownSite(panics + 1);
+        Enumerable.Range(1, panics).ToList().ForEach(number => site.Panic(number));
+        var first = site.Status();
+        Panicked(first).ShouldBe(panics);
+
+        site.Panic(panics + 1);
+
+        Panicked(site.Status() with { At = first.At }).ShouldBe(shown);
+        Panicked(site.Status() with { At = first.At + TimeSpan.FromSeconds(2) }).ShouldBe(panics + 1);
+
+        static int Panicked(NodeStatus status) =>
+            AgentSummary.Of(status)!.States.Single(group => group.State == NodeState.Panicked).Count;
+    }
+
     [Fact]
     public void EachCause_IsOneProblem()
     {

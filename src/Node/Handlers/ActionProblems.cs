@@ -5,13 +5,15 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Node;
 
 /// <summary>Automatic actions that wait: for an operator, or for a handler's running calls.</summary>
-internal static class ActionProblems
+internal sealed class ActionProblems
 {
     private const int NamesShown = 8;
 
-    public static IEnumerable<HealthProblem> Of(NodeStatus status)
+    private readonly OpenIncidentScan heldIncidents = new(static incident => incident.IsHeld);
+
+    public IEnumerable<HealthProblem> Of(NodeStatus status)
     {
-        var held = ActionHold.HeldIn(status.State).Select(one => status.Nodes.NameOf(one.Victim)).ToList();
+        var held = heldIncidents.Of(status.State).ConvertAll(one => status.Nodes.NameOf(one.Victim));
         if (held.Count > 0)
         {
             var more = held.Count > NamesShown ? $" and {held.Count - NamesShown} more" : "";

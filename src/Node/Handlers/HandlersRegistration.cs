@@ -15,7 +15,7 @@ internal static class HandlersRegistration
             {
                 Signalled = provider.GetRequiredService<StopSignal>().Received,
             })
-            .AddProblemSource(_ => ActionProblems.Of)
+            .AddProblemSource(_ => new ActionProblems().Of)
             .AddProblemSource(_ => new MissingHandlerWatch().Problems)
             .AddSingleton<ConfiguredHandlers>()
             .AddWorker("declaration of handlers", (provider, stop) =>

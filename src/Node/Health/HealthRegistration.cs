@@ -8,7 +8,7 @@ namespace ClusterRas.Node;
 
 internal static class HealthRegistration
 {
-    // Several sources go through all open incidents, which would delay the acks.
+    // While thousands of incidents change, several sources go through all of them, which would delay the acks and the joins.
     private const int IntervalsInStorm = 5;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
@@ -70,6 +70,7 @@ internal static class HealthRegistration
         var (feed, board) = (provider.GetRequiredService<StatusFeed>(), provider.GetRequiredService<ProblemBoard>());
         var sources = provider.GetServices<ProblemSource>().ToList();
         var (evidence, ticks) = (provider.GetRequiredService<KernelEvidence>(), 0L);
+        var cluster = provider.GetRequiredService<CurrentTopology>();
         using var timer = new Timer(_ => Tick(), null, Interval, Interval);
         do
         {
@@ -82,7 +83,8 @@ internal static class HealthRegistration
 
         void Tick()
         {
-            if (++ticks % IntervalsInStorm == 0 || !evidence.IsAckingStorm(MonotonicClock.Now))
+            var isStorm = evidence.IsAckingStorm(MonotonicClock.Now) || Views.AgentSummary.IsMassOutage(cluster.State);
+            if (++ticks % IntervalsInStorm == 0 || !isStorm)
             {
                 board.Refresh();
             }

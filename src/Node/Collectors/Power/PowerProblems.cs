@@ -1,8 +1,8 @@
 using ClusterRas.Evidence.Bmc;
 using ClusterRas.Evidence.Power;
-using ClusterRas.Evidence.SysRq;
 using ClusterRas.Evidence.Verification;
 using ClusterRas.Fabric;
+using ClusterRas.Local;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Node.Collectors.Power;
@@ -76,11 +76,12 @@ internal static class PowerProblems
     }
 
     /// <summary>From the ledger, so that it shows even when no server with the BMC is left.</summary>
-    public static IEnumerable<HealthProblem> LeftOff(NodeStatus status)
+    public static ProblemSource LeftOff()
     {
-        var now = ClusterTime.UnixMs;
-        return from incident in HangRules.OpenIncidents(status.State)
-            where RecoveryRules.MayBeLeftOff(incident, now)
+        var cycling = new OpenIncidentScan(RecoveryRules.IsCycling);
+        return status =>
+            from incident in cycling.Of(status.State)
+            where RecoveryRules.MayBeLeftOff(incident, ClusterTime.UnixMs)
             let node = status.Nodes.NameOf(incident.Victim)
             select HealthProblem.Critical(
                 "power_left_off",

@@ -34,7 +34,7 @@ internal static class PowerRegistration
                 Recorded = VerificationRegistration.ProofLogger(provider),
             })
             .AddVerification(options, monitorsBmcs: collects || recovers)
-            .AddProblemSource(_ => PowerProblems.LeftOff);
+            .AddProblemSource(_ => PowerProblems.LeftOff());
         if (collects || recovers)
         {
             services.AddMonitor(options.Node.Name);
