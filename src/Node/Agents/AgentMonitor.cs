@@ -90,13 +90,8 @@ internal sealed class AgentMonitor(
     {
         var (lookedAt, dropped, isGathering) = (MonotonicClock.Now, 0L, false);
         var probesMax = Math.Clamp(Local.Sources.LibC.DescriptorsMax() / 16, 1, ProbesMax);
-        var table = new AgentTable(
-            options.Node.Id,
-            options.ClusterKeys,
-            addresses => AgentProbe.RunAsync(addresses, stop),
-            probesMax,
-            lookedAt
-        );
+        using var prober = new AgentProber();
+        var table = new AgentTable(options.Node.Id, options.ClusterKeys, prober, probesMax, lookedAt);
         var waitFor = new List<Socket>();
         var lookEvery = LookEvery;
         while (!stop.IsCancellationRequested && currentTopology.Topology.Tuning[ClusterOption.AgentPort] == port)

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using ClusterRas.Codec;
 using ClusterRas.Fabric;
@@ -7,11 +6,10 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Node.Agents;
 
 /// <summary>One server's record of all agents' heartbeats and probes. One thread uses it, and it is not the core's.</summary>
-/// <param name="probe">Starts a probe of these addresses.</param>
 internal sealed class AgentTable(
     NodeId self,
     ImmutableArray<ImmutableArray<byte>> clusterKeys,
-    Func<EquatableArray<HostPort>, Task<AgentState>> probe,
+    IAgentProber prober,
     int probesMax,
     Instant startedAt
 )
@@ -21,9 +19,11 @@ internal sealed class AgentTable(
 
     private static readonly TimeSpan ReportRecordedWithin = TimeSpan.FromMinutes(1);
 
+    // Covers the time that a proof takes, and errors in dating the panic.
+    private static readonly TimeSpan ProofMargin = TimeSpan.FromMinutes(1);
+
     private readonly SortedList<NodeId, WatchedAgent> ordered = [];
     private readonly Dictionary<NodeId, WatchedAgent> agents = [];
-    private readonly ConcurrentQueue<(WatchedAgent Agent, AgentState Result, Instant StartedAt)> probed = new();
 
     // Kept between looks, because in a storm they list every agent.
     private readonly List<AgentContact> contacts = [];
@@ -104,13 +104,11 @@ internal sealed class AgentTable(
     {
         FollowChanges(state, servers, now);
         Lost.Clear();
-        while (probed.TryDequeue(out var done))
+        foreach (var done in prober.TakeEnded(now))
         {
             probing--;
-            done.Agent.NoteProbe(done.Result, done.StartedAt, HasPanicked(state, done.Agent));
-            if (
-                done is { Result: AgentState.Accepted, Agent: { IsUnprobed: false, Addresses: [var address, ..] } lost }
-            )
+            done.Agent.NoteProbe(done.State, done.StartedAt, IsProvable(state, done.Agent, now));
+            if (done is { State: AgentState.Accepted, Agent: { IsUnprobed: false, Addresses: [var address, ..] } lost })
             {
                 Lost.AddRange(
                     clusterKeys.Select(key =>
@@ -143,7 +141,7 @@ internal sealed class AgentTable(
                 contact.State != AgentState.Degraded
                 && agent is { IsBeingProbed: false, UnrecordedReportAt: null }
                 && probing < probesMax
-                && agent.ProbeAt(listeningSince, agent.IsProbedRarely && HasPanicked(state, agent)) is var probeAt
+                && agent.ProbeAt(listeningSince, agent.IsProbedRarely && IsProvable(state, agent, now)) is var probeAt
                 && probeAt <= now
             )
             {
@@ -157,17 +155,16 @@ internal sealed class AgentTable(
         )
         {
             (agent.IsBeingProbed, probing) = (true, probing + 1);
-            _ = ProbeAsync(agent, now);
+            prober.Start(agent, now);
         }
 
         return new(covers, [.. contacts]);
     }
 
-    private static bool HasPanicked(ClusterState state, WatchedAgent agent) =>
-        state.OpenFatal(agent.Node)?.Kind == EventKind.Panic;
-
-    private async Task ProbeAsync(WatchedAgent agent, Instant now) =>
-        probed.Enqueue((agent, await probe(agent.Addresses), now));
+    /// <summary>A proof of its death may still be given, and must notice every change at its address.</summary>
+    private static bool IsProvable(ClusterState state, WatchedAgent agent, Instant now) =>
+        state.OpenFatal(agent.Node) is { Kind: EventKind.Panic } panic
+        && now - panic.KindReportedAt < AgentTiming.ProvableFor + ProofMargin;
 
     private byte[]? KeyOf(WatchedAgent agent, ReadOnlySpan<byte> bytes, string cluster)
     {

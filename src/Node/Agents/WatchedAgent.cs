@@ -9,7 +9,7 @@ namespace ClusterRas.Node.Agents;
 internal sealed class WatchedAgent(NodeId node, BootId boot, Instant since)
 {
     /// <summary>A probe starts this long before the agent is missed, so that its result is there by then.</summary>
-    private static readonly TimeSpan ProbeAfter = AgentTiming.SilentAfter - AgentProbe.Timeout;
+    private static readonly TimeSpan ProbeAfter = AgentTiming.SilentAfter - IAgentProber.Timeout;
 
     private static readonly TimeSpan ProbeEveryMin = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ProbeEveryMax = TimeSpan.FromSeconds(60);
@@ -77,16 +77,16 @@ internal sealed class WatchedAgent(NodeId node, BootId boot, Instant since)
     }
 
     /// <summary>When the next probe is due.</summary>
-    /// <param name="hasPanicked">A proof of its death must notice every change at its address.</param>
-    public Instant ProbeAt(Instant listeningSince, bool hasPanicked) =>
+    /// <param name="isProvable">A proof of its death must notice every change at its address.</param>
+    public Instant ProbeAt(Instant listeningSince, bool isProvable) =>
         probe is { } last
-            ? last.StartedAt + (hasPanicked ? ProbeEveryMin : last.Lasts)
+            ? last.StartedAt + (isProvable ? ProbeEveryMin : last.Lasts)
             : Instant.Max(heardAt ?? since, isMissed ? since : listeningSince) + ProbeAfter;
 
     /// <summary>Has no result since its last heartbeat.</summary>
     public bool IsUnprobed => probe is null;
 
-    public void NoteProbe(AgentState result, Instant startedAt, bool hasPanicked)
+    public void NoteProbe(AgentState result, Instant startedAt, bool isProvable)
     {
         IsBeingProbed = false;
         if (!(heardAt > startedAt))
@@ -97,7 +97,7 @@ internal sealed class WatchedAgent(NodeId node, BootId boot, Instant since)
                 ProbeEveryMin.Ticks,
                 ProbeEveryMax.Ticks
             );
-            probe = (result, startedAt, hasPanicked ? ProbeEveryMin : new TimeSpan(backOff));
+            probe = (result, startedAt, isProvable ? ProbeEveryMin : new TimeSpan(backOff));
         }
     }
 }

@@ -16,6 +16,9 @@ public static class AgentTiming
 
     /// <summary>A server makes an observation at least this often.</summary>
     public static readonly TimeSpan ObserveEvery = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long after its last heartbeat an agent can be proven dead. Until then, the servers probe a panicked agent often.</summary>
+    public static readonly TimeSpan ProvableFor = TimeSpan.FromHours(1);
 }
 
 /// <summary>What is unusual about an agent at one server.</summary>
@@ -88,13 +91,11 @@ public sealed record AgentObservation(LogIndex Covers, EquatableArray<AgentConta
     }
 
     /// <summary>The agent's last heartbeat came at most this long before the observation; null: none is known.</summary>
-    public TimeSpan? HeardAgo(NodeId node, NodeBoots? boots)
-    {
-        if (!Knows(boots))
-        {
-            return null;
-        }
+    public TimeSpan? HeardAgo(NodeId node, NodeBoots? boots) => Knows(boots) ? HeardAgo(node) : null;
 
+    /// <summary>The same for whichever boot the observation is about.</summary>
+    internal TimeSpan? HeardAgo(NodeId node)
+    {
         if (Find(node) is not { } contact)
         {
             return AgentTiming.LateAfter;

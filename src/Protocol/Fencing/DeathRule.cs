@@ -25,9 +25,9 @@ internal static class DeathRule
     /// <summary>Names the attachment that withdraws the proof permanently.</summary>
     public const string Withdrawn = "withdrawn";
 
-    // How long after its panic report a boot may still seem to have sent a frame. A panic stops the other CPUs before it reports, so this
-    // only covers errors in dating frames.
-    private static readonly TimeSpan LastFrameWithin = TimeSpan.FromMilliseconds(500);
+    /// <summary>How long after its panic report a boot may still seem to have sent a frame. A panic stops the other CPUs before it reports,
+    /// so this only covers errors in dating frames.</summary>
+    public static readonly TimeSpan LastFrameWithin = TimeSpan.FromMilliseconds(500);
 
     // How soon after the crash kernel's report the node's address must begin to refuse connections, for that to be the crash kernel. A
     // crash kernel that can report has a network, and peers redial every second or two.

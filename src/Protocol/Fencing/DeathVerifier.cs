@@ -19,19 +19,17 @@ internal sealed class DeathVerifier(
 )
 {
     private const int QuestionsMax = 64;
+    private const int SweptPerObservation = 64;
     private const string Changing = "the master is changing";
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
 
     private readonly LifeSignWatch watch = new(liveness, step);
     private readonly List<Question> questions = [];
-
-    // Publish handles a limited number of failed agents each time, so that a step stays short in a large outage. That is safe, because the
-    // watch keeps each sign, and a question reads the watch directly.
-    private readonly AgentTurns publishTurns = new();
     private ulong number = process;
-    private bool hasNewObservation;
 
-    private IEnumerable<NodeId> FailedAgents => states.Committed.Open.Keys.Where(static node => node.IsAgent);
+    // Null: Publish has run since this server's last observation.
+    private AgentObservation? unpublished;
+    private int sweptUpTo;
 
     public void Note(Input input) => watch.Note(input);
 
@@ -40,14 +38,22 @@ internal sealed class DeathVerifier(
     /// <summary>Takes this server's probes of the agents that have panicked.</summary>
     public void Note(AgentObservation seen)
     {
-        hasNewObservation = true;
+        unpublished = seen;
         var state = states.Committed;
 
-        // Only an answer to a probe, or the end of such answers, is a sign of life. Skipping the rest keeps a large outage cheap.
-        var answering = seen
-            .Contacts.Where(static contact => contact.State is AgentState.Refused or AgentState.Accepted)
-            .Select(static contact => contact.Node);
-        foreach (var node in answering.Union(watch.RefusingAgents).ToList())
+        // Only a new answer to a probe, or the end of such answers, is a sign of life. Skipping the rest keeps a large outage cheap.
+        var changed = watch
+            .RefusingAgents.Where(node => seen.Find(node)?.State is not (AgentState.Refused or AgentState.Accepted))
+            .ToList();
+        foreach (var (node, found, _) in seen.Contacts.AsSpan())
+        {
+            if (found == AgentState.Accepted || (found == AgentState.Refused && !watch.KeepsRefusing(node)))
+            {
+                changed.Add(node);
+            }
+        }
+
+        foreach (var node in changed)
         {
             if (state.Open.ContainsKey(node) && seen.Knows(state.NodeBoots.GetValueOrDefault(node)))
             {
@@ -122,37 +128,26 @@ internal sealed class DeathVerifier(
     }
 
     /// <summary>Called with each heartbeat. Gets the signs of life that this node has seen into the log, through the master.</summary>
+    /// <remarks>It handles a limited number of agents each time, so that a step stays short in a large outage. That is safe, because the
+    /// watch keeps each sign, and a question reads the watch directly.</remarks>
     public void Publish(NodeId? leader)
     {
-        var state = states.Committed;
-        var agents = hasNewObservation ? publishTurns.Next(FailedAgents) : [];
-        hasNewObservation = false;
-        foreach (var node in peers.Links.Peers.Concat(agents))
+        foreach (var peer in peers.Links.Peers)
         {
-            if (
-                state.OpenFatal(node) is not { } incident
-                || !DeathRule.HasSignedPanic(incident)
-                || DeathRule.LogObjection(state, incident.Id) is not null
-            )
-            {
-                continue;
-            }
+            Publish(peer, leader);
+        }
 
-            var signs = watch.Of(node);
-            if (leader == self)
+        if (unpublished is not { } seen)
+        {
+            return;
+        }
+
+        unpublished = null;
+        foreach (var agent in watch.TakeNews().Union(Sweep(seen)))
+        {
+            if (Publish(agent, leader))
             {
-                Record(incident.Id, [Undated(signs)]);
-            }
-            else if (
-                leader is { } other
-                && (
-                    DeathRule.Withdrawal(state.NodeBoots[node], [Undated(signs)]) is not null
-                    || (signs.AnswersForMs is not null && DeathRule.Mark(incident, DeathRule.Answered) is null)
-                )
-            )
-            {
-                // Number 0 marks a reply that the master did not ask for.
-                step.Send(other, new Message.SignsReply(0, incident.Id, signs));
+                watch.AddNews(agent);
             }
         }
     }
@@ -169,6 +164,48 @@ internal sealed class DeathVerifier(
                 Answer(question.Asker, question.Query, objection);
             }
         }
+    }
+
+    /// <returns>True: a sign of this node is not committed yet.</returns>
+    private bool Publish(NodeId node, NodeId? leader)
+    {
+        var state = states.Committed;
+        if (state.OpenFatal(node) is not { } incident || !DeathRule.HasSignedPanic(incident))
+        {
+            // A node can crash and reboot before its panic is committed here.
+            return node.IsAgent && watch.Of(node).HasMovedOn;
+        }
+
+        if (DeathRule.LogObjection(state, incident.Id) is not null)
+        {
+            return false;
+        }
+
+        var signs = watch.Of(node);
+        var isNew =
+            DeathRule.Withdrawal(state.NodeBoots[node], [Undated(signs)]) is not null
+            || (signs.AnswersForMs is not null && DeathRule.Mark(incident, DeathRule.Answered) is null);
+        if (leader == self)
+        {
+            Record(incident.Id, [Undated(signs)]);
+        }
+        else if (leader is { } other && isNew)
+        {
+            // Number 0 marks a reply that the master did not ask for.
+            step.Send(other, new Message.SignsReply(0, incident.Id, signs));
+        }
+
+        return isNew;
+    }
+
+    /// <summary>The next few of the agents that this server does not hear. They are checked without a new sign, because the log can
+    /// change what is known: another node takes the address, or an unresponsive node turns out to have panicked.</summary>
+    private IEnumerable<NodeId> Sweep(AgentObservation seen)
+    {
+        var from = sweptUpTo < seen.Contacts.Count ? sweptUpTo : 0;
+        var count = Math.Min(SweptPerObservation, seen.Contacts.Count - from);
+        sweptUpTo = count == SweptPerObservation ? from + count : 0;
+        return Enumerable.Range(from, count).Select(at => seen.Contacts[at].Node);
     }
 
     private void OnQuery(NodeId asker, Message.DeathQuery query)
@@ -234,6 +271,12 @@ internal sealed class DeathVerifier(
 
         DatedSigns[] all = [Undated(watch.Of(victim)), .. question.Signs.Values];
         var silence = liveness.Silence(victim);
+        var maxAge = TimeSpan.FromMilliseconds(question.Query.MaxAgeMs);
+        if (victim.IsAgent && maxAge > AgentTiming.ProvableFor)
+        {
+            maxAge = AgentTiming.ProvableFor;
+        }
+
         return Record(id, all)
             ?? (silence == SilenceVerdict.Heard ? "the cluster has not declared it unresponsive" : null)
             ?? DeathRule.Doubt(
@@ -241,7 +284,7 @@ internal sealed class DeathVerifier(
                 silence,
                 Answers(victim, all) || DeathRule.Mark(states.Appended.Incidents[id], DeathRule.Answered) is not null,
                 all,
-                question.AskedAt - TimeSpan.FromMilliseconds(question.Query.MaxAgeMs)
+                question.AskedAt - maxAge
             )
             ?? "";
     }

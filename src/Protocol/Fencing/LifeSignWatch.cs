@@ -29,9 +29,42 @@ internal sealed class LifeSignWatch(ILiveness liveness, StepContext step)
     // When each node's kernel module, and its crash kernel, first reported the panic of that boot.
     private readonly Dictionary<(NodeId Node, ReportOrigin Origin), (BootId Boot, Instant At)> panics = [];
 
+    // The agents that have a sign which TakeNews has not returned yet.
+    private readonly SortedSet<NodeId> news = [];
+    private readonly AgentTurns newsTurns = new();
+
     /// <summary>The agents whose kernel has refused the last probe that was noted.</summary>
     public IEnumerable<NodeId> RefusingAgents =>
         refusedSince.Keys.Select(static link => link.Peer).Where(static node => node.IsAgent);
+
+    /// <summary>Another refused probe of this agent would change nothing.</summary>
+    public bool KeepsRefusing(NodeId agent) =>
+        refusedSince.TryGetValue(ProbeOf(agent), out var since) && !liveness.MayHaveSpokenAfter(agent, since);
+
+    /// <summary>Some of the agents that have a new sign, or that may have been heard after their panic. The others stay for the next call.</summary>
+    public List<NodeId> TakeNews()
+    {
+        foreach (var ((node, _), panic) in panics)
+        {
+            if (node.IsAgent && liveness.MayHaveSpokenAfter(node, panic.At + DeathRule.LastFrameWithin))
+            {
+                news.Add(node);
+            }
+        }
+
+        var taken = newsTurns.Next(news);
+        news.ExceptWith(taken);
+        return taken;
+    }
+
+    /// <summary>Has <see cref="TakeNews"/> return the node if it is an agent.</summary>
+    public void AddNews(NodeId node)
+    {
+        if (node.IsAgent)
+        {
+            news.Add(node);
+        }
+    }
 
     public void Note(Input input)
     {
@@ -49,6 +82,7 @@ internal sealed class LifeSignWatch(ILiveness liveness, StepContext step)
                 break;
             case Input.NameClaimed claimed:
                 claims[claimed.Node] = (claimed.Boot, step.Now);
+                AddNews(claimed.Node);
                 break;
             case Input.Raised raised:
                 Note(raised.Report);
@@ -70,6 +104,10 @@ internal sealed class LifeSignWatch(ILiveness liveness, StepContext step)
         {
             var (boot, origin) = (report.Event.VictimBoot, report.Id.Origin);
             panics[(node, origin)] = (boot, Earlier(PanicAt(node, boot, origin), report.RaisedAt)!.Value);
+            if (refusedSince.ContainsKey(ProbeOf(node)))
+            {
+                AddNews(node);
+            }
         }
     }
 
@@ -94,6 +132,14 @@ internal sealed class LifeSignWatch(ILiveness liveness, StepContext step)
     {
         refusedSince.Remove(ProbeOf(agent));
         movedOnAt.Remove(agent);
+        foreach (var origin in (ReadOnlySpan<ReportOrigin>)[ReportOrigin.KernelModule, ReportOrigin.CrashKernel])
+        {
+            if (PanicAt(agent, after.Current.Id, origin) is null)
+            {
+                panics.Remove((agent, origin));
+            }
+        }
+
         if (
             claims.TryGetValue(agent, out var claim)
             && (claim.Boot == after.Current.Id || claim.Boot == after.Previous?.Id || claim.Boot == before?.Current.Id)
@@ -149,6 +195,7 @@ internal sealed class LifeSignWatch(ILiveness liveness, StepContext step)
         if (loss == LinkLoss.Refused)
         {
             refusedSince[link] = wasRefused ? since : step.Now;
+            AddNews(link.Peer);
         }
         else if (wasRefused || loss == LinkLoss.Rejected)
         {
@@ -156,8 +203,11 @@ internal sealed class LifeSignWatch(ILiveness liveness, StepContext step)
         }
     }
 
-    private void MovedOn(NodeId node, Instant at) =>
+    private void MovedOn(NodeId node, Instant at)
+    {
         movedOnAt[node] = movedOnAt.TryGetValue(node, out var known) ? Instant.Max(known, at) : at;
+        AddNews(node);
+    }
 
     private Instant? HeardAt(NodeId node) =>
         liveness.AnnouncedBoot(node) is { } boot ? liveness.SpokeNotBefore(node, boot) : null;

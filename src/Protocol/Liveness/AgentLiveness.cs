@@ -142,6 +142,20 @@ internal sealed class AgentLiveness(
     public Instant? SpokeNotBefore(NodeId node, BootIdentity boot) =>
         boot == AnnouncedBoot(node) ? LastHeard(node, TransitDoubt) : null;
 
+    public bool MayHaveSpokenAfter(NodeId node, Instant at)
+    {
+        for (var server = 0; server < observations.Count; server++)
+        {
+            var (seen, seenAt) = observations.GetValueAtIndex(server);
+            if (seenAt - seen.HeardAgo(node) > at)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     private NodeBoots? BootsOf(NodeId node) =>
         states.Committed.Agents.Active.ContainsKey(node) ? states.Committed.NodeBoots.GetValueOrDefault(node) : null;
 

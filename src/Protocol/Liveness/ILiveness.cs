@@ -54,4 +54,7 @@ internal interface ILiveness
     /// <summary>A lower bound of <c>SpokeAt</c>, so that a delayed heartbeat from before a panic is not taken for one sent after
     /// it.</summary>
     Instant? SpokeNotBefore(NodeId node, BootIdentity boot) => SpokeAt(node, boot);
+
+    /// <summary>A cheap precheck. If it is false, <c>SpokeNotBefore</c> is not later than this instant for any boot.</summary>
+    bool MayHaveSpokenAfter(NodeId node, Instant at) => true;
 }

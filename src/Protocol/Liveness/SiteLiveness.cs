@@ -19,6 +19,8 @@ internal sealed class SiteLiveness(ILiveness members, ILiveness agents) : ILiven
 
     public bool MayBeSilent(NodeId node) => Of(node).MayBeSilent(node);
 
+    public bool MayHaveSpokenAfter(NodeId node, Instant at) => Of(node).MayHaveSpokenAfter(node, at);
+
     public TimeSpan SilentAfter(NodeId node) => Of(node).SilentAfter(node);
 
     public TimeSpan LongestSilence(NodeId node) => Of(node).LongestSilence(node);

@@ -27,7 +27,7 @@ public class AgentTableTests
 
     public AgentTableTests()
     {
-        table = new(new NodeId(0), [NewKey, OldKey], Probe, 8, now);
+        table = new(new NodeId(0), [NewKey, OldKey], new InstantProber(Probe), 8, now);
         Commit(new EntryPayload.AgentRegistered(Agent, "cn1", [Address("10.0.0.1"), Address("10.1.0.1")], ""));
         Commit(new EntryPayload.Joined(Agent, new BootIdentity(Boot, 1), new DiskId(40)));
     }
@@ -83,6 +83,22 @@ public class AgentTableTests
         probeFinds = AgentState.Refused;
 
         After(120).ShouldBe(AgentState.Refused);
+        probes.ShouldBe(2);
+    }
+
+    [Fact]
+    public void Agent_ThatPanicked_IsProbedOften_UntilNoProofCanBeGiven()
+    {
+        Receive(Beat());
+        Commit(new EntryPayload.Opened(Agent, new BootIdentity(Boot, 1), 0, EventKind.Panic, null, 0, null, []));
+        After(AgentTiming.ProvableFor.TotalSeconds - 60);
+        probes = 0;
+        After(60);
+        probes.ShouldBe(30);
+
+        After(120);
+        probes = 0;
+        After(120).ShouldBe(AgentState.Unreachable);
         probes.ShouldBe(2);
     }
 
@@ -194,12 +210,12 @@ public class AgentTableTests
 
         clusterState.Agents.Former.ShouldNotBeEmpty();
 
-        AgentTable NewTable() => new(new NodeId(0), [NewKey], Note, 100, now);
+        AgentTable NewTable() => new(new NodeId(0), [NewKey], new InstantProber(Note), 100, now);
 
-        Task<AgentState> Note(EquatableArray<HostPort> addresses)
+        AgentState Note(EquatableArray<HostPort> addresses)
         {
             probed.Add(string.Join(' ', addresses));
-            return Task.FromResult(AgentState.Unreachable);
+            return AgentState.Unreachable;
         }
 
         List<string> ProbedBy(AgentTable one)
@@ -218,10 +234,10 @@ public class AgentTableTests
     private static HostPort Address(string host) =>
         HostPort.TryParse(host, 7400, out var address) ? address : throw new ArgumentException(host);
 
-    private Task<AgentState> Probe(EquatableArray<HostPort> addresses)
+    private AgentState Probe(EquatableArray<HostPort> addresses)
     {
         probes++;
-        return Task.FromResult(probeFinds);
+        return probeFinds;
     }
 
     private AgentHeartbeat Beat() =>
@@ -247,5 +263,14 @@ public class AgentTableTests
         }
 
         return state;
+    }
+
+    private sealed class InstantProber(Func<EquatableArray<HostPort>, AgentState> find) : IAgentProber
+    {
+        private List<ProbeResult> ended = [];
+
+        public void Start(WatchedAgent agent, Instant now) => ended.Add(new(agent, find(agent.Addresses), now));
+
+        public List<ProbeResult> TakeEnded(Instant now) => Interlocked.Exchange(ref ended, []);
     }
 }

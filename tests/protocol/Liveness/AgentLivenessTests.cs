@@ -152,6 +152,22 @@ public class AgentLivenessTests
     }
 
     [Fact]
+    public void Death_IsNotProven_OnceTheProbesHaveBecomeRare()
+    {
+        const long DayMs = LifeSigns.AgoMsMax - 1;
+        var incident = Panic(ago: TimeSpan.Zero);
+        site.See(agent, AgentState.Unreachable);
+        site.Age(agent, AgentTiming.ProvableFor - TimeSpan.FromMinutes(1));
+        site.Run(4);
+        site.AskDeath(incident, maxAgeMs: DayMs).ShouldBe("");
+
+        site.Age(agent, TimeSpan.FromMinutes(1));
+        site.Run(1);
+
+        site.AskDeath(incident, maxAgeMs: DayMs).ShouldContain("older than");
+    }
+
+    [Fact]
     public void Death_IsStillProven_WhenObservationsArriveLaterThanTheySeem()
     {
         site.See(agent, AgentState.Late);

@@ -86,8 +86,8 @@ internal sealed class AgentSite
             .Order.ShouldBeOfType<Order.Approve>()
             .Obstacle;
 
-    public string AskDeath(IncidentId incident, int? server = null) =>
-        Answer(asked => new Input.DeathAsked(new(asked, incident, 600_000)), server);
+    public string AskDeath(IncidentId incident, int? server = null, long maxAgeMs = 600_000) =>
+        Answer(asked => new Input.DeathAsked(new(asked, incident, maxAgeMs)), server);
 
     /// <summary>From now on this server gets no log entries, but all other messages. Null: none lags.</summary>
     public void Lag(int? server) =>
@@ -109,6 +109,15 @@ internal sealed class AgentSite
             {
                 missed[(server, node)] = (found, heardAt);
             }
+        }
+    }
+
+    /// <summary>Backdates the last heartbeat of an agent that the servers miss.</summary>
+    public void Age(NodeId node, TimeSpan by)
+    {
+        foreach (var (key, (state, heardAt)) in missed.Where(one => one.Key.Node == node).ToList())
+        {
+            missed[key] = (state, heardAt - by);
         }
     }
 
