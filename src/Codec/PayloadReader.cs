@@ -106,6 +106,7 @@ internal static class PayloadReader
                 LogReader.Boot(wire.FellSilent.Life, ref check)
             ),
             V1.EntryPayload.PayloadOneofCase.SilenceSeen => SilenceContacts.Read(wire.SilenceSeen, ref check),
+            V1.EntryPayload.PayloadOneofCase.Batch => Batch(wire.Batch, ref check),
             V1.EntryPayload.PayloadOneofCase.Closed => new EntryPayload.Closed(
                 check.Incident(wire.Closed.Incident),
                 check.CloseReason(wire.Closed.Reason),
@@ -273,6 +274,34 @@ internal static class PayloadReader
             check.GroupCause(wire.Cause),
             wire.Incident == 0 ? null : check.Incident(wire.Incident)
         );
+
+    private static EntryPayload.Batch Batch(V1.EntryBatch wire, ref FieldCheck check)
+    {
+        if (wire.Parts.Count is 0 or > EntryPayload.Batch.PartsMax)
+        {
+            check.Refuse($"a batch has {wire.Parts.Count} parts");
+            return new([]);
+        }
+
+        List<EntryPayload> parts = [];
+        HashSet<IncidentId> incidents = [];
+        foreach (var one in wire.Parts)
+        {
+            if (
+                Known(one, ref check) is not { } part
+                || EntryPayload.Batch.IncidentOf(part) is not { } incident
+                || !incidents.Add(incident)
+            )
+            {
+                check.Refuse($"part {parts.Count + 1} of a batch is of a wrong type or repeats an incident");
+                break;
+            }
+
+            parts.Add(part);
+        }
+
+        return new([.. parts]);
+    }
 
     private static EntryPayload.Opened Opened(V1.Opened wire, ref FieldCheck check) =>
         new(

@@ -34,6 +34,7 @@ internal static class PayloadWriter
             EntryPayload.Reported reported => new() { Reported = Reported(reported) },
             EntryPayload.Answered answered => new() { Answered = Answered(answered) },
             EntryPayload.Released released => new() { Released = Released(released) },
+            EntryPayload.Batch batch => new() { Batch = new() { Parts = { batch.Parts.Select(Content) } } },
             EntryPayload.SilenceSeen seen => new() { SilenceSeen = SilenceContacts.Write(seen) },
             EntryPayload.FellSilent silent => new()
             {

@@ -16,6 +16,10 @@ public sealed record Entry(LogIndex Index, Term Term, EntryPayload Payload)
     /// <summary>The index of the entry before this one.</summary>
     public LogIndex Previous => new(Index.Value - Skipped - 1);
 
+    /// <summary>The entries that a <see cref="EntryPayload.Batch"/> stands for, which all have its index; otherwise this one.</summary>
+    internal IEnumerable<Entry> Parts =>
+        Payload is EntryPayload.Batch batch ? batch.Parts.Select(part => this with { Payload = part }) : [this];
+
     /// <summary>The entry that a master appends after <paramref name="last"/>.</summary>
     internal static Entry After(LogIndex last, Term term, EntryPayload payload, long? unixMs)
     {
@@ -145,6 +149,23 @@ public closed record EntryPayload
         EquatableArray<NodeId> Asked,
         EquatableArray<LastContact> Contacts
     ) : EntryPayload;
+
+    /// <summary>Small entries about many agents, which are applied in order. From feature level 10.</summary>
+    /// <param name="Parts">Each is about another incident, so an incident's own entries still have distinct indexes.</param>
+    public sealed record Batch(EquatableArray<EntryPayload> Parts) : EntryPayload
+    {
+        public const int PartsMax = 128;
+
+        /// <summary>The incident that a part is about; null if the payload cannot be a part.</summary>
+        public static IncidentId? IncidentOf(EntryPayload part) =>
+            part switch
+            {
+                Released released => released.Incident,
+                FellSilent silent => silent.Incident,
+                SilenceSeen seen => seen.Incident,
+                _ => null,
+            };
+    }
 
     /// <param name="By">The operator who closed the incident; empty if it closed automatically.</param>
     public sealed record Closed(IncidentId Incident, CloseReason Reason, string By) : Command

@@ -22,6 +22,9 @@ public static class FeatureLevels
     /// <summary>The log skips ahead after a restore, a quorum recovery or an empty start: see <see cref="LostHistory"/>.</summary>
     public const int HistoryLoss = 10;
 
+    /// <summary>One entry records the acks or silences of many agents: see <see cref="EntryPayload.Batch"/>.</summary>
+    public const int BatchedEntries = 10;
+
     /// <summary>Commands have tickets and results: see <see cref="CommandRunner"/>.</summary>
     public const int Commands = 10;
 

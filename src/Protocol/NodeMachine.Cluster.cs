@@ -34,8 +34,11 @@ public sealed partial class NodeMachine
         }
     }
 
-    void ILogListener.OnCommitted(EquatableArray<Entry> entries)
+    void ILogListener.OnCommitted(EquatableArray<Entry> committed)
     {
+        var entries = committed.Any(static entry => entry.Payload is EntryPayload.Batch)
+            ? [.. committed.SelectMany(static entry => entry.Parts)]
+            : committed;
         List<IncidentId> dropped = [];
         foreach (var entry in entries)
         {
@@ -60,7 +63,7 @@ public sealed partial class NodeMachine
             }
         }
 
-        step.EmitAfterWrite(new Effect.Committed(entries, raft.CommitIndex));
+        step.EmitAfterWrite(new Effect.Committed(committed, raft.CommitIndex));
         TakeCommittedTopology();
         master.OnCommitted(entries);
         judge.ContinueCommand();

@@ -88,6 +88,27 @@ public sealed class RefusalTests
             )
             .ShouldBe("die is 2");
 
+    [Theory]
+    [InlineData("empty", "a batch has 0 parts")]
+    [InlineData("long", "a batch has 129 parts")]
+    [InlineData("repeated", "part 2 of a batch is of a wrong type or repeats an incident")]
+    [InlineData("nested", "part 1 of a batch is of a wrong type or repeats an incident")]
+    public void Batch_ThatTheMasterWouldNotMake_IsRefused(string fault, string refusal)
+    {
+        EntryPayload[] parts = fault switch
+        {
+            "empty" => [],
+            "long" => [.. Enumerable.Range(1, 129).Select(Silent)],
+            "repeated" => [Silent(1), Silent(1)],
+            _ => [new EntryPayload.Batch([Silent(1)])],
+        };
+        var entry = new Entry(new(200), new(1), new EntryPayload.Batch([.. parts]));
+
+        Refusal(_ => { }, Wire(new Message.Adopt(entry))).ShouldBe(refusal);
+
+        static EntryPayload Silent(int id) => new EntryPayload.FellSilent(new(new(id)), Samples.Boot);
+    }
+
     [Fact]
     public void Kind_Unspecified_IsRefused() =>
         Refusal(frame => frame.Reporting.Report.Words.Id.Kind = 0, Reporting()).ShouldBe("kind is not set");

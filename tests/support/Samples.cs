@@ -130,6 +130,11 @@ public static class Samples
             ]
         ),
         new EntryPayload.SilenceSeen(Incident, [], []),
+        new EntryPayload.Batch([
+            new EntryPayload.Released(Incident, DeviceId, Verdict.Recorded, ReleaseOutcome.Acked, 0),
+            new EntryPayload.FellSilent(new(new(2)), Boot),
+            new EntryPayload.SilenceSeen(new(new(3)), [], []),
+        ]),
         new EntryPayload.Closed(Incident, CloseReason.Operator, "anna"),
         new EntryPayload.HandlerDeclared(Handler),
         new EntryPayload.HandlerDropped("fence-it"),

@@ -112,6 +112,7 @@ public sealed record AuditRecord
             or EntryPayload.Released
             or EntryPayload.FellSilent
             or EntryPayload.SilenceSeen
+            or EntryPayload.Batch
             or EntryPayload.GroupChanged
             or EntryPayload.DiskLost
             or EntryPayload.HandlerDeclared

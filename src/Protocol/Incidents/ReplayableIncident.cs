@@ -47,7 +47,7 @@ public sealed class ReplayableIncident
     public static IEnumerable<ReplayableIncident> AllOf(ClusterState state, IReadOnlyCollection<Entry> entries)
     {
         var byIndex = entries.ToDictionary(static entry => entry.Index);
-        var byIncident = entries.ToLookup(ClusterState.IncidentOf);
+        var byIncident = entries.SelectMany(static entry => entry.Parts).ToLookup(ClusterState.IncidentOf);
         return state.Incidents.Values.Select(incident => new ReplayableIncident(
             state,
             incident,
@@ -61,14 +61,15 @@ public sealed class ReplayableIncident
     public static ClusterState Replay(IEnumerable<Entry> entries) =>
         entries.Aggregate(ClusterState.Empty, static (state, entry) => state.Apply(entry, Instant.Zero));
 
-    /// <summary>The incidents that an entry names. Unlike <see cref="ClusterState.IncidentOf"/>, this covers attachments, condition changes
-    /// and hold decisions too.</summary>
+    /// <summary>The incidents that an entry names. Unlike <see cref="ClusterState.IncidentOf"/>, this covers attachments, condition changes,
+    /// hold decisions and batches too.</summary>
     public static EquatableArray<IncidentId> NamedBy(Entry entry) =>
         entry.Payload switch
         {
             EntryPayload.Attached attached => [attached.Incident],
             EntryPayload.ConditionChanged change => [change.Incident],
             EntryPayload.HoldDecided hold => hold.Incidents,
+            EntryPayload.Batch batch => [.. batch.Parts.Select(EntryPayload.Batch.IncidentOf).OfType<IncidentId>()],
             _ => ClusterState.IncidentOf(entry) is { } id ? [id] : [],
         };
 
@@ -118,6 +119,10 @@ public sealed class ReplayableIncident
         {
             EntryPayload.AgentsRemoved removed => entry with { Payload = removed with { Nodes = [Incident.Victim] } },
             EntryPayload.HoldDecided hold => entry with { Payload = hold with { Incidents = [Incident.Id] } },
+            EntryPayload.Batch batch => entry with
+            {
+                Payload = batch.Parts.First(part => EntryPayload.Batch.IncidentOf(part) == Incident.Id),
+            },
             _ => entry,
         };
 }

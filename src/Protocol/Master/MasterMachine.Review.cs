@@ -22,6 +22,7 @@ internal sealed partial class MasterMachine
         if (raft.IsReady && Appended.NodeBoots.TryGetValue(node, out var boots))
         {
             ReviewNode(node, boots);
+            batcher.Flush();
         }
     }
 
@@ -39,7 +40,7 @@ internal sealed partial class MasterMachine
         foreach (var node in suspects.Where(node => !node.IsAgent || MayHaveFallenSilent(node)))
         {
             // Thousands of agents can go silent at once, and their entries must leave room in the log for panics. The next review goes on.
-            if (node.IsAgent && raft.UncommittedCount >= options.UnpersistedMax / 2)
+            if (node.IsAgent && (batcher.IsFull || raft.UncommittedCount >= options.UnpersistedMax / 2))
             {
                 nextSiteReview = step.Now;
                 break;
@@ -51,6 +52,7 @@ internal sealed partial class MasterMachine
             }
         }
 
+        batcher.Flush();
         var victims = Appended
             .Open.Keys.TakeWhile(static node => !node.IsAgent)
             .Concat(isSiteDue ? incidentTurns.Next(Appended.Open.Keys).Where(liveness.IsHeard) : []);
@@ -155,7 +157,7 @@ internal sealed partial class MasterMachine
         }
         else if (!incident.FellSilent)
         {
-            raft.Propose(new EntryPayload.FellSilent(incident.Id, boots.Current));
+            batcher.Add(new EntryPayload.FellSilent(incident.Id, boots.Current));
         }
 
         // One boot can have both a reboot and a power-off incident. Each has its own handlers, which may be waiting for the silence.
@@ -164,17 +166,18 @@ internal sealed partial class MasterMachine
             if (
                 Appended.Incidents[id] is { IsFailureReported: true, FellSilent: false, IsDrill: false } other
                 && other.Boot == incident?.Boot
+                && id != incident.Id
                 && other.Handlers.Any(static handler => handler.NeedsSilence)
             )
             {
-                raft.Propose(new EntryPayload.FellSilent(id, boots.Current));
+                batcher.Add(new EntryPayload.FellSilent(id, boots.Current));
             }
         }
 
         // The evidence is a separate entry, because nodes of older releases could not read the entries above with more fields.
-        if (Appended.OpenFatal(node) is { FellSilent: true, Silence: null } found)
+        if (Appended.OpenFatal(node) is { Silence: null } found && (found.FellSilent || found.Id == incident?.Id))
         {
-            raft.Propose(liveness.EvidenceOf(found.Id, node));
+            batcher.Add(liveness.EvidenceOf(found.Id, node));
         }
     }
 

@@ -24,6 +24,7 @@ internal sealed partial class MasterMachine : IHandlerContext
     private readonly UnansweredReports unanswered = new();
     private readonly ReportPool pool;
     private readonly BootRegistrar bootRegistrar;
+    private readonly EntryBatcher batcher;
     private readonly OutcomeBatch outcomes;
     private readonly NotificationRequests notifications;
     private readonly HandlerPlaces places;
@@ -58,7 +59,8 @@ internal sealed partial class MasterMachine : IHandlerContext
         (this.options, this.step, this.raft, this.states, this.host) = (options, step, raft, states, host);
         pool = new ReportPool(activeTopology, nodes, step, raft, states, unanswered, FullIncident);
         bootRegistrar = new BootRegistrar(nodes, liveness, options, step, raft, states, pool);
-        outcomes = new OutcomeBatch(step, raft, states);
+        batcher = new EntryBatcher(raft, states);
+        outcomes = new OutcomeBatch(step, raft, states, batcher);
         notifications = new NotificationRequests(raft, states, host);
         places = new HandlerPlaces(options, step, self, nodes, liveness, states);
         dispatcher = new HandlerDispatcher(options, step, self, places, liveness, this)
@@ -189,7 +191,7 @@ internal sealed partial class MasterMachine : IHandlerContext
     public void OnReleasing(Message.Releasing releasing) => outcomes.Add(releasing);
 
     /// <inheritdoc cref="OutcomeBatch.AppendIfDue"/>
-    public void AppendOutcomes() => outcomes.AppendIfDue();
+    public void AppendOutcomes() => outcomes.AppendIfDue(unanswered.HasUndecided, stormUntil);
 
     /// <summary>Takes a handler's answer from the node on which it ran.</summary>
     public void OnHandlerAnswer(NodeId from, Message.HandlerAnswer answer)

@@ -1,12 +1,19 @@
 namespace ClusterRas.Protocol;
 
 /// <summary>Collects what witnesses did with their answers, such as acking the kernel, and appends these outcomes in batches (L5).</summary>
-internal sealed class OutcomeBatch(StepContext step, IReplicatedLog raft, StateVersions states)
+internal sealed class OutcomeBatch(StepContext step, IReplicatedLog raft, StateVersions states, EntryBatcher batcher)
 {
     /// <summary>No kernel waits for an outcome, so it may wait this long to share a write with another entry.</summary>
     private static readonly TimeSpan WaitMax = TimeSpan.FromMilliseconds(50);
 
-    private readonly List<EntryPayload.Released> outcomes = [];
+    /// <summary>In a storm the acks go first. This is well below the time after which other servers report an unrecorded ack again.</summary>
+    private static readonly TimeSpan StormWaitMax = TimeSpan.FromSeconds(5);
+
+    private static readonly TimeSpan NextPartAfter = TimeSpan.FromMilliseconds(10);
+    private static readonly ReleaseOutcome[] Outcomes = Enum.GetValues<ReleaseOutcome>();
+
+    private readonly Queue<(Message.Releasing Releasing, Instant At)> outcomes = [];
+    private readonly HashSet<(ReportId, ReleaseOutcome)> queued = [];
 
     // The end of the log after the previous step, which shows whether this step has appended anything.
     private LogIndex lastSeen;
@@ -22,38 +29,27 @@ internal sealed class OutcomeBatch(StepContext step, IReplicatedLog raft, StateV
     /// <summary>Takes a witness's outcome. The witness repeats it until it reads it in the log.</summary>
     public void Add(Message.Releasing releasing)
     {
-        if (
-            raft.IsLeader
-            && IsMissing(releasing)
-            && !outcomes.Exists(known =>
-                known.Report == releasing.Report && IsRedundant(known.Outcome, releasing.Outcome)
-            )
-        )
+        if (raft.IsLeader && IsMissing(releasing) && !IsQueued(releasing))
         {
-            outcomes.Add(
-                new EntryPayload.Released(
-                    releasing.Incident,
-                    releasing.Report,
-                    releasing.Verdict,
-                    releasing.Outcome,
-                    releasing.LeftMs
-                )
-            );
+            outcomes.Enqueue((releasing, step.Now));
+            queued.Add((releasing.Report, releasing.Outcome));
             NextWake = Instant.Min(NextWake, step.Now + WaitMax);
         }
     }
 
-    /// <summary>Call at the end of each step. Appends the batch if it is due, or if the step has appended something else.</summary>
-    public void AppendIfDue()
+    /// <summary>Call at the end of each step. Appends the outcomes if they are due, or can share a write that no ack waits for.</summary>
+    /// <param name="stormUntil">Until then, acks are backlogged.</param>
+    public void AppendIfDue(bool isAckPending, Instant stormUntil)
     {
-        if (outcomes.Count > 0 && (step.Now >= NextWake || raft.LastIndex != lastSeen))
+        if (outcomes.TryPeek(out var oldest) && (step.Now >= NextWake || (raft.LastIndex != lastSeen && !isAckPending)))
         {
-            foreach (var outcome in outcomes)
+            var heldUntil = Instant.Min(stormUntil, oldest.At + StormWaitMax);
+            if (step.Now >= heldUntil)
             {
-                raft.Propose(outcome);
+                Append();
             }
 
-            Clear();
+            NextWake = outcomes.Count == 0 ? Instant.Never : Instant.Max(heldUntil, step.Now + NextPartAfter);
         }
 
         lastSeen = raft.LastIndex;
@@ -63,6 +59,7 @@ internal sealed class OutcomeBatch(StepContext step, IReplicatedLog raft, StateV
     public void Clear()
     {
         outcomes.Clear();
+        queued.Clear();
         NextWake = Instant.Never;
     }
 
@@ -70,6 +67,23 @@ internal sealed class OutcomeBatch(StepContext step, IReplicatedLog raft, StateV
     // (Overtaken) or the window is over (Late). That adds nothing to a known outcome.
     private static bool IsRedundant(ReleaseOutcome known, ReleaseOutcome reported) =>
         known == reported || reported is ReleaseOutcome.Overtaken or ReleaseOutcome.Late;
+
+    private bool IsQueued(Message.Releasing releasing) =>
+        Array.Exists(Outcomes, known =>
+            IsRedundant(known, releasing.Outcome) && queued.Contains((releasing.Report, known))
+        );
+
+    private void Append()
+    {
+        while (!batcher.IsFull && outcomes.TryDequeue(out var next))
+        {
+            var one = next.Releasing;
+            queued.Remove((one.Report, one.Outcome));
+            batcher.Add(new EntryPayload.Released(one.Incident, one.Report, one.Verdict, one.Outcome, one.LeftMs));
+        }
+
+        batcher.Flush();
+    }
 
     // The master may have dropped an old incident that the witness still has (S12). Append the outcome anyway: the witness waits for it.
     private bool IsMissing(Message.Releasing releasing) =>

@@ -38,6 +38,9 @@ internal sealed class UnansweredReports
     /// <summary>More reports wait for their commit than a quiet cluster has.</summary>
     public bool IsBacklogged => undecided.Count > BacklogFrom;
 
+    /// <summary>A report waits for its commit.</summary>
+    public bool HasUndecided => undecided.Count > 0;
+
     public Instant NextWake =>
         Instant.Min(others.Earliest, failures.Earliest is var first && first != Instant.Never ? first - Lead : first);
 

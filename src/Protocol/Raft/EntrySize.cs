@@ -39,6 +39,7 @@ public static class EntrySize
             EntryPayload.Attached attached => BytesOf(attached.Attachment),
             EntryPayload.JoinRefused refused => refused.Refusal.Reason.Length * CharacterBytes,
             EntryPayload.HoldDecided hold => hold.Incidents.Count * NumberBytes,
+            EntryPayload.Batch batch => batch.Parts.Sum(BytesAtMost),
             EntryPayload.Muted muted => muted.MoreNodes.Count * NumberBytes,
             EntryPayload.Unmuted unmuted => unmuted.Nodes.Count * NumberBytes,
             EntryPayload.AgentsRemoved removed => removed.Nodes.Count * NumberBytes,

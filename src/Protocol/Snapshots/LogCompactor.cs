@@ -65,21 +65,6 @@ internal sealed class LogCompactor(
         }
     }
 
-    /// <param name="entries">All entries that were applied to <paramref name="state"/>.</param>
-    private static (Snapshot, IncidentId[]) Build(ClusterState state, IEnumerable<Entry> entries, int closedMax)
-    {
-        var (kept, retained) = state.Retain(RetentionRule.Limit(state, closedMax));
-        var keptIds = kept.Incidents.Keys.ToHashSet();
-        var needed = entries.Where(entry =>
-            (ClusterState.IncidentOf(entry) is { } id && keptIds.Contains(id)) || retained.Contains(entry.Index)
-        );
-        var last = entries.Last();
-        return (
-            new Snapshot(last.Index, last.Term, [.. needed]),
-            [.. state.Incidents.Keys.Where(id => !keptIds.Contains(id))]
-        );
-    }
-
     private void Install()
     {
         checkPeersAt = Instant.Never;
@@ -131,7 +116,9 @@ internal sealed class LogCompactor(
         )
         {
             var (entries, closedMax) = (log.EntriesUpTo(log.CommitIndex), options.ClosedIncidentsMax);
-            building = new(JobKind.BuildSnapshot, step, () => Build(state, entries, closedMax));
+            building = new(JobKind.BuildSnapshot, step, () =>
+                SnapshotContent.Of(state, entries, RetentionRule.Limit(state, closedMax))
+            );
         }
     }
 }

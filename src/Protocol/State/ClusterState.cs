@@ -171,6 +171,7 @@ public sealed partial record ClusterState
             or EntryPayload.Notified
             or EntryPayload.Attached
             or EntryPayload.ConditionChanged => ApplyToIncidents(entry, now),
+            EntryPayload.Batch => entry.Parts.Aggregate(this, (state, part) => state.ApplyToIncidents(part, now)),
             EntryPayload.Bootstrapped => BootstrapEntry is null ? this with { BootstrapEntry = entry } : this,
             EntryPayload.Joined joined => this with
             {

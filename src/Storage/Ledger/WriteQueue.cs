@@ -40,7 +40,12 @@ internal sealed class WriteQueue(LedgerOptions options)
     }
 
     private static bool IsOfAnAck(Entry entry) =>
-        entry.Payload is EntryPayload.Opened or EntryPayload.Reported or EntryPayload.Answered or EntryPayload.Released;
+        entry.Payload
+            is EntryPayload.Opened
+                or EntryPayload.Reported
+                or EntryPayload.Answered
+                or EntryPayload.Released
+                or EntryPayload.Batch;
 
     private static TimeSpan Min(TimeSpan left, TimeSpan right) => left < right ? left : right;
 

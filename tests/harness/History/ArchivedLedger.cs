@@ -28,19 +28,8 @@ public sealed class ArchivedLedger : IDisposable
     public long CommitIndex { get; private set; }
 
     /// <summary>What the core would keep of these entries.</summary>
-    public static Snapshot SnapshotOf(IReadOnlyList<Entry> log, int closedMax)
-    {
-        var (state, retained) = ReplayableIncident.Replay(log).Retain(closedMax);
-        var kept = log.Where(entry =>
-            retained.Contains(entry.Index)
-            || (
-                entry.Payload
-                    is not (EntryPayload.Attached or EntryPayload.ConditionChanged or EntryPayload.HoldDecided)
-                && ReplayableIncident.NamedBy(entry).Any(state.Incidents.ContainsKey)
-            )
-        );
-        return new(log[^1].Index, log[^1].Term, [.. kept]);
-    }
+    public static Snapshot SnapshotOf(IReadOnlyList<Entry> log, int closedMax) =>
+        SnapshotContent.Of(ReplayableIncident.Replay(log), log, closedMax).Snapshot;
 
     /// <summary>Commits those of the entries that are new.</summary>
     public void Commit(IEnumerable<Entry> log)

@@ -8,7 +8,12 @@ internal sealed class AgentSite
     private readonly Dictionary<(int Server, NodeId Node), (AgentState State, Instant HeardAt)> missed = [];
     private ulong nonce;
 
-    public AgentSite(ProtocolOptions? options = null, int quarantineFailures = 0, int quarantineBoots = 0)
+    public AgentSite(
+        ProtocolOptions? options = null,
+        int quarantineFailures = 0,
+        int quarantineBoots = 0,
+        int? level = null
+    )
     {
         Cluster = new MiniCluster(3, dies: 1, options: options);
         var tuning = new Tuning([
@@ -20,6 +25,7 @@ internal sealed class AgentSite
         foreach (var node in Enumerable.Range(0, 3))
         {
             Cluster.Files[node] = topology;
+            Cluster.SupportedLevels[node] = level ?? FeatureLevels.Supported;
             Cluster.Start(node);
         }
 

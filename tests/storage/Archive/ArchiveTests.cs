@@ -65,6 +65,33 @@ public sealed class ArchiveTests
         }
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void EntriesForManyIncidents_ReachEachOne_ThroughTheLogAndThroughSnapshots(int seed)
+    {
+        var log = RandomLog.Of(seed, 300).ToList();
+        var incidents = ReplayableIncident.Replay(log).Incidents.Values.Take(EntryPayload.Batch.PartsMax).ToList();
+        var batch = new EntryPayload.Batch([.. incidents.Select(one => new EntryPayload.SilenceSeen(one.Id, [], []))]);
+        log.Add(log[^1] with { Index = log[^1].Index.Next, Payload = batch });
+        using ArchivedLedger steady = new(ClosedMax),
+            replaced = new(ClosedMax);
+
+        steady.Commit(log);
+        replaced.Compact(log);
+        Array.ForEach([steady, replaced], server => server.CatchUp());
+        replaced.CopyFrom(steady);
+
+        ShouldHoldAllOf(log, steady);
+        Rows(replaced).ShouldBe(Rows(steady));
+        var snapshot = ArchivedLedger.SnapshotOf(log, ClosedMax);
+        var kept = ReplayableIncident.Replay(snapshot.Entries).Incidents;
+        var expected = incidents.Select(one => one.Id).Where(kept.ContainsKey).ToList();
+        expected.Count.ShouldBeInRange(1, incidents.Count - 1);
+        ReplayableIncident.NamedBy(snapshot.Entries[^1]).ShouldBe(expected);
+        expected.ShouldAllBe(id => kept[id].Silence != null);
+    }
+
     [Fact]
     public void OneBatch_GivesTheSameRows_AsSmallOnesFromTheLedger()
     {
