@@ -104,6 +104,8 @@ public class MasterTests
         Tells(8);
         fixture.Incident.Releases.Count.ShouldBe(1);
         fixture.Hears(fixture.Report(2, msgid: 9), afterMs: 1);
+        fixture.Incident.Releases.Count.ShouldBe(1, "an ack waits for that write");
+        fixture.Does(1, () => fixture.Raft.Propose(new EntryPayload.NoOp()));
         fixture.Incident.Releases.Count.ShouldBe(2);
 
         void Tells(ulong msgid) =>

@@ -48,7 +48,13 @@ public sealed class SiteStormTests
     [Fact]
     public void TheSnapshot_WaitsUntilTheStormIsOver()
     {
-        Storm();
+        foreach (var agent in Storm(site, Agents))
+        {
+            var report = site.Report(agent, new(site.Follower), EventKind.Panic, ReportOrigin.KernelModule);
+            Cluster.Give(Cluster.Master, new Input.Raised(report, null));
+        }
+
+        site.Run(0.5);
         Snapshots().ShouldBe(0);
 
         site.Run(6);
@@ -88,12 +94,6 @@ public sealed class SiteStormTests
     {
         var (agents, master) = (Storm(site, 300, atOnce: 300), Cluster.Master);
         Cluster.Of<Effect.Release>(master).Count().ShouldBe(agents.Count);
-        foreach (var release in Cluster.Of<Effect.Release>(master).ToList())
-        {
-            Cluster.Give(master, new Input.Released(release.Report, ReleaseOutcome.Acked));
-        }
-
-        site.Run(0.1);
         agents.Select(site.State.OpenFatal).ShouldAllBe(one => !one!.IsAcked);
         Cluster.Freeze(master);
         site.Mute.Add(master);
