@@ -45,8 +45,10 @@ internal sealed class EtcdMembers : IDisposable
 
     public long CpuMs => cluster.Members.Sum(member => CpuTime.Of(cluster[member].Id));
 
-    /// <summary>Waits until all members name one leader, and returns a channel to another member.</summary>
-    public async Task<GrpcChannel> FollowerAsync(CancellationToken stop)
+    public Task<GrpcChannel> FollowerAsync(CancellationToken stop) => MemberAsync(isLeader: false, stop);
+
+    /// <summary>Waits until all members name one leader, and returns a channel to it or to another member.</summary>
+    public async Task<GrpcChannel> MemberAsync(bool isLeader, CancellationToken stop)
     {
         var why = "no leader";
         return await new Wait(TimeSpan.FromSeconds(60), 200, stop).TryAsync(FindAsync)
@@ -65,7 +67,7 @@ internal sealed class EtcdMembers : IDisposable
                 );
                 Version = all[0].Version;
                 return all.All(status => status.Leader != 0 && status.Leader == all[0].Leader)
-                    ? channels[Array.FindLastIndex(all, status => status.Header.MemberId != status.Leader)]
+                    ? channels[Array.FindLastIndex(all, status => status.Header.MemberId == status.Leader == isLeader)]
                     : null;
             }
             catch (RpcException error)

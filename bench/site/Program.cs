@@ -79,7 +79,7 @@ internal static class Program
     {
         var channels = Path.Combine(options.Home, "notifications.json");
         await File.WriteAllTextAsync(channels, NotificationSink.Configuration(options.Notify == "groups"));
-        string[] siteParts = ["idle", "rasctl", "silent", "storm"];
+        string[] siteParts = ["idle", "rasctl", "silent", "ack", "storm"];
         foreach (var count in siteParts.Any(options.Measures) ? options.Agents : [])
         {
             using var cluster = Cluster($"agents-{count}");
@@ -93,6 +93,7 @@ internal static class Program
             await PartAsync("idle", () => site.IdleAsync(options.Idle));
             await PartAsync("rasctl", site.RasctlAsync);
             await PartAsync("silent", site.SilentAsync);
+            await PartAsync("ack", () => new SingleAckComparison(cluster, agents).MeasureAsync(report));
             await PartAsync("storm", () => new StormComparison(cluster, agents, options).MeasureAsync(report));
         }
 

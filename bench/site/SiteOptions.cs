@@ -6,7 +6,7 @@ namespace ClusterRas.SiteBench;
 /// <summary>The command line.</summary>
 internal sealed class SiteOptions(ParseResult parsed)
 {
-    private static readonly string[] Parts = ["idle", "rasctl", "silent", "storm", "agent", "drains"];
+    private static readonly string[] Parts = ["idle", "rasctl", "silent", "ack", "storm", "agent", "drains"];
 
     private static readonly Option<int[]> AgentsOption = Numbers(
         "--agents",
