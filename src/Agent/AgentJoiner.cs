@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using ClusterRas.Fabric;
 using ClusterRas.Local;
+using ClusterRas.Local.Collectors.Boots;
 using ClusterRas.Security;
 using Google.Protobuf;
 using Grpc.Core;
@@ -264,8 +265,15 @@ internal sealed class AgentJoiner(
             addresses.Length == 1 ? $"{addresses[0]}" : string.Join(" and ", addresses)
         );
 
-        Task<V1.AgentJoinReply> CallAsync(string bearer) =>
-            servers.TryEachAsync(bearer, (client, call) => client.JoinAsync(request, call), stop);
+        Task<V1.AgentJoinReply> CallAsync(string bearer) => servers.TryEachAsync(bearer, Send, stop);
+
+        // For each attempt, because the server dates the boot by its uptime.
+        AsyncUnaryCall<V1.AgentJoinReply> Send(V1.Agents.AgentsClient client, CallOptions call)
+        {
+            var host = new HostBoot();
+            var details = AgentNode.WireOf(host.Read(), host.UptimeMs);
+            return client.JoinAsync(new(request) { Details = details }, call);
+        }
     }
 
     private void NoteFailure(Exception error)

@@ -36,6 +36,9 @@ internal sealed class AgentNode(
 
     public CaptureState Capture => heartbeats.Capture;
 
+    public static V1.BootDetails WireOf(BootDetails details, long uptimeMs) =>
+        BootEntries.Write(details with { AgentVersion = RasdHost.Version }, uptimeMs);
+
     public async Task<IArmingView> ReadArmingAsync(CancellationToken stop) =>
         new ArmingView(await session.WaitAsync(stop), rails.All, names, contact);
 
@@ -89,10 +92,7 @@ internal sealed class AgentNode(
     ) =>
         request switch
         {
-            EntryPayload.BootDescribed boot => client.DescribeBootAsync(
-                BootEntries.Write(boot.Details with { AgentVersion = RasdHost.Version }, boot.UptimeMs),
-                call
-            ),
+            EntryPayload.BootDescribed boot => client.DescribeBootAsync(WireOf(boot.Details, boot.UptimeMs), call),
             EntryPayload.Opened { IsFoundAtBoot: true } end => client.RecordUncleanEndAsync(
                 new() { Ended = AgentHistoryView.WireOf(end.Boot), AgeMs = (ulong)end.AgeMs },
                 call

@@ -49,6 +49,7 @@ internal sealed class ServerConnections(AgentOptions options, CurrentSession ses
 
     private async ValueTask<Stream> ConnectAsync(IPEndPoint server, IPAddress source, CancellationToken stop)
     {
+        KeyExchange.PreferCheapGroups();
         var socket = new Socket(server.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {

@@ -43,6 +43,7 @@ public static class AgentEntries
             Token = request.Token,
             Terms = JoinEntries.Write(request.Terms),
             Approved = request.IsApproved,
+            Details = request.Description is var (details, uptimeMs) ? BootEntries.Write(details, uptimeMs) : null,
         };
 
     public static EntryPayload.AgentJoinRequested Read(V1.AgentJoinRequested wire, ref FieldCheck check) =>
@@ -58,6 +59,7 @@ public static class AgentEntries
         {
             Terms = JoinEntries.Read(wire.Terms, ref check),
             IsApproved = wire.Approved,
+            Description = wire.Details is null ? null : BootEntries.Read(wire.Details, ref check),
         };
 
     public static V1.AgentsRemoved Write(EntryPayload.AgentsRemoved entry, V1.Warrant audit) =>

@@ -40,16 +40,24 @@ public static class BootEntries
 
     internal static EntryPayload.BootDescribed Read(V1.BootDescribed wire, ref FieldCheck check)
     {
-        var details = wire.Details ?? new();
+        var (details, uptimeMs) = Read(wire.Details ?? new(), ref check);
+        return new(
+            check.Monitored(true, wire.Node, "node"),
+            new BootId(new UInt128(wire.BootHigh, wire.BootLow)),
+            details,
+            uptimeMs
+        );
+    }
+
+    internal static (BootDetails Details, long UptimeMs) Read(V1.BootDetails details, ref FieldCheck check)
+    {
         string[] texts = [details.Kernel, details.Model, details.Firmware, details.AgentVersion, details.SystemUuid];
         if (details.UptimeMs > UptimeMsMax || texts.Any(static text => text.Length > BootDetails.MaxFieldBytes))
         {
             check.Refuse("the details of a boot are out of range");
         }
 
-        return new(
-            check.Monitored(true, wire.Node, "node"),
-            new BootId(new UInt128(wire.BootHigh, wire.BootLow)),
+        return (
             new BootDetails(details.Kernel, details.Taint, details.Model, details.Firmware)
             {
                 AgentVersion = details.AgentVersion,

@@ -399,6 +399,9 @@ public closed record EntryPayload
         /// <summary>An operator has approved this refused machine, so it is let in at its next attempt. Only the master may set
         /// this.</summary>
         public bool IsApproved { get; init; }
+
+        /// <summary>The master appends it as <see cref="BootDescribed"/>, so that it shares the join's commit.</summary>
+        public (BootDetails Details, long UptimeMs)? Description { get; init; }
     }
 
     /// <summary>A machine asks to join and is refused.</summary>

@@ -165,10 +165,27 @@ internal sealed class ProposalJudge
             EntryPayload.AgentJoinRequested { IsApproved: true } => "only an order can approve a join",
             EntryPayload.AgentJoinRequested join => admission.Refusal(join)
                 ?? admission.RemoveFormerName(join)
-                ?? master.OnProposal(join),
+                ?? Admit(join),
             EntryPayload.JoinRefused refused => admission.OnRefused(refused),
             _ => master.OnProposal(proposal),
         };
+
+    /// <summary>The join does not depend on its description. An agent sends that again if the reply lacks it.</summary>
+    private MasterReply Admit(EntryPayload.AgentJoinRequested join)
+    {
+        var reply = master.OnProposal(join);
+        if (
+            !reply.IsRefused
+            && join.Description is var (details, uptimeMs)
+            && states.Appended.Agents.Find(join.Name) is { } agent
+            && states.Appended.Boots.Of(agent.Node, join.Boot) is null
+        )
+        {
+            _ = master.OnProposal(new EntryPayload.BootDescribed(agent.Node, join.Boot, details, uptimeMs));
+        }
+
+        return reply;
+    }
 
     /// <summary>On the master: the caller has this mute already, and no appended entry ends it.</summary>
     private bool IsRepeated(EntryPayload.Muted request) =>

@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using ClusterRas.Fabric;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
@@ -15,9 +17,14 @@ public sealed class TrustStore
     /// <summary>How far the clock of the machine that made a token may be ahead.</summary>
     private static readonly TimeSpan IssuerAheadMax = TimeSpan.FromMinutes(5);
 
+    private const int JoinTokensKept = 64;
+
     private readonly string? cluster;
     private readonly HashSet<string> listed;
     private readonly Lazy<TokenValidationParameters> tokens;
+
+    // By their SHA-256. A whole site shares one, whose signature need not be verified for each node.
+    private readonly ConcurrentDictionary<string, (Credential Credential, long IssuedUnixMs)> joinTokens = [];
 
     /// <summary>Reads the files.</summary>
     /// <param name="cluster">The cluster that credentials must name; null: any.</param>
@@ -128,7 +135,17 @@ public sealed class TrustStore
     /// <exception cref="CredentialException">It is not valid.</exception>
     public async Task<Credential> VerifyAsync(string token)
     {
-        var (credential, issuedUnixMs) = await ReadAsync(token, tokens.Value);
+        var digest = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(token)));
+        if (!joinTokens.TryGetValue(digest, out var signed))
+        {
+            signed = await ReadAsync(token, tokens.Value);
+            if (signed.Credential.Role == AccessRole.Join && joinTokens.Count < JoinTokensKept)
+            {
+                joinTokens[digest] = signed;
+            }
+        }
+
+        var (credential, issuedUnixMs) = signed;
 
         // Until its date such a token would escape a revocation by name, and a restore. So it fails at its first use.
         if (

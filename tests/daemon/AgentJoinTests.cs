@@ -50,7 +50,7 @@ public sealed class AgentJoinTests : IDisposable
         }
 
         // A diskless boot has only the token. Its spool would have the report of the boot before.
-        one.Boot = AgentCaller.NewBoot();
+        (one.Boot, one.Details) = (AgentCaller.NewBoot(), new() { Kernel = "6.11\n" });
         var second = await one.JoinAsync(token, server: 3);
         (second.Node, second.Life.Tag, second.History.Previous).ShouldBe((32u, 2u, first.Life));
         second.KernelKey.ShouldNotBe(first.KernelKey);
@@ -60,6 +60,8 @@ public sealed class AgentJoinTests : IDisposable
         await cluster.SameOnAllAsync("two incidents", incidents => incidents.Count == 2);
 
         await one.CallAsync(client => client.AttachAsync(Evidence(incident, "kernel-log", "pstore")));
+        first.History.Details.ShouldBeNull();
+        (await one.CallAsync(client => client.GetHistoryAsync(new()))).Details.Kernel.ShouldBe("6.11");
         await one.CallAsync(client => client.DescribeBootAsync(new() { Kernel = "6.12\n" }));
         var before = await one.CallAsync(client => client.GetHistoryAsync(new()));
         before.Details.Kernel.ShouldBe("6.12");

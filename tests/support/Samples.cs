@@ -230,7 +230,10 @@ public static class Samples
             new LogIndex(9),
             new NodeId(40),
             "0a1b"
-        ),
+        )
+        {
+            Description = (new("6.12.0", 512, "model", "firmware") { AgentVersion = "0.6.0" }, 90_000),
+        },
         new EntryPayload.AgentRegistered(new NodeId(40), "cn1", [AgentAddress], "0a1b") { Terms = new(true, 600_000) },
         new EntryPayload.JoinRefused(
             new("cn1", [AgentAddress], "10.0.0.1", new BootId(7), default, null, "0a1b")

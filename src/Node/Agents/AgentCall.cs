@@ -77,6 +77,18 @@ internal static class AgentCall
             : new BootIdentity(boot, (int)wire.Tag);
     }
 
+    public static (BootDetails Details, long UptimeMs) Read(V1.BootDetails wire)
+    {
+        var details = new BootDetails(Field(wire.Kernel), wire.Taint, Field(wire.Model), Field(wire.Firmware))
+        {
+            AgentVersion = Field(wire.AgentVersion),
+            SystemUuid = Field(wire.SystemUuid),
+        };
+        return (details, (long)Age(wire.UptimeMs).TotalMilliseconds);
+
+        static string Field(string text) => Line(text, BootDetails.MaxFieldBytes);
+    }
+
     public static V1.Life Write(BootIdentity boot) =>
         new()
         {

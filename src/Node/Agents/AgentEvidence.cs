@@ -60,19 +60,12 @@ internal sealed class AgentEvidence(CurrentTopology currentTopology, IEvidenceSi
             throw AgentCall.Refused("the credential is from an earlier boot; join first");
         }
 
-        var details = new BootDetails(Field(wire.Kernel), wire.Taint, Field(wire.Model), Field(wire.Firmware))
-        {
-            AgentVersion = Field(wire.AgentVersion),
-            SystemUuid = Field(wire.SystemUuid),
-        };
+        var (details, uptimeMs) = AgentCall.Read(wire);
         if (state.Boots.Of(agent.Node, nodeBoots.Current.Id)?.Details != details)
         {
-            var uptimeMs = (long)AgentCall.Age(wire.UptimeMs).TotalMilliseconds;
             var request = new EntryPayload.BootDescribed(agent.Node, nodeBoots.Current.Id, details, uptimeMs);
             await CommitAsync(boots, agent.Node, limit => ProposeAsync(request, limit), stop);
         }
-
-        static string Field(string text) => AgentCall.Line(text, BootDetails.MaxFieldBytes);
     }
 
     public Task RecordUncleanEndAsync(V1.AgentUncleanEnd wire, NodeId node, CancellationToken stop)

@@ -72,6 +72,8 @@ internal sealed class AgentJoins(
             return renewed;
         }
 
+        // Only now, because a refusal records the request.
+        request = request with { Description = wire.Details is null ? null : AgentCall.Read(wire.Details) };
         var reply = await joins.RunAsync(AgentCall.CommitWithin, limit => CommitAsync(request, limit), stop);
         var version = AgentCall.Line(wire.Version, VersionBytesMax);
         log.AgentAdmitted(request.Name, request.Source, request.Boot, version);

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net.Security;
+using ClusterRas.Security;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -139,7 +140,7 @@ internal sealed class TlsListener(CertificateWatcher certificates, CallerLimits 
             ServerCertificateContext = own.Context,
             // The server's order decides. Browsers offer both and reach the console; gRPC clients offer only HTTP/2.
             ApplicationProtocols = [SslApplicationProtocol.Http11, SslApplicationProtocol.Http2],
-            AllowTlsResume = false,
+            AllowTlsResume = ServerContexts.CanBeKept,
             ClientCertificateRequired = true,
             CertificateChainPolicy = own.Trust.ChainPolicy(),
             RemoteCertificateValidationCallback = (_, _, _, _) => true,

@@ -28,6 +28,9 @@ internal sealed class AgentCaller(RealCluster cluster, TlsFiles files, string na
     public async Task<AgentJoinReply> JoinAsync(string bearer, int server = 1) =>
         Joined = await RetryAsync(() => JoinOnceAsync(bearer, server));
 
+    /// <summary>What its joins say about the boot; null: nothing, as from release 0.5.0.</summary>
+    public BootDetails? Details { get; set; }
+
     public Task<AgentJoinReply> JoinOnceAsync(string bearer, int server = 1, params string[] otherAddresses)
     {
         var request = new AgentJoinRequest
@@ -35,6 +38,7 @@ internal sealed class AgentCaller(RealCluster cluster, TlsFiles files, string na
             Name = Name,
             Boot = Boot,
             Addresses = { $"{Host}:{Port}", otherAddresses },
+            Details = Details,
         };
         return CallOnceAsync(server, bearer, channel => new Agents.AgentsClient(channel).JoinAsync(request));
     }

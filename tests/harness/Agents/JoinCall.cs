@@ -65,12 +65,14 @@ public sealed record JoinCall(SiteCluster Cluster, string Name, IPAddress Addres
             Addresses = { $"{new IPEndPoint(Address, ProbedPort)}" },
             Boot = $"{Boot:x32}",
             Version = "synthetic",
+            Details = new() { Kernel = "6.1.0-synthetic", Model = "synthetic agent" },
         };
         var reply = await client.JoinAsync(request, SiteCluster.As(Bearer));
-        await client.DescribeBootAsync(
-            new() { Kernel = "6.1.0-synthetic", Model = "synthetic agent" },
-            SiteCluster.As(reply.Credential)
-        );
+        if (reply.History.Details is null)
+        {
+            await client.DescribeBootAsync(request.Details, SiteCluster.As(reply.Credential));
+        }
+
         return SyntheticAgent.Of(Name, Address, reply);
     }
 }

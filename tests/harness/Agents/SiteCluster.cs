@@ -213,6 +213,7 @@ public sealed class SiteCluster(string home, bool usesEtcd) : IDisposable
     /// <summary>A channel whose connections come from this address, and verify the server.</summary>
     internal GrpcChannel Connect(int server, IPAddress source)
     {
+        Security.KeyExchange.PreferCheapGroups();
         var target = new IPEndPoint(IPAddress.Parse(Addresses[server]), Port);
         var handler = Wire.DirectChannel.CreateHandler();
         handler.SslOptions.AllowTlsResume = false;

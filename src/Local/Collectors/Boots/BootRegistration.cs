@@ -17,6 +17,7 @@ internal static partial class BootRegistration
         var local = provider.GetRequiredService<ILocalNode>();
         var log = provider.Logger("source");
         var host = new HostBoot();
+        BootDetails? logged = null;
         while (true)
         {
             var (node, boot, recorded) = await local.ReadBootAsync(stop);
@@ -26,12 +27,13 @@ internal static partial class BootRegistration
             {
                 EntryPayload Request() => new EntryPayload.BootDescribed(node, boot, details, host.UptimeMs);
                 isRecorded = (await local.RequestAsync(Request, stop)).Length == 0;
+            }
 
-                // A cluster at an older feature level records all but the UUID.
-                if (isRecorded && recorded != details with { SystemUuid = "" })
-                {
-                    LogRecorded(log, details.Kernel, details.Taint);
-                }
+            // An agent's join may have recorded them.
+            if (isRecorded && logged != details)
+            {
+                logged = details;
+                LogRecorded(log, details.Kernel, details.Taint);
             }
 
             await Task.Delay(isRecorded ? CheckEvery : CheckEvery / 10, stop);

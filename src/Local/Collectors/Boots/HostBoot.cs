@@ -5,7 +5,7 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Local.Collectors.Boots;
 
 /// <summary>Reads what this machine runs from /proc and /sys. What cannot be read is left empty.</summary>
-internal sealed class HostBoot(string root = "/")
+public sealed class HostBoot(string root = "/")
 {
     /// <summary>The kernel release.</summary>
     public string Kernel => Text("proc/sys/kernel/osrelease");
