@@ -31,6 +31,9 @@ public static class FeatureLevels
     /// <summary>A known issue remembers its earlier fixes: see <see cref="KnownIssue.Transitions"/>.</summary>
     public const int LastingRegressions = 10;
 
+    /// <summary>Attachment texts are stored, and copied to peers, in compressed packs.</summary>
+    public const int CompressedTexts = 10;
+
     /// <summary>The highest level that this build supports. A new cluster starts at it.</summary>
     public const int Supported = 10;
 }

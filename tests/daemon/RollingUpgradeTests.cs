@@ -72,11 +72,29 @@ public sealed class RollingUpgradeTests : IDisposable
         await ReportEverywhereAsync();
         await UpgradeAsync(cluster[1]);
         await ReportEverywhereAsync();
+        var attach = new AttachLogRequest
+        {
+            Incident = (await cluster[1].IncidentsAsync())![0].Id,
+            Name = "dmesg",
+            Text = SampleCrash.Log(pid: 11),
+        };
+        await cluster[1].Texts.AttachLogAsync(attach);
 
         (await cluster[1].StopAsync()).ShouldBe(0);
         cluster[1].Around = previous;
         await cluster.StartAsync(cluster[1]);
         await ReportEverywhereAsync();
+
+        // The last release can read what the upgraded member has stored and sent.
+        var attachments = (await cluster[1].IncidentAsync(attach.Incident))!.Attachments;
+        attachments.Count.ShouldBe(2);
+        foreach (
+            var (node, attachment) in cluster.Nodes.SelectMany(_ => attachments, static (node, one) => (node, one))
+        )
+        {
+            var found = await node.Texts.GetTextAsync(new() { Sha256 = attachment.Sha256, LocalOnly = true });
+            found.Text.Length.ShouldBe((int)attachment.Size);
+        }
 
         await UpgradeAsync(cluster[1]);
         await ReportEverywhereAsync();

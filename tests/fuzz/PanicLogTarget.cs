@@ -1,6 +1,10 @@
+using System.Buffers;
 using System.Buffers.Binary;
+using System.Text;
+using System.Text.Unicode;
 using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Node.Sources.KernelModule;
+using ClusterRas.Protocol;
 
 namespace ClusterRas.Fuzz;
 
@@ -24,10 +28,13 @@ internal static class PanicLogTarget
             rest = rest[(2 + length)..];
         }
 
-        var (text, afterLastGap) = log?.Read() ?? ("", "");
+        var bytes = new ArrayBufferWriter<byte>();
+        var afterLastGap = log?.Read(bytes) ?? 0;
+        var text = Encoding.UTF8.GetString(bytes.WrittenSpan);
         if (
             text.Length > (log?.Count ?? 0) * (LogPiece.Length + 32)
-            || !text.EndsWith(afterLastGap, StringComparison.Ordinal)
+            || !Utf8.IsValid(bytes.WrittenSpan)
+            || afterLastGap > RunningTask.Split(bytes.WrittenSpan).LogLength
             || (log?.Missing > 0 && !text.Contains("bytes lost", StringComparison.Ordinal))
             || text.Any(letter => char.IsControl(letter) && letter is not ('\n' or '\t'))
         )

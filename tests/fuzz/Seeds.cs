@@ -30,6 +30,7 @@ internal static partial class Seeds
             "codecs" => Codecs(),
             "packets" => Packets(),
             "panic-log" => PanicLogTarget.Seeds(),
+            "text-pack" => TextPackTarget.Seeds(),
             "kernel-log" => KernelLogTarget.Seeds(),
             "json" => [.. Files("examples", "*.json"), .. Files("tests/ctl/maps", "*.json")],
             "text" =>

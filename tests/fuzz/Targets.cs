@@ -29,6 +29,7 @@ internal static class Targets
             "json" => Json,
             "text" => Text,
             "panic-log" => PanicLogTarget.Run,
+            "text-pack" => TextPackTarget.Run,
             "kernel-log" => KernelLogTarget.Run,
             _ => throw new ArgumentException($"unknown target {name}", nameof(name)),
         };

@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using ClusterRas.Evidence.Store;
 using ClusterRas.Node.Attachments;
 
 namespace ClusterRas.Node.Tests;
@@ -22,7 +23,7 @@ public sealed class TextBatcherTests
     [Fact]
     public async Task TextsThatComeDuringAWrite_ShareTheNext_UpToTwoMebibytes()
     {
-        var all = Task.WhenAll([.. Enumerable.Range(0, 11).Select(_ => batcher.WriteAsync(new byte[256 << 10]))]);
+        var all = Task.WhenAll([.. Enumerable.Range(0, 11).Select(_ => WriteAsync(new byte[256 << 10]))]);
 
         foreach (var expected in new[] { 1, 8, 2 })
         {
@@ -37,12 +38,14 @@ public sealed class TextBatcherTests
     [Fact]
     public async Task FailedWrite_FailsThoseThatWait_ButNotLaterOnes()
     {
-        var failed = Task.WhenAll(batcher.WriteAsync([1]), batcher.WriteAsync([2]));
+        var failed = Task.WhenAll(WriteAsync([1]), WriteAsync([2]));
         (await writes.Reader.ReadAsync(TestContext.Current.CancellationToken)).Result.SetResult(false);
         (await failed).ShouldBe([false, false]);
 
-        var later = batcher.WriteAsync([3]);
+        var later = WriteAsync([3]);
         (await writes.Reader.ReadAsync(TestContext.Current.CancellationToken)).Result.SetResult(true);
         (await later).ShouldBeTrue();
     }
+
+    private Task<bool> WriteAsync(byte[] text) => batcher.WriteAsync(TextBundle.Plain(text));
 }

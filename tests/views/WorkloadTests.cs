@@ -59,8 +59,8 @@ public sealed class WorkloadTests
     [InlineData("", null, null)]
     public void OnlyTheLastLineOfALog_NamesTheTask(string log, string? rest, string? text)
     {
-        var split = RunningTask.Split(log);
-        (split.Log, split.Task?.Text(null)).ShouldBe((rest ?? log, text));
+        var split = RunningTask.Split(System.Text.Encoding.UTF8.GetBytes(log));
+        (log[..split.LogLength], split.Task?.Text(null)).ShouldBe((rest ?? log, text));
     }
 
     [Fact]

@@ -28,11 +28,14 @@ public sealed class KernelLogClassifier(ImmutableArray<SiteRule> siteRules)
     public ClassifiedLine ClassifyMessage(ReadOnlySpan<char> message) => Match(default, message);
 
     /// <summary>Finds the last crash that ended a boot in a log.</summary>
-    public CrashReport Analyze(string log)
+    public CrashReport Analyze(string log) => Analyze(Encoding.UTF8.GetBytes(log));
+
+    /// <summary>The same for a log in UTF-8.</summary>
+    public CrashReport Analyze(ReadOnlySpan<byte> log)
     {
         var analyzer = new CrashAnalyzer(this);
         var lines = new LineSplitter(analyzer.Add) { SplitsAtCarriageReturn = true };
-        lines.Write(Encoding.UTF8.GetBytes(log));
+        lines.Write(log);
         lines.Flush();
         return analyzer.Report;
     }

@@ -26,6 +26,25 @@ public static class LogAttachments
         CancellationToken stop
     ) => new MemberEvidenceSink(sink).AttachLogAsync(incident, log, text, crash, stop);
 
+    /// <summary>The attachments for a log and its crash, without their texts. There is no trace if there is no crash.</summary>
+    public static (Attachment? Trace, Attachment Log) Describe(Attachment log, CrashReport crash)
+    {
+        if (crash.Cause.Length == 0)
+        {
+            return (null, crash.Note.Length > 0 ? log with { Note = crash.Note } : log);
+        }
+
+        var trace = log with
+        {
+            Type = AttachmentTypes.StackTrace,
+            Summary = crash.Cause,
+            Cause = crash.Cause,
+            Signature = crash.Signature,
+            Note = crash.Note,
+        };
+        return (trace, log with { Task = null });
+    }
+
     internal static async Task<string?> AttachLogAsync(
         this ILocalEvidenceSink sink,
         IncidentId incident,
@@ -35,25 +54,8 @@ public static class LogAttachments
         CancellationToken stop
     )
     {
-        string? refusal = null;
-        if (crash.Cause.Length > 0)
-        {
-            var trace = log with
-            {
-                Type = AttachmentTypes.StackTrace,
-                Summary = crash.Cause,
-                Cause = crash.Cause,
-                Signature = crash.Signature,
-                Note = crash.Note,
-            };
-            refusal = await sink.AttachAsync(incident, trace, crash.Trace, stop);
-            log = log with { Task = null };
-        }
-        else if (crash.Note.Length > 0)
-        {
-            log = log with { Note = crash.Note };
-        }
-
+        (var trace, log) = Describe(log, crash);
+        var refusal = trace is null ? null : await sink.AttachAsync(incident, trace, crash.Trace, stop);
         return await sink.AttachAsync(incident, log, text, stop) ?? refusal;
     }
 }

@@ -29,6 +29,11 @@ public static class AttachmentBounds
     /// <summary>The start of a text, as valid Unicode.</summary>
     public static string Head(string text, int maxBytes = Attachment.MaxFieldBytes)
     {
+        if (text.Length <= maxBytes && Ascii.IsValid(text))
+        {
+            return text;
+        }
+
         var bytes = new byte[maxBytes];
         System.Text.Unicode.Utf8.FromUtf16(text, bytes, out _, out var length);
         return Encoding.UTF8.GetString(bytes, 0, length);
@@ -38,13 +43,19 @@ public static class AttachmentBounds
     public static byte[] Tail(string text)
     {
         var bytes = Encoding.UTF8.GetBytes(text);
-        if (bytes.Length <= Attachment.MaxTextBytes)
+        return bytes.Length <= Attachment.MaxTextBytes ? bytes : Tail(bytes).ToArray();
+    }
+
+    /// <inheritdoc cref="Tail(string)"/>
+    public static ReadOnlySpan<byte> Tail(ReadOnlySpan<byte> text)
+    {
+        if (text.Length <= Attachment.MaxTextBytes)
         {
-            return bytes;
+            return text;
         }
 
-        var tail = bytes.AsSpan(^Attachment.MaxTextBytes);
+        var tail = text[^Attachment.MaxTextBytes..];
         var lineEnd = tail[..4096].IndexOf((byte)'\n');
-        return tail[(lineEnd >= 0 ? lineEnd + 1 : tail.IndexOfAnyExceptInRange((byte)0x80, (byte)0xbf))..].ToArray();
+        return tail[(lineEnd >= 0 ? lineEnd + 1 : tail.IndexOfAnyExceptInRange((byte)0x80, (byte)0xbf))..];
     }
 }

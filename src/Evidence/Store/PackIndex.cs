@@ -7,7 +7,7 @@ namespace ClusterRas.Evidence.Store;
 internal sealed class PackIndex(string directory, Action<string> warn)
 {
     private readonly Lock gate = new();
-    private readonly Dictionary<string, (string Pack, PackedText Place)> texts = [];
+    private readonly Dictionary<string, (string Pack, PackedBundle Place)> texts = [];
     private readonly HashSet<string> packs = [];
     private bool isLoaded;
     private volatile string[] problems = [];
@@ -24,7 +24,7 @@ internal sealed class PackIndex(string directory, Action<string> warn)
     /// <summary>The path of the pack that lists a text; null: none.</summary>
     public string? PackOf(string digest) => Find(digest)?.Pack;
 
-    /// <summary>Null: it is in no pack. A damaged text is forgotten, so that it is fetched again.</summary>
+    /// <summary>Null: it is in no pack. The texts of a damaged bundle are forgotten, so that they are fetched again.</summary>
     public byte[]? Read(string digest)
     {
         lock (gate)
@@ -34,31 +34,31 @@ internal sealed class PackIndex(string directory, Action<string> warn)
                 return null;
             }
 
-            byte[]? text = null;
-            if (File.Exists(pack) && Try(pack, () => text = TextPack.Read(pack, place)) is { } problem)
+            TextBundle[]? found = null;
+            if (File.Exists(pack) && Try(pack, () => found = TextPack.Read(pack, place)) is { } problem)
             {
                 // The next load tries it again.
                 packs.Remove(pack);
                 Show([.. problems.Union([problem])]);
             }
 
-            if (text is null)
+            if (found is null)
             {
-                texts.Remove(digest);
+                place.Texts.Where(text => IsAt(text, place)).ToList().ForEach(text => texts.Remove(text.Digest));
             }
 
-            return text;
+            return found?.First(text => text.Texts[0].Digest == digest).Content.ToArray();
         }
     }
 
-    public void Write(IReadOnlyCollection<KeyValuePair<string, byte[]>> batch)
+    public void Write(IReadOnlyCollection<TextBundle> batch)
     {
-        var (name, content, places) = TextPack.Build(batch);
-        var pack = Path.Combine(directory, name);
+        var content = TextPack.Build(batch);
+        var pack = Path.Combine(directory, TextPack.NameOf(content));
         lock (gate)
         {
             AtomicFile.Write(pack, content);
-            Add(pack, places);
+            Add(pack, TextPack.ReadIndex(content, content.Length));
         }
     }
 
@@ -69,8 +69,8 @@ internal sealed class PackIndex(string directory, Action<string> warn)
         {
             Load();
             var live = texts
-                .Values.Where(text => retained.Contains(text.Place.Digest))
-                .ToLookup(text => text.Pack, text => text.Place);
+                .Where(text => retained.Contains(text.Key))
+                .ToLookup(text => text.Value.Pack, text => (Digest: text.Key, text.Value.Place));
 
             // Those that need no space first, since the disk may be full.
             foreach (var pack in packs.OrderBy(live.Contains).ToList())
@@ -81,21 +81,17 @@ internal sealed class PackIndex(string directory, Action<string> warn)
                     continue;
                 }
 
-                var moved = new Dictionary<string, byte[]>();
-                foreach (var place in live[pack])
-                {
-                    if (TextPack.Read(pack, place) is { } text)
-                    {
-                        moved[place.Digest] = text;
-                    }
-                }
-
+                var moved = live[pack]
+                    .GroupBy(text => text.Place, text => text.Digest)
+                    .Select(digests => Reduce(pack, digests.Key, digests))
+                    .OfType<TextBundle>()
+                    .ToList();
                 if (moved.Count > 0)
                 {
                     Write(moved);
                 }
 
-                if (!moved.Keys.Any(digest => texts[digest].Pack == pack))
+                if (!moved.SelectMany(bundle => bundle.Texts).Any(text => texts[text.Digest].Pack == pack))
                 {
                     file.Delete();
                 }
@@ -105,8 +101,23 @@ internal sealed class PackIndex(string directory, Action<string> warn)
         }
     }
 
-    private static bool IsMostlyLive(FileInfo pack, IEnumerable<PackedText> live) =>
-        2 * live.Sum(static place => (long)place.Length) >= pack.Length;
+    private static bool IsMostlyLive(FileInfo pack, IEnumerable<(string Digest, PackedBundle Place)> live) =>
+        2 * live.Sum(static text => TextPack.RowLengthMax + ShareOf(text.Digest, text.Place)) >= pack.Length;
+
+    /// <summary>A bundle's bytes count towards its texts in proportion to their lengths.</summary>
+    private static long ShareOf(string digest, PackedBundle place) =>
+        (long)place.Length
+        * place.Texts.First(text => text.Digest == digest).Length
+        / Math.Max(1, place.Texts.Sum(static text => text.Length));
+
+    /// <summary>A bundle with only these texts, in the same format. Null: it is damaged.</summary>
+    private static TextBundle? Reduce(string pack, PackedBundle place, IEnumerable<string> digests) =>
+        TextPack.Read(pack, place)?.Where(text => digests.Contains(text.Texts[0].Digest)).ToList() switch
+        {
+            [var first, var second] => TextBundle.Compress(first.Content.Span, second.Content.Span),
+            [var only] => place.IsCompressed ? only.Compress() : only,
+            _ => null,
+        };
 
     /// <returns>Why it failed; null: it did not.</returns>
     private static string? Try(string path, Action read)
@@ -122,7 +133,7 @@ internal sealed class PackIndex(string directory, Action<string> warn)
         }
     }
 
-    private (string Pack, PackedText Place)? Find(string digest)
+    private (string Pack, PackedBundle Place)? Find(string digest)
     {
         lock (gate)
         {
@@ -184,12 +195,18 @@ internal sealed class PackIndex(string directory, Action<string> warn)
         problems = current;
     }
 
-    private void Add(string pack, IEnumerable<PackedText> places)
+    // A later bundle may have the same text.
+    private bool IsAt(BundledText text, PackedBundle place) => texts.GetValueOrDefault(text.Digest).Place == place;
+
+    private void Add(string pack, List<PackedBundle> places)
     {
         packs.Add(pack);
         foreach (var place in places)
         {
-            texts[place.Digest] = (pack, place);
+            foreach (var text in place.Texts)
+            {
+                texts[text.Digest] = (pack, place);
+            }
         }
     }
 }

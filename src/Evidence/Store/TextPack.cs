@@ -1,84 +1,157 @@
-using System.Buffers.Binary;
 using System.Security.Cryptography;
 using ClusterRas.Protocol;
+using static System.Buffers.Binary.BinaryPrimitives;
 
 namespace ClusterRas.Evidence.Store;
 
-/// <summary>Where a text is in a pack.</summary>
-internal readonly record struct PackedText(string Digest, int Offset, int Length);
+/// <summary>Where a bundle is in a pack.</summary>
+internal sealed record PackedBundle(IReadOnlyList<BundledText> Texts, int Offset, int Length, bool IsCompressed);
 
 /// <summary>A file of many texts, which costs one write and one fsync. It is never changed.</summary>
-/// <remarks>Format 1, big-endian: "RASPACK", byte 1, the number of texts (4 bytes), each text's SHA-256 and length (4 bytes), then the texts.</remarks>
-internal static class TextPack
+/// <remarks>Format 1 has plain texts, and format 2 has Zstandard frames. docs/internals/formats.md describes both.</remarks>
+public static class TextPack
 {
-    public const string Prefix = "pack-";
+    internal const string Prefix = "pack-";
 
+    /// <summary>What a text adds to a pack's index, at most.</summary>
+    public const int RowLengthMax = LengthAt + (2 * sizeof(int));
+
+    private const byte PlainFormat = 1;
+    private const byte CompressedFormat = 2;
     private const int TextsMax = 1 << 16;
     private const int HeaderLength = 12;
-    private const int RowLength = SHA256.HashSizeInBytes + sizeof(int);
+    private const int LengthAt = SHA256.HashSizeInBytes;
+    private const int FrameLengthAt = LengthAt + sizeof(int);
 
-    private static ReadOnlySpan<byte> Magic => "RASPACK\u0001"u8;
+    // Text that cannot be compressed grows slightly.
+    private const int FrameLengthMax = (TextBundle.TextsMax + 1) * Attachment.MaxTextBytes;
 
-    /// <summary>The file's name and content, and where each text is.</summary>
-    public static (string Name, byte[] Content, PackedText[] Texts) Build(
-        IReadOnlyCollection<KeyValuePair<string, byte[]>> texts
-    )
+    private static ReadOnlySpan<byte> Magic => "RASPACK"u8;
+
+    /// <summary>The content of a pack. It has format 1 unless a bundle is compressed.</summary>
+    public static byte[] Build(IReadOnlyCollection<TextBundle> bundles)
     {
-        var indexLength = HeaderLength + (texts.Count * RowLength);
-        var content = new byte[indexLength + texts.Sum(static text => text.Value.Length)];
+        var isCompressed = bundles.Any(static bundle => bundle.IsCompressed);
+        bundles = isCompressed ? [.. bundles.Select(static bundle => bundle.Compress())] : bundles;
+        var (count, rowLength) = (bundles.Sum(static bundle => bundle.Texts.Count), RowLength(isCompressed));
+        var (row, offset) = (HeaderLength, HeaderLength + (count * rowLength));
+        var content = new byte[offset + bundles.Sum(static bundle => bundle.Content.Length)];
         Magic.CopyTo(content);
-        BinaryPrimitives.WriteInt32BigEndian(content.AsSpan(Magic.Length), texts.Count);
-        var places = new List<PackedText>();
-        var offset = indexLength;
-        foreach (var (digest, text) in texts)
+        content[Magic.Length] = isCompressed ? CompressedFormat : PlainFormat;
+        WriteInt32BigEndian(content.AsSpan(Magic.Length + 1), count);
+        foreach (var bundle in bundles)
         {
-            var row = content.AsSpan(HeaderLength + (places.Count * RowLength));
-            Convert.FromHexString(digest).CopyTo(row);
-            BinaryPrimitives.WriteInt32BigEndian(row[SHA256.HashSizeInBytes..], text.Length);
-            text.CopyTo(content, offset);
-            places.Add(new(digest, offset, text.Length));
-            offset += text.Length;
+            if (isCompressed)
+            {
+                WriteInt32BigEndian(content.AsSpan(row + FrameLengthAt), bundle.Content.Length);
+            }
+
+            foreach (var text in bundle.Texts)
+            {
+                Convert.FromHexString(text.Digest).CopyTo(content, row);
+                WriteInt32BigEndian(content.AsSpan(row + LengthAt), text.Length);
+                row += rowLength;
+            }
+
+            bundle.Content.CopyTo(content.AsMemory(offset));
+            offset += bundle.Content.Length;
         }
 
-        return (Prefix + TextStore.DigestOf(content.AsSpan(0, indexLength)), content, [.. places]);
+        return content;
     }
 
-    /// <summary>The texts that the file lists. Of a damaged file, those that are within it; their content is not checked.</summary>
-    public static List<PackedText> ReadIndex(string path)
+    /// <summary>The bundles of a pack that is in memory, which they keep. Null: some of it is damaged.</summary>
+    public static List<TextBundle>? Parse(ReadOnlyMemory<byte> pack)
+    {
+        var places = ReadIndex(pack.Span, pack.Length);
+        var bundles = places.ConvertAll(place => new TextBundle(
+            place.Texts,
+            pack.Slice(place.Offset, place.Length),
+            place.IsCompressed
+        ));
+        var isWhole =
+            places is [.., var last]
+            && last.Offset + last.Length == pack.Length
+            && places.Sum(static place => place.Texts.Count) == CountOf(pack.Span);
+        return isWhole && bundles.TrueForAll(static bundle => bundle.IsIntact()) ? bundles : null;
+    }
+
+    internal static string NameOf(ReadOnlySpan<byte> pack) => Prefix + TextStore.DigestOf(pack[..IndexLength(pack)]);
+
+    /// <summary>The bundles that the file lists. Of a damaged file, those that are within it; their content is not checked.</summary>
+    internal static List<PackedBundle> ReadIndex(string path)
     {
         using var file = File.OpenHandle(path);
-        var (header, fileLength) = (new byte[HeaderLength], Math.Min(RandomAccess.GetLength(file), int.MaxValue));
-        var isPack = RandomAccess.Read(file, header, 0) == HeaderLength && header.StartsWith(Magic);
-        var count = BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(Magic.Length));
-        var rows = new byte[isPack && count is > 0 and <= TextsMax ? count * RowLength : 0];
-        var places = new List<PackedText>();
-        if (RandomAccess.Read(file, rows, HeaderLength) < rows.Length)
+        var header = new byte[HeaderLength];
+        var index = new byte[IndexLength(header.AsSpan(0, RandomAccess.Read(file, header, 0)))];
+        var fileLength = (int)Math.Min(RandomAccess.GetLength(file), int.MaxValue);
+        return ReadIndex(index.AsSpan(0, RandomAccess.Read(file, index, 0)), fileLength);
+    }
+
+    /// <param name="start">The pack, at least to the end of its index.</param>
+    internal static List<PackedBundle> ReadIndex(ReadOnlySpan<byte> start, int packLength)
+    {
+        var (places, offset) = (new List<PackedBundle>(), IndexLength(start));
+        if (offset == 0 || offset > start.Length)
         {
             return places;
         }
 
-        var offset = HeaderLength + rows.Length;
-        foreach (var row in rows.Chunk(RowLength))
+        var isCompressed = start[Magic.Length] == CompressedFormat;
+        var rows = start[HeaderLength..offset];
+        while (!rows.IsEmpty)
         {
-            var length = BinaryPrimitives.ReadInt32BigEndian(row.AsSpan(SHA256.HashSizeInBytes));
-            if (length is < 0 or > Attachment.MaxTextBytes || (long)offset + length > fileLength)
+            var length = ReadInt32BigEndian(rows[(isCompressed ? FrameLengthAt : LengthAt)..]);
+            var texts = TakeTexts(ref rows, isCompressed);
+            if (
+                length is < 0 or > FrameLengthMax
+                || (long)offset + length > packLength
+                || texts.Count > TextBundle.TextsMax
+                || texts.Exists(static text => text.Length is < 0 or > Attachment.MaxTextBytes)
+            )
             {
                 break;
             }
 
-            places.Add(new(Convert.ToHexStringLower(row, 0, SHA256.HashSizeInBytes), offset, length));
+            places.Add(new(texts, offset, length, isCompressed));
             offset += length;
         }
 
         return places;
     }
 
-    /// <summary>Null: it is damaged.</summary>
-    public static byte[]? Read(string path, PackedText place)
+    /// <summary>Its texts as plain bundles. Null: it is damaged.</summary>
+    internal static TextBundle[]? Read(string path, PackedBundle place)
     {
         using var file = File.OpenHandle(path);
-        var text = new byte[place.Length];
-        var isWhole = RandomAccess.Read(file, text, place.Offset) == text.Length;
-        return isWhole && TextStore.DigestOf(text) == place.Digest ? text : null;
+        var content = new byte[place.Length];
+        var isWhole = RandomAccess.Read(file, content, place.Offset) == content.Length;
+        return isWhole ? new TextBundle(place.Texts, content, place.IsCompressed).Unpack() : null;
+    }
+
+    private static int CountOf(ReadOnlySpan<byte> header) => ReadInt32BigEndian(header[(Magic.Length + 1)..]);
+
+    private static int RowLength(bool isCompressed) => isCompressed ? RowLengthMax : FrameLengthAt;
+
+    /// <summary>With the header. Zero: it is no pack.</summary>
+    private static int IndexLength(ReadOnlySpan<byte> start) =>
+        start.Length >= HeaderLength
+        && start.StartsWith(Magic)
+        && start[Magic.Length] is PlainFormat or CompressedFormat
+        && CountOf(start) is > 0 and <= TextsMax and var count
+            ? HeaderLength + (count * RowLength(start[Magic.Length] == CompressedFormat))
+            : 0;
+
+    /// <summary>Takes the rows of one bundle. A row without a frame of its own continues the one before it.</summary>
+    private static List<BundledText> TakeTexts(ref ReadOnlySpan<byte> rows, bool isCompressed)
+    {
+        var texts = new List<BundledText>(TextBundle.TextsMax);
+        do
+        {
+            texts.Add(new(Convert.ToHexStringLower(rows[..LengthAt]), ReadInt32BigEndian(rows[LengthAt..])));
+            rows = rows[RowLength(isCompressed)..];
+        } while (isCompressed && !rows.IsEmpty && ReadInt32BigEndian(rows[FrameLengthAt..]) == 0);
+
+        return texts;
     }
 }

@@ -49,25 +49,23 @@ public sealed class TextStore(
     /// <exception cref="IOException">The disk is nearly full, or the write failed.</exception>
     public void Write(byte[] text) => WriteAll([text]);
 
-    /// <summary>Stores several texts in one pack.</summary>
+    /// <summary>Stores several texts in one pack, uncompressed.</summary>
     /// <exception cref="IOException">The disk is nearly full, or the write failed.</exception>
-    public void WriteAll(IReadOnlyList<byte[]> texts)
-    {
-        var missing = new Dictionary<string, byte[]>();
-        foreach (var text in texts)
-        {
-            var digest = DigestOf(text);
-            if (Read(digest) is null)
-            {
-                missing[digest] = text;
-                continue;
-            }
+    public void WriteAll(IReadOnlyList<byte[]> texts) =>
+        WriteBundles([.. texts.Select(text => TextBundle.Plain(text))]);
 
-            var path = HasFile(digest) ? Path.Combine(directory, digest) : packs.PackOf(digest);
-            File.SetLastWriteTimeUtc(
-                path ?? throw new IOException($"the text {digest} has just expired"),
-                DateTime.UtcNow
-            );
+    /// <summary>Stores intact bundles in one pack. A single text gets a plain file.</summary>
+    /// <exception cref="IOException">The disk is nearly full, or the write failed.</exception>
+    public void WriteBundles(IReadOnlyList<TextBundle> bundles)
+    {
+        var (missing, seen) = (new List<TextBundle>(), new HashSet<string>());
+        foreach (var bundle in bundles)
+        {
+            if (!bundle.Texts.All(text => seen.Contains(text.Digest) || TryRenew(text.Digest)))
+            {
+                missing.Add(bundle);
+                seen.UnionWith(bundle.Texts.Select(static text => text.Digest));
+            }
         }
 
         if (missing.Count == 0)
@@ -76,14 +74,14 @@ public sealed class TextStore(
         }
 
         RequireRoom();
-        if (missing.Count > 1)
+        if (missing is [{ Texts: [var only] } single] && single.Unpack() is [var plain])
+        {
+            AtomicFile.Write(Path.Combine(directory, only.Digest), plain.Content.Span);
+        }
+        else
         {
             packs.Write(missing);
-            return;
         }
-
-        var only = missing.Single();
-        AtomicFile.Write(Path.Combine(directory, only.Key), only.Value);
     }
 
     /// <summary>Deletes the texts that are not retained, and unfinished writes, once they are older than <see cref="Grace"/>.</summary>
@@ -104,6 +102,19 @@ public sealed class TextStore(
         packs.Expire(retained, IsOld);
 
         bool IsOld(FileInfo file) => (nowUtc - file.LastWriteTimeUtc).Duration() > Grace;
+    }
+
+    /// <summary>Starts a stored text's <see cref="Grace"/> again. False: it is not here.</summary>
+    private bool TryRenew(string digest)
+    {
+        if (Read(digest) is null)
+        {
+            return false;
+        }
+
+        var path = HasFile(digest) ? Path.Combine(directory, digest) : packs.PackOf(digest);
+        File.SetLastWriteTimeUtc(path ?? throw new IOException($"the text {digest} has just expired"), DateTime.UtcNow);
+        return true;
     }
 
     private bool HasFile(string digest) => IsDigest(digest) && File.Exists(Path.Combine(directory, digest));

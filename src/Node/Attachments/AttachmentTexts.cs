@@ -15,6 +15,7 @@ namespace ClusterRas.Node.Attachments;
 /// <summary>The text store of the cluster: this node's directory and those of its peers.</summary>
 internal sealed class AttachmentTexts(
     NodeOptions options,
+    CurrentTopology currentTopology,
     StatusFeed feed,
     KeptTexts kept,
     PeerChannels peers,
@@ -78,19 +79,30 @@ internal sealed class AttachmentTexts(
     public Task<byte[]?> ReadLocalAsync(string digest, CancellationToken stop) =>
         disk.StartNew(() => store.Read(digest), stop).WaitAsync(stop);
 
-    public Task<bool> WriteLocalAsync(byte[] text, CancellationToken stop) => WriteToAsync(options.Node.Id, text, stop);
+    public Task<bool> WriteLocalAsync(TextBundle bundle, CancellationToken stop) =>
+        WriteToAsync(options.Node.Id, bundle, stop);
 
-    /// <summary>Stores texts in one write. Only from feature level 8.</summary>
-    public Task<bool> WriteLocalAsync(IReadOnlyList<byte[]> texts, CancellationToken stop) =>
-        TryAsync(() => store.WriteAll(texts), stop);
+    /// <summary>Stores texts in one write.</summary>
+    public Task<bool> WriteLocalAsync(IReadOnlyList<TextBundle> bundles, CancellationToken stop) =>
+        TryAsync(() => store.WriteBundles([.. bundles.SelectMany(InClusterFormat)]), stop);
 
-    /// <summary>Stores a text here and on two peers, as far as they accept it; false: on no node.</summary>
-    public async Task<bool> WriteAsync(NodeStatus status, byte[] text, string digest, CancellationToken stop)
+    /// <summary>Stores texts here and on two peers, as far as they accept them; false: on no node.</summary>
+    /// <remarks>The first text picks the peers. If the second belongs on others, their next repair copies it.</remarks>
+    public async Task<bool> WriteAsync(NodeStatus status, TextBundle bundle, CancellationToken stop)
     {
-        var copies = Peers(status, digest)
+        var nodes = Peers(status, bundle.Texts[0].Digest)
             .Take(TextPlacement.Copies - 1)
-            .Select(peer => WriteToAsync(peer, text, stop));
-        return (await Task.WhenAll(copies.Append(WriteLocalAsync(text, stop)))).Contains(true);
+            .Append(options.Node.Id)
+            .ToList();
+        foreach (var part in InClusterFormat(bundle))
+        {
+            if (!(await Task.WhenAll(nodes.Select(node => WriteToAsync(node, part, stop)))).Contains(true))
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     /// <summary>Null: expired, or on no reachable node.</summary>
@@ -143,7 +155,9 @@ internal sealed class AttachmentTexts(
         {
             // The master is asked last, because acks wait for it.
             var sources = Peers(status, missing.First()).OrderBy(peer => peer == status.Master);
-            var copier = new TextCopier(PauseAndStreamAsync, texts => WriteLocalAsync(texts, stop));
+            var copier = new TextCopier(PauseAndStreamAsync, texts =>
+                WriteLocalAsync([.. texts.Select(text => TextBundle.Plain(text))], stop)
+            );
             await copier.CopyAsync(missing, sources, () => textsToCopy = missing.Count);
         }
 
@@ -177,20 +191,21 @@ internal sealed class AttachmentTexts(
         return disk.StartNew(() => ours.Where(digest => !store.Has(digest)).ToHashSet(), stop).WaitAsync(stop);
     }
 
-    private Task<bool> WriteToAsync(NodeId node, byte[] text, CancellationToken stop)
-    {
-        return batchers.GetOrAdd(node, _ => new(WriteBatchAsync)).WriteAsync(text).WaitAsync(stop);
+    private TextBundle[] InClusterFormat(TextBundle bundle) => bundle.AtLevel(currentTopology.State.FeatureLevel);
 
-        Task<bool> WriteBatchAsync(IReadOnlyList<byte[]> texts) =>
+    private Task<bool> WriteToAsync(NodeId node, TextBundle bundle, CancellationToken stop)
+    {
+        return batchers.GetOrAdd(node, _ => new(WriteBatchAsync)).WriteAsync(bundle).WaitAsync(stop);
+
+        Task<bool> WriteBatchAsync(IReadOnlyList<TextBundle> texts) =>
             node == options.Node.Id ? WriteLocalAsync(texts, default) : PushAsync(node, texts, default);
     }
 
-    private async Task<bool> PushAsync(NodeId peer, IReadOnlyList<byte[]> texts, CancellationToken stop)
+    private async Task<bool> PushAsync(NodeId peer, IReadOnlyList<TextBundle> texts, CancellationToken stop)
     {
-        var request = new V1.StoreTextsRequest
-        {
-            Texts = { texts.Select(text => UnsafeByteOperations.UnsafeWrap(text)) },
-        };
+        var request = texts.Any(static text => text.IsCompressed)
+            ? new V1.StoreTextsRequest { Pack = UnsafeByteOperations.UnsafeWrap(TextPack.Build(texts)) }
+            : new() { Texts = { texts.Select(static text => UnsafeByteOperations.UnsafeWrap(text.Content)) } };
         try
         {
             await peers.CallAsync(peer, Send, CallTimeout, stop);
@@ -202,13 +217,8 @@ internal sealed class AttachmentTexts(
             return false;
         }
 
-        AsyncUnaryCall<V1.StoreTextReply> Send(ChannelBase channel, CallOptions call)
-        {
-            var client = new V1.Attachments.AttachmentsClient(channel);
-            return request.Texts is [var only]
-                ? client.StoreTextAsync(new() { Text = only }, call)
-                : client.StoreTextsAsync(request, call);
-        }
+        AsyncUnaryCall<V1.StoreTextReply> Send(ChannelBase channel, CallOptions call) =>
+            new V1.Attachments.AttachmentsClient(channel).StoreTextsAsync(request, call);
     }
 
     private async Task<byte[]?> FetchAsync(NodeStatus status, string digest, CancellationToken stop)
@@ -226,9 +236,8 @@ internal sealed class AttachmentTexts(
                 );
                 if (TextStore.DigestOf(reply.Text.Span) == digest)
                 {
-                    var text = reply.Text.ToByteArray();
-                    await WriteLocalAsync(text, stop);
-                    return text;
+                    await WriteLocalAsync(TextBundle.Plain(reply.Text.Memory), stop);
+                    return reply.Text.ToByteArray();
                 }
             }
             catch (RpcException)

@@ -23,7 +23,8 @@ internal static class AttachmentsRegistration
             .AddSingleton<AttachmentTexts>()
             .AddProblemSource(provider => provider.GetRequiredService<AttachmentTexts>().Problems)
             .AddSingleton<TextExport>()
-            .AddSingleton<IEvidenceSink, EvidenceSink>()
+            .AddSingleton<EvidenceSink>()
+            .AddSingleton<IEvidenceSink>(provider => provider.GetRequiredService<EvidenceSink>())
             .AddSingleton<ILocalEvidenceSink, MemberEvidenceSink>()
             .AddSingleton<AttachmentsService>()
             .AddSingleton(

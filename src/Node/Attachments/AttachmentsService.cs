@@ -41,14 +41,20 @@ internal sealed class AttachmentsService(
     public override async Task<V1.StoreTextReply> StoreText(V1.AttachmentText request, ServerCallContext context)
     {
         CheckSize(request.Text.Length);
-        var text = request.Text.ToByteArray();
-        return Reply(await texts.WriteLocalAsync(text, context.CancellationToken));
+        return Reply(await texts.WriteLocalAsync(TextBundle.Plain(request.Text.Memory), context.CancellationToken));
     }
 
     public override async Task<V1.StoreTextReply> StoreTexts(V1.StoreTextsRequest request, ServerCallContext context)
     {
-        var batch = request.Texts.Select(static text => text.ToByteArray()).ToList();
-        batch.ForEach(static text => CheckSize(text.Length));
+        var batch = request.Pack.IsEmpty
+            ? []
+            : TextPack.Parse(request.Pack.Memory) ?? throw Refused(StatusCode.InvalidArgument, "the pack is damaged");
+        batch.AddRange(request.Texts.Select(static text => TextBundle.Plain(text.Memory)));
+        foreach (var text in batch.SelectMany(static bundle => bundle.Texts))
+        {
+            CheckSize(text.Length);
+        }
+
         return Reply(await texts.WriteLocalAsync(batch, context.CancellationToken));
     }
 

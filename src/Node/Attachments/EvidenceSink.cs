@@ -8,6 +8,8 @@ namespace ClusterRas.Node.Attachments;
 
 /// <summary>Commits what collectors find.</summary>
 internal sealed class EvidenceSink(
+    NodeOptions options,
+    CurrentTopology currentTopology,
     StatusFeed feed,
     ClusterClient cluster,
     AttachmentTexts texts,
@@ -24,27 +26,46 @@ internal sealed class EvidenceSink(
     public IAsyncEnumerable<ClusterView> WatchViewAsync(CancellationToken stop) =>
         feed.WatchAsync(stop).Select(ClusterView.Of);
 
-    public async Task<string?> AttachAsync(
+    public Task<string?> AttachAsync(IncidentId incident, Attachment attachment, string? text, CancellationToken stop)
+    {
+        var bundle = string.IsNullOrEmpty(text) ? null : TextBundle.Plain(AttachmentBounds.Tail(text));
+        return AttachAllAsync(incident, [bundle?.Texts[0].AddTo(attachment) ?? attachment], bundle, stop);
+    }
+
+    /// <summary>Commits attachments in their order, and stores their texts in one write before that.</summary>
+    /// <param name="attachments">With the sizes and digests of their texts.</param>
+    /// <returns>Why one was refused, which is also logged; null: all are committed.</returns>
+    public async Task<string?> AttachAllAsync(
         IncidentId incident,
-        Attachment attachment,
-        string? text,
+        IReadOnlyList<Attachment> attachments,
+        TextBundle? bundle,
         CancellationToken stop
     )
     {
-        var bytes = string.IsNullOrEmpty(text) ? null : AttachmentBounds.Tail(text);
-        if (bytes is not null)
+        var pending = new PendingTexts(bundle);
+        var (startedAt, isAttached) = (TimeProvider.System.GetTimestamp(), false);
+        string? lastRefusal = null;
+        foreach (var attachment in attachments)
         {
-            attachment = attachment with { Size = bytes.Length, Sha256 = TextStore.DigestOf(bytes) };
+            if (await CommitAsync(incident, attachment with { Claim = 0 }, pending, stop) is { } refusal)
+            {
+                counters.Add("attachments", "refused");
+                log.AttachmentRefused(attachment.Type, attachment.Source, incident, lastRefusal = refusal);
+            }
+            else
+            {
+                isAttached = true;
+            }
         }
 
-        var refusal = await CommitAsync(incident, attachment with { Claim = 0 }, bytes, stop);
-        if (refusal is not null)
+        // The copies may have expired during a long wait for a master.
+        var isOld = TimeProvider.System.GetElapsedTime(startedAt) > TextStore.Grace / 2;
+        if (bundle is not null && isAttached && (!pending.IsStored || isOld))
         {
-            counters.Add("attachments", "refused");
-            log.AttachmentRefused(attachment.Type, attachment.Source, incident, refusal);
+            await texts.WriteLocalAsync(bundle, stop);
         }
 
-        return refusal;
+        return lastRefusal;
     }
 
     public async Task<bool> ClaimAsync(IncidentId incident, Attachment attachment, CancellationToken stop) =>
@@ -54,7 +75,7 @@ internal sealed class EvidenceSink(
             {
                 Claim = (ulong)Random.Shared.NextInt64(1, long.MaxValue),
             },
-            null,
+            new(null),
             stop
         )
             is null;
@@ -83,33 +104,28 @@ internal sealed class EvidenceSink(
 
     private Task<NodeStatus> ReadAsync(CancellationToken stop) => feed.ReadSharedAsync().WaitAsync(stop);
 
-    private async Task<string?> CommitAsync(IncidentId id, Attachment attachment, byte[]? text, CancellationToken stop)
+    private async Task<string?> CommitAsync(
+        IncidentId id,
+        Attachment attachment,
+        PendingTexts pending,
+        CancellationToken stop
+    )
     {
-        var (isStored, startedAt) = (false, TimeProvider.System.GetTimestamp());
+        var collector = attachment.Collector.IsAgent ? attachment.Collector : options.Node.Id;
+        attachment = AttachmentBounds.Fit(attachment) with { Collector = collector };
         var result = await cluster.CommitAsync(PrepareAsync, CommitPolicy.Repeatable, stop);
-        if (!result.IsCommitted)
-        {
-            return result.Reason;
-        }
-
-        // The copies may have expired during a long wait for a master.
-        if (text is not null && (!isStored || TimeProvider.System.GetElapsedTime(startedAt) > TextStore.Grace / 2))
-        {
-            await texts.WriteLocalAsync(text, stop);
-        }
-
-        return null;
+        return result.IsCommitted ? null : result.Reason;
 
         async Task<Proposal> PrepareAsync(CancellationToken limit)
         {
-            var status = await ReadAsync(limit);
-            if (!status.State.Incidents.TryGetValue(id, out var incident))
+            // A status costs the core far more, but it also waits for a core that is starting.
+            var incident = currentTopology.State.Incidents.GetValueOrDefault(id)
+                ?? (await ReadAsync(limit)).State.Incidents.GetValueOrDefault(id);
+            if (incident is null)
             {
                 return Proposal.Refused($"no incident {id}");
             }
 
-            var collector = attachment.Collector.IsAgent ? attachment.Collector : status.Node;
-            attachment = AttachmentBounds.Fit(attachment) with { Collector = collector };
             var current = AttachmentRules.Current(incident, attachment);
             if (current is not null && attachment.Claim != 0)
             {
@@ -122,16 +138,21 @@ internal sealed class EvidenceSink(
             }
 
             // Before the commit, so that an attachment that anybody can see survives the loss of this node.
-            if (
-                text is not null
-                && !isStored
-                && !(isStored = await texts.WriteAsync(status, text, attachment.Sha256, limit))
-            )
+            if (pending is { Bundle: { } bundle, IsStored: false } && attachment.Sha256.Length > 0)
             {
-                return Proposal.Refused("no node could store the text; free space in the data directories");
+                pending.IsStored = await texts.WriteAsync(await ReadAsync(limit), bundle, limit);
+                if (!pending.IsStored)
+                {
+                    return Proposal.Refused("no node could store the text; free space in the data directories");
+                }
             }
 
             return Proposal.Of(new EntryPayload.Attached(id, attachment, current?.Index ?? default));
         }
+    }
+
+    private sealed record PendingTexts(TextBundle? Bundle)
+    {
+        public bool IsStored { get; set; }
     }
 }

@@ -1,17 +1,19 @@
+using ClusterRas.Evidence.Store;
+
 namespace ClusterRas.Node.Attachments;
 
 /// <summary>Writes texts to one destination. The first goes at once, and those that come meanwhile share the next write. Thread-safe.</summary>
 /// <param name="write">False: it failed.</param>
-internal sealed class TextBatcher(Func<IReadOnlyList<byte[]>, Task<bool>> write)
+internal sealed class TextBatcher(Func<IReadOnlyList<TextBundle>, Task<bool>> write)
 {
     /// <summary>With one more text, a batch still fits a gRPC message.</summary>
     private const int BatchBytes = 2 << 20;
 
     private readonly Lock gate = new();
-    private readonly Queue<(byte[] Text, TaskCompletionSource<bool> Done)> waiting = new();
+    private readonly Queue<(TextBundle Text, TaskCompletionSource<bool> Done)> waiting = new();
     private bool isWriting;
 
-    public Task<bool> WriteAsync(byte[] text)
+    public Task<bool> WriteAsync(TextBundle text)
     {
         var done = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
         bool isFirst;
@@ -50,17 +52,17 @@ internal sealed class TextBatcher(Func<IReadOnlyList<byte[]>, Task<bool>> write)
     }
 
     // Also an exception before its first wait ends up in the task.
-    private async Task<bool> WriteBatchAsync(List<byte[]> texts) => await write(texts);
+    private async Task<bool> WriteBatchAsync(List<TextBundle> texts) => await write(texts);
 
-    private List<(byte[] Text, TaskCompletionSource<bool> Done)> Take(int bytes)
+    private List<(TextBundle Text, TaskCompletionSource<bool> Done)> Take(int bytes)
     {
-        var batch = new List<(byte[] Text, TaskCompletionSource<bool> Done)>();
+        var batch = new List<(TextBundle Text, TaskCompletionSource<bool> Done)>();
         lock (gate)
         {
             while (bytes > 0 && waiting.TryDequeue(out var next))
             {
                 batch.Add(next);
-                bytes -= next.Text.Length;
+                bytes -= next.Text.Content.Length + (next.Text.Texts.Count * TextPack.RowLengthMax);
             }
 
             isWriting = batch.Count > 0;

@@ -33,12 +33,13 @@ public sealed partial record RunningTask(uint Pid, uint Uid, string Command, str
     /// Separates the kernel log from the line about the running task, which the kernel module appends (native/kmod/task.c).
     /// </summary>
     /// <remarks>Only the last line is trusted, because a process can forge such a line elsewhere in the kernel log.</remarks>
-    public static (string Log, RunningTask? Task) Split(string log)
+    /// <param name="log">UTF-8.</param>
+    public static (int LogLength, RunningTask? Task) Split(ReadOnlySpan<byte> log)
     {
-        var start = log.AsSpan().TrimEnd('\n').LastIndexOf('\n') + 1;
-        var task = Parse(ModuleLine().Match(log[start..]), Uri.UnescapeDataString);
-        var isOurs = task is not null || log.AsSpan(start).StartsWith("** no running task ", StringComparison.Ordinal);
-        return (isOurs ? log[..start] : log, task);
+        var start = log.TrimEnd((byte)'\n').LastIndexOf((byte)'\n') + 1;
+        var task = Parse(ModuleLine().Match(Encoding.UTF8.GetString(log[start..])), Uri.UnescapeDataString);
+        var isOurs = task is not null || log[start..].StartsWith("** no running task "u8);
+        return (isOurs ? start : log.Length, task);
     }
 
     /// <summary>

@@ -1,7 +1,7 @@
+using System.Numerics;
 using ClusterRas.Evidence;
-using ClusterRas.Evidence.KernelLogs;
+using ClusterRas.Evidence.Store;
 using ClusterRas.Local;
-using ClusterRas.Local.Sources.KernelModule;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
 
@@ -10,8 +10,8 @@ namespace ClusterRas.Node.Sources.KernelModule;
 /// <summary>Attaches what a kernel sends beside its report: its log, and why it does not wait. Reports and acks never wait for this.</summary>
 internal sealed class KernelEvidence(
     Func<Task<NodeStatus>> readStatus,
-    IEvidenceSink sink,
-    KernelLogClassifier classifier,
+    Func<IncidentId, IReadOnlyList<Attachment>, TextBundle?, CancellationToken, Task<string?>> attach,
+    PanicLogReader reader,
     PanicReportingTracker tracker,
     EvidenceCounters counters,
     FeatureSupervisor supervisor,
@@ -22,13 +22,13 @@ internal sealed class KernelEvidence(
 
     // These share commits and writes.
     private const int AttachedAtOnce = 192;
-    private const int CheckedAtOnce = 2048;
 
     // So many kernels that wait for an ack are a storm, in which parsing their logs would delay the acks.
     private const int UnackedMax = 256;
 
-    private static readonly TimeSpan CheckEvery = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan CheckOldEvery = TimeSpan.FromMilliseconds(200);
+    // The bounds of the interval at which an event that is not due is checked again.
+    private static readonly TimeSpan CheckNewAfter = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan CheckOldAfter = TimeSpan.FromSeconds(1);
 
     // A kernel sends its log in one burst.
     private static readonly TimeSpan LostAfter = TimeSpan.FromMilliseconds(500);
@@ -48,8 +48,11 @@ internal sealed class KernelEvidence(
     // After a refusal. The interval then doubles.
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
 
-    private readonly Queue<SpooledEvent> members = new();
-    private readonly Queue<SpooledEvent> agents = new();
+    private static readonly Attachment AnyLog = new(AttachmentTypes.KernelLog, AttachmentSources.KernelModule, 0, "");
+
+    // By the time of their next check, in nanoseconds.
+    private readonly PriorityQueue<SpooledEvent, long> members = new();
+    private readonly PriorityQueue<SpooledEvent, long> agents = new();
     private long unreadSinceNs = Instant.Never.Nanoseconds;
     private long newestAttached;
     private Instant masterBusyAt;
@@ -80,51 +83,85 @@ internal sealed class KernelEvidence(
     /// <summary>Attaches until cancelled. It has no timer while nothing is pending.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        while (members.Count + agents.Count > 0 || await spool.Pending.WaitToReadAsync(stop))
+        while (true)
         {
+            await WaitForWorkAsync(stop);
+            var now = MonotonicClock.Now;
             while (spool.Pending.TryRead(out var item))
             {
-                (item.Id.Node.IsAgent ? agents : members).Enqueue(item);
+                (item.Id.Node.IsAgent ? agents : members).Enqueue(item, Instant.Min(item.ChangedAt, now).Nanoseconds);
             }
 
-            var status = await readStatus().WaitAsync(stop);
-            var due = TakeDue(status);
-            var isRecent = MonotonicClock.Now - spool.ChangedAt < 2 * LostAfter;
-            await (
-                due.Count > 0
-                    ? Task.WhenAll(due.Select(item => FinishAsync(item, status.State, stop)))
-                    : Task.Delay(isRecent ? CheckEvery : CheckOldEvery, stop)
-            );
+            var isStorm = IsAckingStorm(now);
+            masterBusyAt = isStorm ? now : masterBusyAt;
+            var hasChecks = NextCheck(members) <= now || (!isStorm && NextCheck(agents) <= now);
+            if (!hasChecks || !await FinishDueAsync(stop))
+            {
+                await Task.Delay(CheckNewAfter, stop);
+            }
         }
     }
 
-    private static Attachment? LogOf(Incident incident) =>
-        AttachmentRules
-            .Current(incident, new(AttachmentTypes.KernelLog, AttachmentSources.KernelModule, 0, ""))
-            ?.Attachment;
+    private static Instant NextCheck(PriorityQueue<SpooledEvent, long> queue) =>
+        queue.TryPeek(out _, out var at) ? new(at) : Instant.Never;
+
+    /// <summary>The interval grows with the wait. It is a power of two and ends at a multiple of itself, so that many events share a check.</summary>
+    private static long CheckAgainAt(SpooledEvent item, Instant now)
+    {
+        var ticks = Math.Clamp((now - item.ChangedAt).Ticks / 2, CheckNewAfter.Ticks, CheckOldAfter.Ticks);
+        var interval = (long)BitOperations.RoundUpToPowerOf2((ulong)(ticks * TimeSpan.NanosecondsPerTick));
+        return ((now.Nanoseconds / interval) + 1) * interval;
+    }
+
+    private static Attachment? LogOf(Incident incident) => AttachmentRules.Current(incident, AnyLog)?.Attachment;
 
     private static Incident? IncidentOf(SpooledEvent item, ClusterState state) =>
         IncidentMatch.OfBoot(state, item.Id.Node, item.Id.Boot.Id);
+
+    /// <summary>Waits for a new event, or until the next check.</summary>
+    private async Task WaitForWorkAsync(CancellationToken stop)
+    {
+        var (now, next) = (MonotonicClock.Now, Instant.Min(NextCheck(members), NextCheck(agents)));
+        if (next > now)
+        {
+            using var wait = CancellationTokenSource.CreateLinkedTokenSource(stop);
+            wait.CancelAfter(next == Instant.Never ? Timeout.InfiniteTimeSpan : next - now);
+            Task arrival = spool.Pending.WaitToReadAsync(wait.Token).AsTask();
+            await arrival.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        stop.ThrowIfCancellationRequested();
+    }
+
+    /// <returns>False: no event was due.</returns>
+    private async Task<bool> FinishDueAsync(CancellationToken stop)
+    {
+        var status = await readStatus().WaitAsync(stop);
+        var due = TakeDue(status);
+
+        // All are read before the first is stored, so that they share one file and its fsync.
+        var allRead = new TaskCompletionSource();
+        var finishing = due.ConvertAll(item => FinishAsync(item, status.State, allRead.Task, stop));
+        allRead.SetResult();
+        await Task.WhenAll(finishing);
+        return due.Count > 0;
+    }
 
     private List<SpooledEvent> TakeDue(NodeStatus status)
     {
         var now = MonotonicClock.Now;
         var due = new List<SpooledEvent>();
         TakeFrom(members);
-        if (IsAckingStorm(now))
-        {
-            masterBusyAt = now;
-        }
-        else
+        if (!IsAckingStorm(now))
         {
             TakeFrom(agents);
         }
 
         return due;
 
-        void TakeFrom(Queue<SpooledEvent> queue)
+        void TakeFrom(PriorityQueue<SpooledEvent, long> queue)
         {
-            for (var left = Math.Min(queue.Count, CheckedAtOnce); left > 0 && due.Count < AttachedAtOnce; left--)
+            while (due.Count < AttachedAtOnce && NextCheck(queue) <= now)
             {
                 var item = queue.Dequeue();
                 if (IsDueOrBroken(item))
@@ -133,7 +170,7 @@ internal sealed class KernelEvidence(
                 }
                 else
                 {
-                    queue.Enqueue(item);
+                    queue.Enqueue(item, CheckAgainAt(item, now));
                 }
             }
         }
@@ -207,12 +244,12 @@ internal sealed class KernelEvidence(
     }
 
     /// <summary>One log that cannot be handled costs no other.</summary>
-    private async Task FinishAsync(SpooledEvent item, ClusterState state, CancellationToken stop)
+    private async Task FinishAsync(SpooledEvent item, ClusterState state, Task allRead, CancellationToken stop)
     {
         var arrivals = spool.ArrivalsOf(item);
         try
         {
-            if (arrivals != item.AttachedArrivals && !await TryFinishAsync(item, arrivals, state, stop))
+            if (arrivals != item.AttachedArrivals && !await TryFinishAsync(item, arrivals, state, allRead, stop))
             {
                 spool.PutBack(item);
                 return;
@@ -227,7 +264,13 @@ internal sealed class KernelEvidence(
     }
 
     /// <returns>False: the spool keeps the event, for another attempt or for its missing pieces.</returns>
-    private async Task<bool> TryFinishAsync(SpooledEvent item, int arrivals, ClusterState state, CancellationToken stop)
+    private async Task<bool> TryFinishAsync(
+        SpooledEvent item,
+        int arrivals,
+        ClusterState state,
+        Task allRead,
+        CancellationToken stop
+    )
     {
         if (IncidentOf(item, state) is not { } incident)
         {
@@ -235,7 +278,9 @@ internal sealed class KernelEvidence(
             return true;
         }
 
-        if (await AttachAsync(item, incident, stop) is null)
+        var (attachments, texts) = reader.Read(item, needsLog: LogOf(incident) is not { State: "" });
+        await allRead;
+        if (attachments.Count == 0 || await attach(incident.Id, attachments, texts, stop) is null)
         {
             item.AttachedArrivals = arrivals;
             return item is not { Missing: > 0, LossReason: "" } || LogOf(incident) is { State: "" };
@@ -251,54 +296,6 @@ internal sealed class KernelEvidence(
 
         Count("failed");
         return true;
-    }
-
-    /// <returns>Why an attachment was refused; null: none was.</returns>
-    private async Task<string?> AttachAsync(SpooledEvent item, Incident incident, CancellationToken stop)
-    {
-        var refusal =
-            item.LogLength > 0 && LogOf(incident) is not { State: "" }
-                ? await AttachLogAsync(item, incident.Id, stop)
-                : null;
-        if (item.Reason == NoWaitReason.None)
-        {
-            return refusal;
-        }
-
-        var summary = $"The kernel did not wait for the ack, because {item.Reason.Explain()}";
-        var noWait = new Attachment(AttachmentTypes.NoWait, AttachmentSources.KernelModule, item.UnixMs, summary);
-        return await sink.AttachAsync(incident.Id, noWait, null, stop) ?? refusal;
-    }
-
-    private Task<string?> AttachLogAsync(SpooledEvent item, IncidentId incident, CancellationToken stop)
-    {
-        using var pieces = spool.Read(item);
-        var (text, afterLastGap) = pieces.Read();
-        var (logged, task) = RunningTask.Split(text);
-        var crash = classifier.Analyze(logged);
-        var log = new Attachment(
-            AttachmentTypes.KernelLog,
-            AttachmentSources.KernelModule,
-            item.UnixMs,
-            "The end of the kernel log, sent during the panic"
-        )
-        {
-            Task = task,
-        };
-        if (pieces.Missing > 0)
-        {
-            Count("incomplete");
-            var loss = $"{pieces.Missing} of {pieces.Count} pieces were lost{item.LossReason}";
-            log = log with { Summary = $"{log.Summary}; {loss}", State = AttachmentStates.Incomplete };
-
-            // With frames missing, one bug would get a second signature.
-            if (crash.Signature != classifier.Analyze(RunningTask.Split(afterLastGap).Log).Signature)
-            {
-                crash = crash with { Signature = "" };
-            }
-        }
-
-        return sink.AttachLogAsync(incident, log, text, crash, stop);
     }
 
     private void Count(string what) => counters.Add(AttachmentSources.KernelModule, what);

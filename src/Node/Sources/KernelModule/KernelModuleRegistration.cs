@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using ClusterRas.Evidence;
-using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Fabric;
 using ClusterRas.Local;
 using ClusterRas.Local.Sources;
@@ -66,10 +65,11 @@ internal static class KernelModuleRegistration
                     stop
                 );
             })
+            .AddSingleton<PanicLogReader>()
             .AddSingleton(provider => new KernelEvidence(
                 provider.GetRequiredService<StatusFeed>().ReadSharedAsync,
-                provider.GetRequiredService<IEvidenceSink>(),
-                provider.GetRequiredService<KernelLogClassifier>(),
+                provider.GetRequiredService<Attachments.EvidenceSink>().AttachAllAsync,
+                provider.GetRequiredService<PanicLogReader>(),
                 provider.GetRequiredService<PanicReportingTracker>(),
                 provider.GetRequiredService<EvidenceCounters>(),
                 provider.GetRequiredService<FeatureSupervisor>(),

@@ -12,8 +12,9 @@ internal sealed class PanicLog(UInt128 eventId, int length, byte[] bootKey) : ID
 {
     private const int BlockLength = 16;
 
-    private static readonly SearchValues<char> Controls = SearchValues.Create([
-        .. Enumerable.Range(0, 0xa0).Select(code => (char)code).Where(char.IsControl).Except(['\n', '\t']),
+    private static readonly SearchValues<byte> PrintableAscii = SearchValues.Create([
+        .. "\n\t"u8,
+        .. Enumerable.Range(' ', 95).Select(static code => (byte)code),
     ]);
 
     private readonly bool[] isHere = new bool[LogPiece.CountOf(length)];
@@ -42,11 +43,11 @@ internal sealed class PanicLog(UInt128 eventId, int length, byte[] bootKey) : ID
         return isHere[piece.Index] = true;
     }
 
-    /// <summary>The whole lines that have come, with a line in place of each gap; and the part after the last gap.</summary>
-    public (string Text, string AfterLastGap) Read()
+    /// <summary>Writes the whole lines that have come as UTF-8, with a line in place of each gap.</summary>
+    /// <returns>Where in the text the part after the last gap starts.</returns>
+    public int Read(ArrayBufferWriter<byte> text)
     {
         using var plain = Decrypt();
-        var parts = new List<string>();
         var (done, afterLastGap) = (0, 0);
         foreach (var (start, end) in Runs())
         {
@@ -57,33 +58,39 @@ internal sealed class PanicLog(UInt128 eventId, int length, byte[] bootKey) : ID
             if (!lines.IsEmpty)
             {
                 MarkGap(start + skipped);
-                parts.Add(Printable(lines));
+                WritePrintable(lines, text);
                 done += lines.Length;
             }
         }
 
         MarkGap(length);
-        var whole = string.Concat(CollectionsMarshal.AsSpan(parts));
-        return (whole, whole[afterLastGap..]);
+        return afterLastGap;
 
         void MarkGap(int until)
         {
             if (until > done)
             {
-                parts.Add(FormattableString.Invariant($"** {until - done} bytes lost **\n"));
-                (done, afterLastGap) = (until, parts.Sum(static part => part.Length));
+                Encoding.UTF8.GetBytes(FormattableString.Invariant($"** {until - done} bytes lost **\n"), text);
+                (done, afterLastGap) = (until, text.WrittenCount);
             }
         }
     }
 
     public void Dispose() => encrypted.Dispose();
 
-    private static string Printable(ReadOnlySpan<byte> bytes) =>
-        string.Create(Encoding.UTF8.GetCharCount(bytes), bytes, static (letters, source) =>
+    /// <summary>Replaces control characters and invalid UTF-8.</summary>
+    private static void WritePrintable(ReadOnlySpan<byte> bytes, ArrayBufferWriter<byte> text)
+    {
+        while (bytes.IndexOfAnyExcept(PrintableAscii) is >= 0 and var at)
         {
-            Encoding.UTF8.GetChars(source, letters);
-            letters.ReplaceAny(Controls, '\uFFFD');
-        });
+            text.Write(bytes[..at]);
+            var isValid = Rune.DecodeFromUtf8(bytes[at..], out var letter, out var count) == OperationStatus.Done;
+            text.Write(isValid && !Rune.IsControl(letter) ? bytes.Slice(at, count) : "\uFFFD"u8);
+            bytes = bytes[(at + count)..];
+        }
+
+        text.Write(bytes);
+    }
 
     private IEnumerable<(int Start, int End)> Runs()
     {

@@ -21,9 +21,6 @@ internal sealed class PanicLogSpool(DatagramSpool files, BootKeyCache keys, Evid
     /// <summary>Each event once. The reader returns it with <see cref="Finish"/> or <see cref="PutBack"/>.</summary>
     public ChannelReader<SpooledEvent> Pending => pending.Reader;
 
-    /// <summary>When the last datagram came.</summary>
-    public Instant ChangedAt { get; private set; }
-
     public bool IsLoaded => isLoaded;
 
     /// <summary>Takes a verified piece of a log, or a report that says why its kernel does not wait. It never waits for the disk.</summary>
@@ -161,7 +158,6 @@ internal sealed class PanicLogSpool(DatagramSpool files, BootKeyCache keys, Evid
 
         item.Arrivals++;
         item.ChangedAt = Instant.Max(item.ChangedAt, at);
-        ChangedAt = at;
         return item;
     }
 

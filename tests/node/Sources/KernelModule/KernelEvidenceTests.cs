@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Text;
 using ClusterRas.Evidence;
 using ClusterRas.Evidence.KernelLogs;
-using ClusterRas.Fabric;
+using ClusterRas.Evidence.Store;
 using ClusterRas.Local;
 using ClusterRas.Local.Sources.KernelModule;
 using ClusterRas.Node.Sources.KernelModule;
@@ -12,7 +12,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterRas.Node.Tests;
 
-public sealed class KernelEvidenceTests : IEvidenceSink, IDisposable
+public sealed class KernelEvidenceTests : IDisposable
 {
     // The logs of 32 fill one file of the spool.
     private const int AgentCount = 100;
@@ -28,7 +28,7 @@ public sealed class KernelEvidenceTests : IEvidenceSink, IDisposable
     private static readonly string Log =
         string.Concat(Enumerable.Repeat("[    1.000000] an ordinary line of the kernel\n", 690)) + Crash;
 
-    private readonly KnownSite site = new(AgentCount);
+    private readonly KnownSite site = new(AgentCount + 1);
     private readonly ConcurrentDictionary<(long Incident, string Type), (Attachment Value, string? Text)> attached = [];
     private readonly FeatureSupervisor supervisor = new(TimeProvider.System, NullLoggerFactory.Instance);
     private readonly EvidenceCounters counters = new();
@@ -37,6 +37,7 @@ public sealed class KernelEvidenceTests : IEvidenceSink, IDisposable
     private PanicLogBudget budget = new(AvailableMemory: 1L << 30) { DiskReserve = 0 };
     private DatagramSpool files;
     private PanicLogSpool spool;
+    private NodeStatus status = null!;
     private long? failsFor;
     private string? refusal;
 
@@ -183,6 +184,21 @@ public sealed class KernelEvidenceTests : IEvidenceSink, IDisposable
     }
 
     [Fact]
+    public async Task LogThatWaitsForItsIncident_HoldsNoOtherBack_AndNeedsNoFurtherDatagram()
+    {
+        Send(EventOf(AgentCount + 1));
+        Send(agents: 1);
+
+        await AttachAsync(attachments: 2, then: () =>
+        {
+            var incident = site.Panic(AgentCount + 1);
+            status = site.Status();
+            Until(() => attached.Count == 4);
+            LogOf(incident).Text.ShouldBe(Log);
+        });
+    }
+
+    [Fact]
     public async Task WriteThatFailed_IsRepeated()
     {
         File.WriteAllText(Spool, "in the way");
@@ -269,34 +285,6 @@ public sealed class KernelEvidenceTests : IEvidenceSink, IDisposable
 
     public void Dispose() => Directory.Delete(folder, recursive: true);
 
-    Task<ClusterView> IEvidenceSink.ViewAsync(CancellationToken stop) => throw new NotSupportedException();
-
-    Task<string?> IEvidenceSink.AttachAsync(
-        IncidentId incident,
-        Attachment attachment,
-        string? text,
-        CancellationToken stop
-    )
-    {
-        attached[(incident.Index.Value, attachment.Type)] =
-            incident.Index.Value == failsFor ? throw new FormatException() : (attachment, text);
-        return Task.FromResult(refusal);
-    }
-
-    IAsyncEnumerable<ClusterView> IEvidenceSink.WatchViewAsync(CancellationToken stop) =>
-        throw new NotSupportedException();
-
-    Task<bool> IEvidenceSink.ClaimAsync(IncidentId incident, Attachment attachment, CancellationToken stop) =>
-        throw new NotSupportedException();
-
-    Task<string?> IEvidenceSink.AuditAsync(
-        string action,
-        NodeId node,
-        string detail,
-        AuditDetails audit,
-        CancellationToken stop
-    ) => throw new NotSupportedException();
-
     private static void Until(Func<bool> condition) =>
         SpinWait.SpinUntil(condition, TimeSpan.FromSeconds(30)).ShouldBeTrue();
 
@@ -325,13 +313,34 @@ public sealed class KernelEvidenceTests : IEvidenceSink, IDisposable
         }
     }
 
+    private Task<string?> Attach(
+        IncidentId incident,
+        IReadOnlyList<Attachment> attachments,
+        TextBundle? bundle,
+        CancellationToken stop
+    )
+    {
+        var texts = bundle
+            ?.Unpack()
+            ?.ToDictionary(one => one.Texts[0].Digest, one => Encoding.UTF8.GetString(one.Content.Span));
+        foreach (var attachment in attachments)
+        {
+            attached[(incident.Index.Value, attachment.Type)] =
+                incident.Index.Value == failsFor
+                    ? throw new FormatException()
+                    : (attachment, texts?.GetValueOrDefault(attachment.Sha256));
+        }
+
+        return Task.FromResult(refusal);
+    }
+
     private KernelEvidence Evidence()
     {
-        var status = site.Status();
+        status = site.Status();
         return new(
             () => Task.FromResult(status),
-            this,
-            KernelLogClassifier.BuiltIn,
+            Attach,
+            new(spool, KernelLogClassifier.BuiltIn, counters),
             new(Known.Node(1), [], () => { }),
             counters,
             supervisor,

@@ -85,10 +85,10 @@ public sealed class PanicLogTests
     [Fact]
     public void ControlCharacters_DoNotReachTheText()
     {
-        byte[] plain = [.. "a\u001b[2J\0\tb"u8, 0xff, (byte)'\n'];
+        byte[] plain = [.. "a\u001b[2J\0\tb\u007f\u009b\u00e9"u8, 0xff, (byte)'\n'];
         using var log = new PanicLog(Piece.Event.Nonce, plain.Length, SignedLog.KeyOf(Piece.Event));
         log.Add(SignedLog.Pieces(Piece.Event, plain)[0]);
 
-        log.Read().Text.ShouldBe("a\uFFFD[2J\uFFFD\tb\uFFFD\n");
+        log.Read().Text.ShouldBe("a\uFFFD[2J\uFFFD\tb\uFFFD\uFFFD\u00e9\uFFFD\n");
     }
 }

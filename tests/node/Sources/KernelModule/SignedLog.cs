@@ -1,5 +1,7 @@
+using System.Buffers;
 using System.Collections.Immutable;
 using System.Security.Cryptography;
+using System.Text;
 using ClusterRas.Node.Sources.KernelModule;
 
 namespace ClusterRas.Node.Tests;
@@ -12,6 +14,13 @@ internal static class SignedLog
     public static BootKeyCache Keys() => new([ClusterKey], () => "test");
 
     public static byte[] KeyOf(KernelEventId id) => BootKey.Derive(ClusterKey, "test", id.Node, id.Boot);
+
+    public static (string Text, string AfterLastGap) Read(this PanicLog log)
+    {
+        var text = new ArrayBufferWriter<byte>();
+        var afterLastGap = log.Read(text);
+        return (Encoding.UTF8.GetString(text.WrittenSpan), Encoding.UTF8.GetString(text.WrittenSpan[afterLastGap..]));
+    }
 
     public static byte[][] Pieces(KernelEventId id, byte[] plain)
     {
