@@ -27,9 +27,14 @@ internal sealed partial class ArchiveWorker(
     /// <summary>The rest of a disk belongs to the ledger.</summary>
     public const long FreeBytesMin = 128 << 20;
 
+    private const int BurstEntries = 1024;
+
     // Entries are collected until the log is quiet or a query waits for them, so that a burst writes each incident once.
     private static readonly TimeSpan QuietFor = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan CollectForMax = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan CollectForMax = TimeSpan.FromMinutes(1);
+
+    // The nodes of a storm are declared unresponsive some seconds after their panics.
+    private static readonly TimeSpan QuietAfterBurstFor = AgentTiming.SilentAfter;
     private static readonly TimeSpan SyncWithin = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryEvery = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan CheckSizeEvery = TimeSpan.FromMinutes(1);
@@ -106,6 +111,7 @@ internal sealed partial class ArchiveWorker(
         Volatile.Write(ref restoredIndex, restored.Snapshot.LastIndex.Value);
         recent.Clear();
         Follow(restored.Snapshot.LastIndex);
+        StepNow();
     }
 
     /// <param name="committed">The ledger has written them, perhaps only to its journal.</param>
@@ -121,7 +127,7 @@ internal sealed partial class ArchiveWorker(
         if (error is SqliteException && ArchiveFile.IsDamage(error))
         {
             isSuspect = true;
-            due.Writer.TryWrite(true);
+            StepNow();
         }
     }
 
@@ -133,7 +139,7 @@ internal sealed partial class ArchiveWorker(
         {
             if (listed.Count + reportedRows.Count < DamagedRows.ListedMax && reportedRows.TryAdd(row.Key(), row))
             {
-                due.Writer.TryWrite(true);
+                StepNow();
             }
         }
     }
@@ -210,6 +216,12 @@ internal sealed partial class ArchiveWorker(
 
     private static bool IsDue(long last, TimeSpan every) => last == 0 || Stopwatch.GetElapsedTime(last) >= every;
 
+    private void StepNow()
+    {
+        urgent.Writer.TryWrite(true);
+        due.Writer.TryWrite(true);
+    }
+
     private void Follow(LogIndex committed)
     {
         Volatile.Write(ref commitIndex, committed.Value);
@@ -253,7 +265,7 @@ internal sealed partial class ArchiveWorker(
         {
             var before = Volatile.Read(ref commitIndex);
             using var quiet = CancellationTokenSource.CreateLinkedTokenSource(stop);
-            quiet.CancelAfter(QuietFor);
+            quiet.CancelAfter(before - Index > BurstEntries ? QuietAfterBurstFor : QuietFor);
             Task asked = urgent.Reader.ReadAsync(quiet.Token).AsTask();
             await asked.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             isBusy = asked.IsCanceled && Volatile.Read(ref commitIndex) != before;
