@@ -1,10 +1,13 @@
 using System.Diagnostics;
+using System.Net;
 
 namespace ClusterRas.SiteBench;
 
 /// <summary>An operator who runs <c>rasctl status</c> and loads the console's overview every second, until disposed.</summary>
 internal sealed class OperatorWatch : IAsyncDisposable
 {
+    private const string Overview = "api/v1/stream?once=true";
+
     private readonly PeriodicTimer timer = new(TimeSpan.FromSeconds(1));
     private readonly Task watching;
 
@@ -31,14 +34,16 @@ internal sealed class OperatorWatch : IAsyncDisposable
     private async Task WatchAsync(SiteCluster cluster, int server)
     {
         using var console = cluster.OpenConsole(server);
+
+        // Release 0.5.0, which is the baseline, has another path.
+        using var first = await console.GetAsync(Overview);
+        var overview = first.StatusCode == HttpStatusCode.NotFound ? "api/overview" : Overview;
         while (await timer.WaitForNextTickAsync())
         {
             SlowestStatus = await SlowerAsync(SlowestStatus, () =>
                 Command.OutputOfAsync([.. cluster.Rasctl, "status"])
             );
-            SlowestOverview = await SlowerAsync(SlowestOverview, () =>
-                console.GetStringAsync("api/v1/stream?once=true")
-            );
+            SlowestOverview = await SlowerAsync(SlowestOverview, () => console.GetStringAsync(overview));
         }
     }
 }

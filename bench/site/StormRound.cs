@@ -28,6 +28,7 @@ internal sealed class StormRound(
         SyntheticAgent[] victims = [.. agents.All.Take(count)];
         var master = await cluster.MasterAsync();
         await QuietAsync();
+        var term = await cluster.TermAsync(master);
         var before = await cluster.CommitIndexAsync(master);
         var (cpuMsAtAck, ownMsAtAck) = (0.0, 0.0);
         var storm = new PanicStorm(victims, master, logKib)
@@ -65,7 +66,7 @@ internal sealed class StormRound(
             (await cluster.IncidentsAsync(master, after: before)).Count(one => one.CloseReason != "Rebooted"),
             "were not closed by the boot"
         );
-        var masterAfter = await cluster.MasterAsync();
+        var elections = await cluster.TermAsync(await cluster.MasterAsync()) - term;
         var memoryMiB = SiteCluster.Servers.Max(server => new ProcessUsage(cluster[server].Id).PeakRssMiB);
         report.Line(
             $"- {logKib} KiB logs: last ack after {time.TotalSeconds:0.0} s ({acks.Values.Count(ack => ack.Witness != master)} by other servers; "
@@ -73,7 +74,7 @@ internal sealed class StormRound(
                 + $"all booted in {joined.TotalSeconds:0} s{closed}; slowest status {operators.SlowestStatus.TotalSeconds:0.0} s, "
                 + $"overview {operators.SlowestOverview.TotalSeconds:0.0} s; "
                 + $"CPU ms each: {(serverMs + etcdMs) / count:0.0} until quiet, {rebootMs / count:0.0} for the boot; peak memory {memoryMiB:0} MiB"
-                + (masterAfter == master ? "" : "; the master changed")
+                + (elections == 0 ? "; no election" : $"; {elections} ELECTIONS")
         );
         options.Memory?.Check(memoryMiB);
         if ((await cluster.ServerIncidentsAsync(master, before)).Find(one => one.Kind == "Silent") is { } silence)

@@ -167,6 +167,8 @@ public sealed class SiteCluster(string home, bool usesEtcd) : IDisposable
         return master;
     }
 
+    public async Task<long> TermAsync(int server) => (long)(await StatusAsync(server)).Master.Term;
+
     public async Task<long> CommitIndexAsync(int server) => (long)(await StatusAsync(server)).CommitIndex;
 
     /// <summary>Asks what the fence agent asks, with a <c>max_age</c> that never decides.</summary>
