@@ -1,22 +1,19 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Runtime.InteropServices;
 using ClusterRas.Node.Sources.KernelModule;
+using ClusterRas.Transport;
 
 namespace ClusterRas.Node.Agents;
 
 /// <summary>The agent port of one rail. Each kind of datagram has a socket, so that a flood of one drops none of the others.</summary>
-internal sealed unsafe class AgentSockets : IDisposable
+internal sealed class AgentSockets : IDisposable
 {
     private const int IpLevel = 0;
     private const int FreeBind = 15;
     private const int SocketLevel = 1;
-    private const int ReusePort = 15;
     private const int ForceReceiveBuffer = 33;
-    private const int AttachSteering = 51;
 
-    // Classic BPF over the UDP payload. It returns the index of a socket, in the order in which they were bound.
-    private static readonly Instruction[] Steering =
+    private static readonly BpfInstruction[] Steering =
     [
         new(0x30, 0, 0, 0), // Load byte 0,
         new(0x15, 1, 0, 0), // which is zero in a kernel's datagram.
@@ -47,11 +44,7 @@ internal sealed unsafe class AgentSockets : IDisposable
             var (tails, heads) = PanicLogBudget.OfProcess.SocketBuffers(railCount);
             LogTails = Open(address, tails);
             LogHeads = Open(address, heads);
-            fixed (Instruction* code = Steering)
-            {
-                var program = new Program((ushort)Steering.Length, (nint)code);
-                Reports.Socket.SetRawSocketOption(SocketLevel, AttachSteering, MemoryMarshal.AsBytes([program]));
-            }
+            SocketSteering.Attach(Reports.Socket, Steering);
         }
         catch (SocketException)
         {
@@ -75,7 +68,7 @@ internal sealed unsafe class AgentSockets : IDisposable
     {
         var socket = new Socket(address.AddressFamily, SocketType.Dgram, ProtocolType.Udp) { Blocking = false };
         sockets.Add(socket);
-        socket.SetRawSocketOption(SocketLevel, ReusePort, BitConverter.GetBytes(1));
+        SocketSteering.Share(socket);
         socket.SetRawSocketOption(IpLevel, FreeBind, BitConverter.GetBytes(1));
 
         // Linux doubles the size.
@@ -97,11 +90,4 @@ internal sealed unsafe class AgentSockets : IDisposable
             socket.ReceiveBufferSize = bytes;
         }
     }
-
-    // struct sock_filter and struct sock_fprog.
-    [StructLayout(LayoutKind.Sequential)]
-    private readonly record struct Instruction(ushort Code, byte IfTrue, byte IfFalse, uint Operand);
-
-    [StructLayout(LayoutKind.Sequential)]
-    private readonly record struct Program(ushort Length, nint Instructions);
 }

@@ -38,7 +38,7 @@ internal sealed class EffectRunner(
     /// <summary>Null with the embedded Raft.</summary>
     public EtcdBackend? Etcd { get; init; }
 
-    /// <summary>Is notified of commits, and reads the entries from the ledger itself.</summary>
+    /// <summary>Gets the committed entries.</summary>
     public Archive.ArchiveWorker? Archive { get; init; }
 
     /// <summary>The handlers that are connected to this node.</summary>
