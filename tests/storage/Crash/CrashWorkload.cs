@@ -70,6 +70,9 @@ internal sealed class CrashWorkload : IDisposable
             Write(ledger, events, writeCount - readsFor);
             Disk.Fault = WatchedDisk.Sound;
         }
+
+        // A checkpoint can fail after the last write was confirmed.
+        Failure ??= events.Failed is [var failure, ..] ? failure : null;
     }
 
     /// <summary>Writes until so many snapshots were written in slices, with other writes between the slices.</summary>
