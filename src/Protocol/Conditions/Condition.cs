@@ -135,6 +135,8 @@ public sealed record ConditionRecord(
     public bool Precedes(Incident failure) =>
         !failure.Kind.IsOnlyNoted()
         && Incident.Index.Value < failure.Id.Index.Value
+        // The next boot can set a condition before it records how the last one ended.
+        && !(failure.IsFoundAtBoot && Condition.Boot != failure.Boot.Id && SinceUnixMs > failure.OpenedUnixMs)
         && (
             IsActive
             || Index.Value > failure.Id.Index.Value

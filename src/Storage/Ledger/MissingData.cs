@@ -6,6 +6,8 @@ namespace ClusterRas.Storage;
 /// <summary>What a backup or server with a sound ledger lacks of the cluster's data.</summary>
 public sealed class MissingData
 {
+    private const int TextsNamed = 3;
+
     /// <summary>Reasons that name no records, such as a server that was behind.</summary>
     public List<string> Problems { get; } = [];
 
@@ -72,10 +74,18 @@ public sealed class MissingData
         Problems
             .Concat(Gaps.Select(Describe))
             .Concat(Damaged.Count > 0 ? [$"its archive has {DamagedRows.Describe(Damaged)}"] : [])
-            .Concat(DamagedTexts.Count > 0 ? [$"{DamagedTexts.Count} of its attachment texts cannot be read"] : [])
-            .Concat(Texts.Count > 0 ? [$"it lacks {Texts.Count} of the attachment texts"] : []);
+            .Concat(
+                DamagedTexts.Count > 0
+                    ? [$"{DamagedTexts.Count} of its attachment texts cannot be read ({Name(DamagedTexts)})"]
+                    : []
+            )
+            .Concat(Texts.Count > 0 ? [$"it lacks {Texts.Count} of the attachment texts ({Name(Texts)})"] : []);
 
     public override string ToString() => string.Join("; ", Describe());
+
+    private static string Name(HashSet<string> digests) =>
+        $"SHA-256 {string.Join(", ", digests.Order(StringComparer.Ordinal).Take(TextsNamed))}"
+        + (digests.Count > TextsNamed ? " and more" : "");
 
     private static string Describe(V1.ArchiveGap gap) =>
         gap.FromUnixMs > 0

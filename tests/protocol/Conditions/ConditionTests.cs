@@ -145,6 +145,24 @@ public sealed class ConditionTests
             .ShouldBe(["cleared", "active"]);
     }
 
+    [Theory]
+    [InlineData(1, 5000, true)]
+    [InlineData(2, 5000, false)]
+    [InlineData(3, 500, true)]
+    public void AnEndFoundAtBoot_IsNotPrecededByConditionsOfTheNextBoot(int boot, long setAt, bool precedes)
+    {
+        var set = new EntryPayload.Opened(node, default, 0, EventKind.Condition, null, 0, null, [])
+        {
+            Condition = Hung with { Boot = new((UInt128)boot) },
+        };
+        var state = ReplayableIncident.Replay([
+            new(new(1), new(1), set) { UnixMs = setAt },
+            new(new(2), new(1), UncleanEnd.Request(node, new(new(1), 1), ageMs: 5000)) { UnixMs = 6000 },
+        ]);
+
+        state.Conditions.Preceding(state.OutagesOf(node).Single()).Any().ShouldBe(precedes);
+    }
+
     [Fact]
     public void TheThirdFailure_Quarantines_AndAReleaseOutlastsFloodsAndFailovers()
     {

@@ -132,7 +132,7 @@ public sealed class ArchiveDamageTests : IDisposable
             .Describe()
             .ShouldBe([
                 $"its archive has 2 damaged records (all of the backup's part {parts.Count + 1}, an incident)",
-                "1 of its attachment texts cannot be read",
+                $"1 of its attachment texts cannot be read (SHA-256 {missing.DamagedTexts.Single()})",
             ]);
         restored.Archive.Summary.Archive.IncidentCount.ShouldBe(incidents.Count);
         restored.Archive.Summary.Archive.Damaged.ShouldHaveSingleItem().Table.ShouldBe(V1.ArchiveTable.Unspecified);
