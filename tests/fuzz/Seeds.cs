@@ -31,6 +31,7 @@ internal static partial class Seeds
             "packets" => Packets(),
             "panic-log" => PanicLogTarget.Seeds(),
             "text-pack" => TextPackTarget.Seeds(),
+            "peer-datagram" => PeerDatagramTarget.Seeds(),
             "kernel-log" => KernelLogTarget.Seeds(),
             "json" => [.. Files("examples", "*.json"), .. Files("tests/ctl/maps", "*.json")],
             "text" =>
