@@ -29,7 +29,7 @@ public sealed record SchedulerOptions(string Name, bool IsDryRun, string? Settin
         "a path",
         "/etc/clusterras/schedulers.json, if it exists",
         "\"schedulers.json\"",
-        "rasctl health shows scheduler_settings; failed nodes are still marked, and nothing else is done"
+        "rasctl health shows scheduler_settings; the last valid settings stay; without any, failed nodes are only marked"
     ).AsOptional(NodeOptionKind.Path, Declare.NotEmpty);
 
     public static ImmutableArray<NodeOption> All { get; } = [Scheduler, DryRun, Config];

@@ -1,3 +1,5 @@
+using ClusterRas.Options;
+
 namespace ClusterRas.Schedulers;
 
 /// <summary>Observes a scheduler and applies steps, without deciding. Failures are a <see cref="SchedulerException"/>.</summary>

@@ -1,4 +1,5 @@
 using ClusterRas.Fabric;
+using ClusterRas.Options;
 using ClusterRas.Processes;
 using V1 = ClusterRas.Wire.V1;
 

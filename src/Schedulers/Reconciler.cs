@@ -1,3 +1,5 @@
+using ClusterRas.Options;
+
 namespace ClusterRas.Schedulers;
 
 /// <summary>The controller: observes, plans and applies, and remembers which steps to retry when. Thread-safe.</summary>

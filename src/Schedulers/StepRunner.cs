@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using ClusterRas.Options;
 
 namespace ClusterRas.Schedulers;
 

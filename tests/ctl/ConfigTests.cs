@@ -20,6 +20,19 @@ public sealed class ConfigTests : IDisposable
         run.Out.ShouldContain($"for details run: rasctl topology check {Path.Combine(folder, "map.json")}");
     }
 
+    [Theory]
+    [InlineData("schedulers.json", "{}", 0, "scheduler settings")]
+    [InlineData("next.json", """{ "mark": ["silent"], "drain_max_percent": 5 }""", 0, "scheduler settings")]
+    [InlineData("schedulers.json", """{ "check_timeout_ms": -1 }""", 1, "schedulers.json:1:23: error")]
+    [InlineData("schedulers.json", """{ "drian": false }""", 1, "\"drain\"")]
+    public async Task Check_ReadsSchedulerSettings(string name, string text, int exitCode, string said)
+    {
+        var run = await Run.OfAsync("config", "check", Write(name, text));
+
+        run.Out.ShouldContain(said);
+        run.ExitCode.ShouldBe(exitCode);
+    }
+
     [Fact]
     public async Task Check_OfAFileWhoseTopologyIsAFolder_IsUnusable()
     {

@@ -92,15 +92,18 @@ admin nodes release n3 --why fine >>report.log
 eventually is_free n3
 passed "a node that passes its check is released, unless it was quarantined meanwhile"
 
+echo false >'site check'
 echo '{"chek": []}' >schedulers.json
 eventually has_problem scheduler_settings
 panic "bad settings"
 rejoin
-next_pass
+eventually is_blocked n3 'the check exited with 1'
 is_marked n3 "$incident" "panic: bad settings"
-printf '\xef\xbb\xbf{"drain": true,\r\n"interval_ms": 1000}\r\n' >schedulers.json
+echo true >'site check'
 eventually is_free n3
-passed "bad settings stop releases, but not marks"
+printf '\xef\xbb\xbf{"drain": true,\r\n"interval_ms": 1000}\r\n' >schedulers.json
+eventually has_problem scheduler_settings false
+passed "after bad settings, the last valid ones still mark, check and release"
 
 panic "before a slow check"
 echo "until [ -e '$PWD/repaired' ]; do sleep 0.2; done" >n3.check

@@ -102,17 +102,17 @@ eventually is_marked n3 "$incident" 'panic: frozen'
 eventually has_problem scheduler_unavailable false
 passed "a frozen scheduler delays no ack and shows in health, and the mark is made once it answers"
 
-echo '{"drian": true}' >schedulers.json
-eventually has_problem scheduler_settings
+settings '{check: ["/bin/false"]}'
 boot n3
 all_up
+eventually is_blocked n3 'the check exited with 1'
+echo '{"drian": true}' >schedulers.json
+eventually has_problem scheduler_settings
 next_pass
 is_marked n3 "$incident" 'panic: frozen'
-settings '{check: ["/bin/false"]}'
-eventually is_blocked n3 'the check exited with 1'
 settings '{check: ["/bin/true"]}'
 eventually is_free n3
-passed "invalid settings and a failing check stop the release"
+passed "a failing check stops the release, also after the settings have become invalid"
 
 oops() {
     eventually shows '.nodes[0].state == "up"' nodes n3

@@ -27,8 +27,10 @@ internal static class NodeFiles
     /// </summary>
     public static List<CheckedFile> Read(IReadOnlyList<string> paths, int? nodeCountMax)
     {
-        var isRules = paths
+        var isScheduler = paths
             .Select(ReadFile.Of)
+            .ToLookup(file => file.Problem is null && SchedulerFile.IsSchedulerFile(file.Bytes, file.Path));
+        var isRules = isScheduler[false]
             .ToLookup(file => file.Problem is null && SiteRuleFile.IsRuleFile(file.Bytes));
         var isChannels = isRules[false]
             .ToLookup(file => file.Problem is null && NotificationFileReader.IsNotificationFile(file.Bytes));
@@ -61,6 +63,12 @@ internal static class NodeFiles
                     rules.Path,
                     "kernel log rules",
                     SiteRuleFile.Read(rules.Bytes, rules.Path).Problems
+                )),
+            .. isScheduler[true]
+                .Select(file => new CheckedFile(
+                    file.Path,
+                    "scheduler settings",
+                    SchedulerFile.Read(file.Bytes, file.Path).Problems
                 )),
         ];
     }

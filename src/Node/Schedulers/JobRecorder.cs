@@ -1,5 +1,6 @@
 using ClusterRas.Evidence;
 using ClusterRas.Fabric;
+using ClusterRas.Options;
 using ClusterRas.Protocol;
 using ClusterRas.Schedulers;
 

@@ -75,7 +75,12 @@ internal sealed class SchedulerBoard(string self, SchedulerOptions options, ILog
     }
 
     /// <param name="error">Null: they are valid.</param>
-    public void NoteSettings(string? error) => settingsError = LogIfNew(settingsError, error);
+    /// <param name="hasEarlier">Earlier valid settings are still in use.</param>
+    public void NoteSettings(string? error, bool hasEarlier)
+    {
+        var effect = hasEarlier ? "keeps its last valid scheduler settings" : "only marks failed nodes";
+        settingsError = LogIfNew(settingsError, error is null ? null : $"{self} {effect}: {error}");
+    }
 
     /// <param name="master">Null: this server is master.</param>
     public void NoteMaster(V1.SchedulerStatus? master) =>
@@ -115,7 +120,7 @@ internal sealed class SchedulerBoard(string self, SchedulerOptions options, ILog
             yield return HealthProblem.Warning(
                 "scheduler_settings",
                 self,
-                $"{self} only marks failed nodes: {invalid}",
+                invalid,
                 "correct the file; it needs no restart"
             );
         }

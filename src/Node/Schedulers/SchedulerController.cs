@@ -28,6 +28,7 @@ internal sealed class SchedulerController : IDisposable
     private readonly Reconciler reconciler;
     private readonly TimeProvider time = TimeProvider.System;
     private volatile SchedulerSettings settings = new();
+    private bool hasSettings;
     private long? configurationReadAt;
     private object? drainedConditions;
     private TimeSpan planningTook;
@@ -237,22 +238,18 @@ internal sealed class SchedulerController : IDisposable
         }
     }
 
-    // After an error, the last valid settings still say which failures are marked.
+    /// <summary>After an error, the last valid settings stay.</summary>
+    /// <returns>False if the file has not been valid since the start. The defaults might then release a node without its check.</returns>
     private async Task<bool> ReadSettingsAsync(CancellationToken stop)
     {
-        try
+        var (read, error) = await BlockingCall.StartAsync(() => SchedulerFile.Load(options.SettingsPath)).WaitAsync(stop);
+        if (read is not null)
         {
-            settings = await BlockingCall
-                .StartAsync(() => SchedulerSettings.Read(options.SettingsPath))
-                .WaitAsync(stop);
-            board.NoteSettings(null);
-            return true;
+            (settings, hasSettings) = (read, true);
         }
-        catch (SchedulerException error)
-        {
-            board.NoteSettings(error.Message);
-            return false;
-        }
+
+        board.NoteSettings(error, hasSettings);
+        return hasSettings;
     }
 
     /// <summary>What a plan depends on in the cluster. The immutable parts of the state are compared by reference.</summary>

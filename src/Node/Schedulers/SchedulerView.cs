@@ -1,5 +1,6 @@
 using ClusterRas.Fabric;
 using ClusterRas.Node.Reloading;
+using ClusterRas.Options;
 using ClusterRas.Protocol;
 using ClusterRas.Schedulers;
 using ClusterRas.Views;

@@ -7,14 +7,10 @@ namespace ClusterRas.Options;
 /// <param name="expected">Its main members, for errors.</param>
 internal sealed class JsonFile(string expected, params JsonMember[] declared)
 {
-    private static readonly JsonMember<JsonTree.Number> Version = new(
-        "version",
-        "the version of the file's format",
-        JsonTypes.Of<JsonTree.Number>("the number 1", "1", () => new() { ["const"] = 1 }).Select(CheckVersion),
-        isRequired: true
-    );
+    /// <summary>False for a format that was released without a version.</summary>
+    public bool IsVersionRequired { get; init; } = true;
 
-    private readonly JsonMember[] members = [Version, .. declared];
+    private JsonMember[] Members => field ??= [Version(), .. declared];
 
     /// <summary>The names of a file's members, to tell what kind of file it is; empty if it is not a JSON object.</summary>
     public static HashSet<string> NamesIn(ReadOnlySpan<byte> content) =>
@@ -22,7 +18,7 @@ internal sealed class JsonFile(string expected, params JsonMember[] declared)
             ? [.. file.Members.Select(member => member.Name)]
             : [];
 
-    public JsonObject Schema() => SchemaParts.ObjectOf(members);
+    public JsonObject Schema() => SchemaParts.ObjectOf(Members);
 
     /// <summary>Reads what is valid, and collects every problem. Never throws on the content.</summary>
     public MemberValues Read(ReadOnlySpan<byte> content, string path)
@@ -35,7 +31,7 @@ internal sealed class JsonFile(string expected, params JsonMember[] declared)
         }
         else if (root is JsonTree.Object tree)
         {
-            return new(JsonMembers.WithoutSchema(tree, problems), "file", members, problems, isSecret: false);
+            return new(JsonMembers.WithoutSchema(tree, problems), "file", Members, problems, isSecret: false);
         }
         else
         {
@@ -50,6 +46,14 @@ internal sealed class JsonFile(string expected, params JsonMember[] declared)
 
         return new(new(0, []), "file", [], problems, isSecret: false);
     }
+
+    private JsonMember<JsonTree.Number> Version() =>
+        new(
+            "version",
+            "the version of the file's format",
+            JsonTypes.Of<JsonTree.Number>("the number 1", "1", () => new() { ["const"] = 1 }).Select(CheckVersion),
+            isRequired: IsVersionRequired
+        );
 
     private static JsonTree.Number CheckVersion(JsonTree.Number version) =>
         version.Raw == "1"

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using ClusterRas.Options;
 using static ClusterRas.Schedulers.KubernetesNode;
 
 namespace ClusterRas.Schedulers;

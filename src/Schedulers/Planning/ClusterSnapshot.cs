@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ClusterRas.Options;
 using ClusterRas.Protocol;
 using V1 = ClusterRas.Wire.V1;
 
@@ -91,13 +92,6 @@ public sealed record ClusterNode(string Name, Presence Presence)
             V1.NodeState.Silent or V1.NodeState.Panicked or V1.NodeState.Rebooting => Presence.Missing,
             _ => Presence.Off,
         };
-}
-
-public enum FailureKind
-{
-    Panic,
-    Reboot,
-    Unresponsive,
 }
 
 /// <param name="Text">Such as "panic: Oops (signature ab12)", as <see cref="PlainText"/>.</param>

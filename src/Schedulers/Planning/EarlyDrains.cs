@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ClusterRas.Options;
 
 namespace ClusterRas.Schedulers;
 

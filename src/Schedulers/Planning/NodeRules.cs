@@ -1,3 +1,5 @@
+using ClusterRas.Options;
+
 namespace ClusterRas.Schedulers;
 
 /// <summary>What one node needs, apart from the limits of the whole cluster. Pure.</summary>

@@ -1,3 +1,5 @@
+using ClusterRas.Options;
+
 namespace ClusterRas.Schedulers;
 
 /// <summary>Turns the state of the cluster and of the scheduler into steps. A pure function.</summary>

@@ -1,3 +1,5 @@
+using ClusterRas.Options;
+
 namespace ClusterRas.Schedulers;
 
 /// <summary>Drives <c>scontrol</c>. Slurm has no conditional update, so a reason set between a read and its write is lost.</summary>

@@ -5,6 +5,7 @@ using ClusterRas.Node.Archive;
 using ClusterRas.Node.Schedulers;
 using ClusterRas.Node.Security;
 using ClusterRas.Node.Tests.Schedulers;
+using ClusterRas.Options;
 using ClusterRas.Protocol;
 using ClusterRas.Schedulers;
 using ClusterRas.Security;

@@ -1,3 +1,4 @@
+using ClusterRas.Options;
 using ClusterRas.Schedulers;
 using V1 = ClusterRas.Wire.V1;
 

@@ -1,6 +1,7 @@
 using ClusterRas.Evidence;
 using ClusterRas.Fabric;
 using ClusterRas.Node.Schedulers;
+using ClusterRas.Options;
 using ClusterRas.Protocol;
 using ClusterRas.Schedulers;
 using ClusterRas.Storage.Archive;

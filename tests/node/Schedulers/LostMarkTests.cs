@@ -1,6 +1,7 @@
 using ClusterRas.Fabric;
 using ClusterRas.Node.Reloading;
 using ClusterRas.Node.Schedulers;
+using ClusterRas.Options;
 using ClusterRas.Protocol;
 using ClusterRas.Schedulers;
 

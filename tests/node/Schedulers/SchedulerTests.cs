@@ -1,6 +1,7 @@
 using System.Text.Json;
 using ClusterRas.Node.Reloading;
 using ClusterRas.Node.Schedulers;
+using ClusterRas.Options;
 using ClusterRas.Protocol;
 using ClusterRas.Schedulers;
 using V1 = ClusterRas.Wire.V1;
@@ -375,9 +376,7 @@ public sealed class SchedulerTests : IDisposable
     [Fact]
     public void TheSettingsOfRelease030_AreAllRead()
     {
-        var read = SchedulerSettings.Read(
-            Path.Combine(Harness.Core.Programs.Root, "tests/fixtures/0.3.0/schedulers.json")
-        );
+        var read = SchedulerFile.Load(Path.Combine(Harness.Core.Programs.Root, "tests/fixtures/0.3.0/schedulers.json")).Settings.ShouldNotBeNull();
 
         (read.Drain, read.DrainMaxPercent, read.CheckTimeout.TotalSeconds, read.MaxAge.TotalSeconds).ShouldBe(
             (true, 25, 30, 90)
@@ -386,23 +385,35 @@ public sealed class SchedulerTests : IDisposable
     }
 
     [Theory]
-    [InlineData("", "expected one JSON object")]
-    [InlineData("{\r\n\"drain\" true}", "Expected a ':'. LineNumber: 1")]
-    [InlineData("{\"chek\": []}", "unknown setting \"chek\"")]
+    [InlineData("", ":1:1: error")]
+    [InlineData("{\r\n\"drain\" true}", ":2:9: error")]
+    [InlineData("{\"chek\": []}", "\"check\"")]
     [InlineData("{\"check\": [\"relative\"]}", "an absolute path")]
-    [InlineData("\uFEFF{\"mark\": [\"oom\"]} \r\n", "use panic, reboot or silent")]
-    [InlineData("{\"check\": \"x\"}", "check must be")]
-    [InlineData("{\"drain\": \"no\"}", "drain must be")]
-    [InlineData("{\"drain_max_percent\": 0}", "from 1 to 100")]
-    [InlineData("{\"reboots_per_hour\": 1.5}", "a whole number from 0 to 1000")]
+    [InlineData("\uFEFF{\"mark\": [\"oom\"]} \r\n", "one of panic, reboot, silent")]
+    [InlineData("{\"check\": \"x\"}", "an absolute path and its arguments")]
+    [InlineData("{\"drain\": \"no\"}", "true or false")]
+    [InlineData("{\"drain_max_percent\": 0}", "1 to 100")]
+    [InlineData("{\"reboots_per_hour\": 1.5}", "a whole number, 0 to 1000")]
     public void BadSettings_AreRefused_WithTheFileAndTheFault(string text, string fault)
     {
         File.WriteAllText(file, text);
 
-        var error = Should.Throw<SchedulerException>(() => SchedulerSettings.Read(file));
+        var (read, error) = SchedulerFile.Load(file);
 
-        error.Message.ShouldStartWith(file);
-        error.Message.ShouldContain(fault);
+        read.ShouldBeNull();
+        error.ShouldStartWith(file);
+        error.ShouldContain(fault);
+    }
+
+    [Fact]
+    public void Settings_ThatAreLeftOut_HaveTheirDefaults()
+    {
+        File.WriteAllText(file, "{ // no marks\n \"mark\": [], }");
+
+        var read = SchedulerFile.Load(file).Settings.ShouldNotBeNull();
+
+        read.Mark.ShouldBeEmpty();
+        (read with { Mark = default }).ShouldBe(new SchedulerSettings { Mark = default });
     }
 
     private static ClusterNode Failed(FailureKind kind) =>

@@ -13,7 +13,7 @@ internal static class ConfigCheckCommand
 {
     public static Command Create(AskingOptions asking, Surroundings surroundings)
     {
-        var files = TopologyArguments.Files("Topology, node (rasd.json) and notification files");
+        var files = TopologyArguments.Files("Topology, node (rasd.json), notification, rule and scheduler files");
         var limit = TopologyArguments.Limit();
         var command = new Command("check", "Validate configuration files and check them against each other.")
         {
