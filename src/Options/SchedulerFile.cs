@@ -26,7 +26,9 @@ public static class SchedulerFile
         ListOf(Text("a string", "...").Select(WithoutNul), "an absolute path and its arguments", "[\"/bin/true\"]")
             .Select(ValuesOf)
             .Select(words =>
-                words is [] or [['/', ..], ..] ? words : throw new BadValueException("does not begin with a path from /")
+                words is [] or [['/', ..], ..]
+                    ? words
+                    : throw new BadValueException("does not begin with a path from /")
             ),
         Defaults.Check
     );
@@ -119,7 +121,7 @@ public static class SchedulerFile
         }
 
         var (settings, problems) = Read(bytes, path);
-        var error = problems.FirstOrDefault(static problem => problem.Severity == TopologySeverity.Error);
+        var error = problems.FirstOrDefault(static problem => problem.Severity >= TopologySeverity.Error);
         return error is null ? (settings, null) : (null, error.ToString());
     }
 

@@ -34,6 +34,9 @@ public static class FeatureLevels
     /// <summary>Attachment texts are stored, and copied to peers, in compressed packs.</summary>
     public const int CompressedTexts = 10;
 
+    /// <summary>A node can have several <see cref="QuarantineHolds"/>. Below this level, a second quarantine changes nothing.</summary>
+    public const int SeveralHolds = 10;
+
     /// <summary>The highest level that this build supports. A new cluster starts at it.</summary>
     public const int Supported = 10;
 }

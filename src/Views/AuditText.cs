@@ -38,7 +38,7 @@ public static class AuditText
         (entry.Action, entry.Detail) switch
         {
             ("quarantine", "start") => $"quarantined {entry.NodeName}",
-            ("quarantine", "release") => $"released {entry.NodeName} from quarantine",
+            ("quarantine", "release") => $"released a quarantine of {entry.NodeName}",
             ("clear", var condition) => $"cleared {condition} on {entry.NodeName}",
             ("approve", var joins) => $"approved the join of {joins}",
             ("power", var step) => $"requested a power {step} of {entry.NodeName}",

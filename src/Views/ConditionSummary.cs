@@ -55,7 +55,9 @@ public sealed record ConditionSummary(IReadOnlyList<ConditionGroup> Groups, IRea
             return HealthProblem.Warning(
                 "quarantined",
                 null,
-                all.Count == 1 ? $"{nodes} is quarantined ({latest.Reason})" : $"{nodes} are quarantined",
+                all.Count == 1
+                    ? $"{nodes} is quarantined ({string.Join("; ", records.Select(static hold => hold.Condition.Reason))})"
+                    : $"{nodes} are quarantined",
                 "after the repair: rasctl nodes release NODE"
             );
         }

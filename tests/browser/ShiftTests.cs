@@ -20,6 +20,7 @@ public sealed partial class ShiftTests(Browser browser) : PageFixture(browser)
 
         await QuarantineWorksWithSixTabsAsync(tab.Page);
         await ReleaseOfANewerQuarantineIsRefusedAsync(tab.Page);
+        await AFurtherHoldEndsAloneAsync(tab.Page);
         await OnlyTheChosenWindowEndsAsync(tab.Page);
         await RaiseIncidentsAsync(nodes);
         await SearchIsTheSameOnEveryPageAsync(tab.Page);
@@ -110,9 +111,23 @@ public sealed partial class ShiftTests(Browser browser) : PageFixture(browser)
 
         await page.Form().ChooseAsync("Release");
 
-        await page.Form().GetByText("Not done: n1 has been quarantined again").WaitForAsync();
+        await page.Form().GetByText("Not done: this hold has ended, and n1 has another one").WaitForAsync();
         await page.Form().ChooseAsync("Cancel");
         (await ColleagueAsync("nodes", "conditions")).ShouldContain("smoke");
+    }
+
+    private async Task AFurtherHoldEndsAloneAsync(IPage page)
+    {
+        await page.BeginAsync("Add hold", "bad DIMM");
+        await page.Form().ChooseAsync("Add hold");
+        await page.GetByText("by ada: bad DIMM). ").WaitForAsync();
+
+        var second = await page.GetByRole(AriaRole.Button, new() { Name = "Release hold" }).Nth(1).InnerTextAsync();
+        await page.BeginAsync(second.TrimEnd('…'), "new DIMM");
+        await page.Form().ChooseAsync(second.TrimEnd('…'));
+
+        await page.GetByText("n1 is quarantined (by admin: smoke)").WaitForAsync();
+        (await ColleagueAsync("nodes", "conditions")).ShouldNotContain("DIMM");
     }
 
     private async Task OnlyTheChosenWindowEndsAsync(IPage page)

@@ -94,10 +94,15 @@ public sealed class QuarantineTests : IDisposable
         await SaysAsync("nodes clear cn1,n1", "cleared conditions of 1 node: cn1");
         await NotifiedAsync("cn1 of real: resolved, critical condition oops cleared");
         await SaysAsync("incidents", "cn1 +condition +cleared ");
-        await SaysAsync("nodes release n1", "released 1 node: n1");
+        await SaysAsync("nodes quarantine n1 --why DIMM", "quarantined 1 node: n1");
+        await SaysAsync(
+            $"nodes release n1 --order {quarantine.Id}",
+            @"ended a hold of 1 node: n1\n  ended: n1, order \d+, by .*: fans\n  still held: n1, order \d+, by .*: DIMM"
+        );
+        await SaysAsync("nodes release n1", @"released 1 node: n1\n  ended: n1, order \d+, by .*: DIMM");
         await SaysAsync("nodes --type quarantine --hostlist", "^cn1$");
         await SaysAsync("audit", "quarantined cn1,n1 .*fans");
-        await NotifiedAsync("n1 of real: resolved, released from quarantine");
+        await NotifiedAsync("n1 of real: resolved, quarantine hold released");
         await NotifiedAsync("cn1 of real: critical condition oops", "/default");
     }
 

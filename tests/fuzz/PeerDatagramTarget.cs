@@ -64,7 +64,17 @@ internal sealed class PeerDatagramTarget
 
         if (node is { } self)
         {
-            socket.Authenticator = new(new PacketKeys([[.. new byte[32]]], "fuzz", self), new(0), NullLogger.Instance);
+            socket.Authenticator = new(
+                new PacketKeys(
+                    [
+                        [.. new byte[32]],
+                    ],
+                    "fuzz",
+                    self
+                ),
+                new(0),
+                NullLogger.Instance
+            );
         }
 
         return socket;

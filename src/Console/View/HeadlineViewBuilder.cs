@@ -137,6 +137,10 @@ internal static class HeadlineViewBuilder
             ? $"#/incidents/{open.Id}"
             : $"#/nodes/{name}";
 
+    // A removed member keeps its quarantine, but has no page.
+    private static string LinkTo(NodeStatus status, ConditionRecord record) =>
+        status.Nodes.Listed(record.Node) is { } node ? $"#/nodes/{node.Name}" : $"#/incidents/{record.Incident}";
+
     /// <summary>A node counts once, for its worst fault, and once more if it is quarantined.</summary>
     private static IEnumerable<Finding> ConditionFindings(NodeStatus status) =>
         status
@@ -155,7 +159,7 @@ internal static class HeadlineViewBuilder
                     same.Key,
                     same.Key == "critical" ? Level.Bad : Level.Weak,
                     same.Key == "quarantined" ? $"{who} {are} quarantined." : $"{who} {have} a {same.Key} condition.",
-                    count == 1 ? $"#/nodes/{who}" : $"#/nodes?is={same.Key}"
+                    count == 1 ? LinkTo(status, same.First()) : $"#/nodes?is={same.Key}"
                 );
             });
 

@@ -81,15 +81,23 @@ const quarantine = (node) => ({
   fields: reason,
 });
 
-/** @type {(node: string, held: Condition) => Action} */
-const release = (node, held) => ({
+/** @type {(node: string) => Action} */
+const addHold = (node) => ({
+  ...quarantine(node),
+  button: "Add hold",
+  title: `Add a hold on ${node}`,
+  effect: "The node stays out of service until your hold is released too.",
+});
+
+/** @type {(node: string, held: Condition, isOnly: boolean) => Action} */
+const release = (node, held, isOnly) => ({
   path: "nodes/release",
-  button: "Release",
-  title: `Release ${node} from quarantine`,
-  effect: `Connected schedulers may give it work again. It was quarantined ${held.reason}`,
+  button: isOnly ? "Release" : `Release hold ${held.incident}`,
+  title: isOnly ? `Release ${node} from quarantine` : `Release one hold on ${node}`,
+  effect: `${isOnly ? "Connected schedulers may give it work again" : "Its other holds keep it out of service"}. It was quarantined ${held.reason}`,
   values: { hosts: node, order: held.incident },
   fields: reason,
-  refusals: { replaced: `${node} has been quarantined again since you opened this form. Close it to see by whom and why` },
+  refusals: { replaced: `this hold has ended, and ${node} has another one. Close this form to see by whom and why` },
 });
 
 /** @typedef {{ name: string, children?: import("preact").ComponentChildren }} NodeProps */
@@ -105,7 +113,9 @@ class NodeButtons extends Polled {
   render() {
     const { name, children } = this.props;
     const node = this.state.data?.nodes[0];
-    const held = node?.conditions.find((one) => one.type === "quarantine");
+    const holds = node?.conditions.filter((one) => one.type === "quarantine") ?? [];
+    const [first, ...further] = holds;
+    const reasons = holds.map((one) => (further.length > 0 ? `hold ${one.incident}, ${one.reason}` : one.reason));
     const windows = node?.mutes.filter((one) => one.maintenance) ?? [];
     const shared = windows.filter((one) => one.node && one.node !== name);
     return h(
@@ -114,7 +124,7 @@ class NodeButtons extends Polled {
       h(
         "p",
         { role: "status" },
-        held && `${name} is quarantined (${held.reason}). `,
+        first && `${name} is quarantined (${reasons.join("; ")}). `,
         windows.length > 0 && `${name} is in maintenance ${windows.map(terms).join(", and ")}.`,
       ),
       mayAct()
@@ -126,7 +136,9 @@ class NodeButtons extends Polled {
               !windows.some(isOwn) && h(ActionButton, { key: "start", ...startMaintenance(name) }),
               windows.length > 0 && h(ActionButton, { key: "end", ...endMaintenance(name, windows) }),
               shared.length > 0 && h(ActionButton, { key: "leave", ...leaveMaintenance(name, shared) }),
-              h(ActionButton, { key: "quarantine", ...(held ? release(name, held) : quarantine(name)) }),
+              h(ActionButton, { key: "quarantine", ...(first ? release(name, first, further.length === 0) : quarantine(name)) }),
+              ...further.map((one) => h(ActionButton, { key: one.incident, ...release(name, one, false) })),
+              first && h(ActionButton, { key: "hold", ...addHold(name) }),
             ],
           )
         : h("p", { class: "note" }, state.session ? "Read-only: actions need the operator role." : "Read-only: actions need TLS and a login."),

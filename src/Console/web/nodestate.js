@@ -74,11 +74,12 @@ export function nodeLevel(node) {
   return ["Bad", "Weak"].find((level) => [own, ...faults].includes(level)) ?? own;
 }
 
-/** @param {Node} node Its quarantine, then the worst first. */
+/** @param {Node} node Its quarantine, once for all holds, then the worst first. */
 export function worstConditions({ conditions }) {
   /** @param {import("./conditions.js").Condition} one */
   const rank = (one) => (one.type === "quarantine" ? -1 : ["critical", "warning", "info"].indexOf(one.severity));
-  return [...conditions].sort((a, b) => rank(a) - rank(b));
+  const firstHold = conditions.find((one) => one.type === "quarantine");
+  return conditions.filter((one) => one.type !== "quarantine" || one === firstHold).sort((a, b) => rank(a) - rank(b));
 }
 
 /** @type {(level: string, text: string, title?: string | null) => import("preact").ComponentChild} */

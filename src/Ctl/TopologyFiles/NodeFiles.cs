@@ -30,8 +30,7 @@ internal static class NodeFiles
         var isScheduler = paths
             .Select(ReadFile.Of)
             .ToLookup(file => file.Problem is null && SchedulerFile.IsSchedulerFile(file.Bytes, file.Path));
-        var isRules = isScheduler[false]
-            .ToLookup(file => file.Problem is null && SiteRuleFile.IsRuleFile(file.Bytes));
+        var isRules = isScheduler[false].ToLookup(file => file.Problem is null && SiteRuleFile.IsRuleFile(file.Bytes));
         var isChannels = isRules[false]
             .ToLookup(file => file.Problem is null && NotificationFileReader.IsNotificationFile(file.Bytes));
         var isAgent = isChannels[false]

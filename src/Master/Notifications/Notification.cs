@@ -260,7 +260,7 @@ public sealed record Notification
     private string EndWords =>
         Ended switch
         {
-            _ when Condition is { Type: Condition.Quarantine } => "released from quarantine",
+            _ when Condition is { Type: Condition.Quarantine } => "quarantine hold released",
             _ when Condition is not null => $"{KindWords} cleared",
             CloseReason.Rebooted when Shutdown != ShutdownKind.Reboot => "back after a shutdown",
             _ => Fabric.IncidentNames.CloseReason((int)(Ended ?? 0))?.Notification ?? "closed",

@@ -242,7 +242,9 @@ internal sealed class SchedulerController : IDisposable
     /// <returns>False if the file has not been valid since the start. The defaults might then release a node without its check.</returns>
     private async Task<bool> ReadSettingsAsync(CancellationToken stop)
     {
-        var (read, error) = await BlockingCall.StartAsync(() => SchedulerFile.Load(options.SettingsPath)).WaitAsync(stop);
+        var (read, error) = await BlockingCall
+            .StartAsync(() => SchedulerFile.Load(options.SettingsPath))
+            .WaitAsync(stop);
         if (read is not null)
         {
             (settings, hasSettings) = (read, true);

@@ -11,6 +11,8 @@ namespace ClusterRas.Node.Services;
 /// <summary>The commands that quarantine, release, clear, label and remove nodes.</summary>
 internal sealed class NodeOrders(CommandExecutor commands, ConditionTypes types)
 {
+    private const int HoldsListedMax = 100;
+
     public Task<V1.ChangedNodes> QuarantineAsync(V1.QuarantineRequest request, ServerCallContext context)
     {
         if (request.Order != 0)
@@ -22,10 +24,25 @@ internal sealed class NodeOrders(CommandExecutor commands, ConditionTypes types)
         return SendAsync(call, request.Hosts, new Order.Quarantine(QuarantineReason(call.Audit), call.Audit));
     }
 
-    public Task<V1.ChangedNodes> ReleaseAsync(V1.QuarantineRequest request, ServerCallContext context)
+    public async Task<V1.ChangedNodes> ReleaseAsync(V1.QuarantineRequest request, ServerCallContext context)
     {
         var call = commands.Begin(context, request, request.By, request.Why);
-        return SendAsync(call, request.Hosts, new Order.Release(call.Audit) { Only = IndexOf(request.Order) });
+        var order = new Order.Release(call.Audit) { Only = IndexOf(request.Order) };
+        var outcome = await commands.OrderAsync(call, status =>
+            order with
+            {
+                Nodes = status.Nodes.All(request.Hosts, RemovedButHeld(status)),
+            }
+        );
+        var reply = ChangedBy(outcome);
+        if (outcome.Change is { Payload: EntryPayload.Ordered { Order: Order.Release done } } entry)
+        {
+            var (conditions, site) = (outcome.After.State.Conditions, outcome.After.Nodes);
+            reply.EndedHolds.AddRange(Listed(QuarantineHolds.EndedBy(conditions, done, entry.Index), site));
+            reply.RemainingHolds.AddRange(Listed(done.Nodes.SelectMany(conditions.HoldsOf), site));
+        }
+
+        return reply;
     }
 
     public Task<V1.ChangedNodes> ClearAsync(V1.ClearConditionsRequest request, ServerCallContext context)
@@ -122,6 +139,25 @@ internal sealed class NodeOrders(CommandExecutor commands, ConditionTypes types)
         order <= long.MaxValue ? new((long)order) : throw Invalid($"there is no order {order}");
 
     private static RpcException Invalid(string why) => new(new(StatusCode.InvalidArgument, why));
+
+    private static IEnumerable<NodeId> RemovedButHeld(NodeStatus status) =>
+        Enumerable
+            .Range(0, Limits.NodeCountMax)
+            .Select(static id => new NodeId(id))
+            .Where(node => status.Nodes.FindNode(node) is null && status.State.Conditions.IsQuarantined(node));
+
+    /// <summary>The holds that one order has set on many nodes are one item.</summary>
+    private static IEnumerable<V1.QuarantineHold> Listed(IEnumerable<ConditionRecord> holds, SiteDirectory site) =>
+        holds
+            .GroupBy(static hold => hold.Order == default ? hold.Incident.Index.Value : hold.Order.Value)
+            .OrderBy(static same => same.Key)
+            .Take(HoldsListedMax)
+            .Select(same => new V1.QuarantineHold
+            {
+                Hosts = HostList.Compress(same.Select(hold => site.NameOf(hold.Node))),
+                Reason = same.First().Condition.Reason,
+                Order = (ulong)same.Key,
+            });
 
     private static V1.ChangedNodes ChangedBy(CommandOutcome outcome)
     {

@@ -25,13 +25,15 @@ internal static class NodeResolver
             : throw new RpcException(new(StatusCode.FailedPrecondition, $"{name} is an agent, and {whyNot}"));
 
     /// <summary>Every node of a host list, by ascending id.</summary>
-    public static EquatableArray<NodeId> All(this SiteDirectory site, string hosts)
+    /// <param name="removed">Removed nodes that the list may name too. An agent may have taken such a name, which then means both.</param>
+    public static EquatableArray<NodeId> All(this SiteDirectory site, string hosts, IEnumerable<NodeId>? removed = null)
     {
         var names = Checked(() => HostList.Parse(hosts).Expand(EntryPayload.NodesMax));
-        var nodes = names.ConvertAll(site.IdOf);
-        return nodes.Contains(null)
-            ? throw NotFound(site, Shown(names.Where((_, at) => nodes[at] is null)))
-            : [.. nodes.Select(static node => node!.Value).Order()];
+        var former = (removed ?? []).ToLookup(site.NameOf);
+        var unknown = names.FindAll(name => site.IdOf(name) is null && !former.Contains(name));
+        return unknown.Count > 0
+            ? throw NotFound(site, Shown(unknown))
+            : [.. names.Select(site.IdOf).OfType<NodeId>().Concat(names.SelectMany(name => former[name])).Order()];
     }
 
     /// <summary>Tests for the nodes of a host list, removed ones too. Each name, and a node of each range, must be known.</summary>

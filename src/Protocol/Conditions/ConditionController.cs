@@ -144,7 +144,11 @@ internal sealed class ConditionController(
         spared.Remove(node);
         if (IsRemoved(node))
         {
-            return Conditions.ActiveOf(node).All(record => Clear(record, ""));
+            // A member can return under its id, so it keeps its holds. A quarantined agent is only removed by force.
+            return Conditions
+                .ActiveOf(node)
+                .Where(record => node.IsAgent || record.Condition.Type != Condition.Quarantine)
+                .All(record => Clear(record, ""));
         }
 
         if (QuarantineRule.Reason(states.Appended, activeTopology.Topology.Tuning, node, lastUnixMs) is not { } reason)

@@ -32,20 +32,26 @@ public sealed class ConditionIndex
         ActiveOf(node).Max(static record => (ConditionSeverity?)record.Condition.Severity);
 
     /// <summary>Whether the node is kept out of service until an operator releases it.</summary>
-    public bool IsQuarantined(NodeId node) => Find(node, (Condition.Quarantine, "")) is not null;
+    public bool IsQuarantined(NodeId node) => HoldsOf(node).Any();
+
+    /// <summary>See <see cref="QuarantineHolds"/>.</summary>
+    public IEnumerable<ConditionRecord> HoldsOf(NodeId node) => ActiveOf(node).Where(IsHold);
 
     /// <summary>See <see cref="ConditionRecord.Precedes"/>.</summary>
     public IEnumerable<ConditionRecord> Preceding(Incident incident) =>
         HistoryOf(incident.Victim).Where(record => record.Precedes(incident));
 
+    /// <summary>The hold that began or ended last.</summary>
     internal ConditionRecord? LastQuarantineOf(NodeId node) =>
-        HistoryOf(node).LastOrDefault(static record => record.Condition.Type == Condition.Quarantine);
+        HistoryOf(node).Where(IsHold).MaxBy(static record => record.Index.Value);
 
     internal ConditionIndex With(ConditionRecord? record) =>
         record is null ? this : new(all.Set(record, true), active.Set(record, record.IsActive));
 
     internal ConditionIndex Without(ConditionRecord? record) =>
         record is null ? this : new(all.Set(record, false), active.Set(record, false));
+
+    private static bool IsHold(ConditionRecord record) => record.Condition.Type == Condition.Quarantine;
 
     private sealed record ByNode(
         ImmutableSortedDictionary<NodeId, ImmutableSortedDictionary<IncidentId, ConditionRecord>> Nodes,

@@ -16,7 +16,7 @@ internal static class QuarantineRule
     {
         var (limit, hours) = (tuning[ClusterOption.QuarantineFailures], tuning[ClusterOption.QuarantineHours]);
         var last = state.Conditions.LastQuarantineOf(node);
-        if (!IsEnabled(tuning) || last is { IsActive: true })
+        if (!IsEnabled(tuning) || state.Conditions.IsQuarantined(node))
         {
             return null;
         }

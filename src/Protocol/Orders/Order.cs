@@ -23,6 +23,9 @@ public enum OrderRefusal
     /// <summary>The machine cannot be let in; <see cref="Order.Approve.Obstacle"/> says why.</summary>
     NotApprovable = 5,
 
+    /// <summary>The nodes have <see cref="QuarantineHolds.PerNodeMax"/> holds.</summary>
+    TooManyHolds = 6,
+
     /// <summary>The ledger has <see cref="RevocationRecord.CountMax"/> revocations.</summary>
     TooManyRevocations = 16,
 
@@ -53,6 +56,7 @@ public closed record Order(AuditDetails Audit)
     /// <summary>The nodes that it concerns, ascending.</summary>
     public EquatableArray<NodeId> Nodes { get; init; }
 
+    /// <summary>Adds a hold.</summary>
     /// <param name="Reason">The reason of the condition.</param>
     public sealed record Quarantine(string Reason, AuditDetails Audit) : Order(Audit);
 
@@ -70,7 +74,7 @@ public closed record Order(AuditDetails Audit)
             Selects(record.Condition) && (Only == default || Only == record.Order || Only == record.Incident.Index);
     }
 
-    /// <summary>Ends a quarantine.</summary>
+    /// <summary>Ends all holds, or the one that <see cref="EndConditions.Only"/> names.</summary>
     public sealed record Release(AuditDetails Audit) : EndConditions(Audit)
     {
         internal override bool Selects(Condition condition) => condition.Type == Condition.Quarantine;

@@ -47,6 +47,8 @@ public static class OrderResults
         {
             (OrderRefusal.Quarantined, _) =>
                 $"cannot remove {hosts}: that would end a quarantine. Use rasctl nodes approve if the machine has moved, or --force if it is gone. Nothing was removed",
+            (OrderRefusal.TooManyHolds, _) =>
+                $"{hosts} would have more than {QuarantineHolds.PerNodeMax} holds; end one with rasctl nodes release --order. Nothing was changed",
             (OrderRefusal.TooManyLabels, _) =>
                 $"{hosts} would have more than {NodeLabel.CountMax} labels; nothing was changed",
             (OrderRefusal.TooManyRevocations, _) =>

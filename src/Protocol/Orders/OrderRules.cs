@@ -8,9 +8,10 @@ internal static class OrderRules
     /// <returns>The entry, which names the nodes that change, or those that the refusal is about.</returns>
     public static EntryPayload.Ordered Decide(ClusterState state, Topology members, Order order)
     {
-        return Refusal(OrderRefusal.Removed, node => !IsListed(state, members, node))
+        return Refusal(OrderRefusal.Removed, IsRemoved)
             ?? Refusal(OrderRefusal.Replaced, IsReplaced)
             ?? Refusal(OrderRefusal.TooManyLabels, HasTooManyLabels)
+            ?? Refusal(OrderRefusal.TooManyHolds, HasTooManyHolds)
             ?? Refusal(OrderRefusal.Quarantined, node =>
                 order is Order.Remove { IsForced: false } && LosesQuarantine(node)
             )
@@ -24,6 +25,9 @@ internal static class OrderRules
         EntryPayload.Ordered? Refusal(OrderRefusal code, Func<NodeId, bool> applies) =>
             Of(applies) is { Nodes.Count: > 0 } refused ? new(refused, code) : null;
 
+        // A removed member keeps its holds until they are released.
+        bool IsRemoved(NodeId node) => !IsListed(state, members, node) && (node.IsAgent || order is not Order.Release);
+
         // The order names one quarantine or condition. That one has ended, but the same has been set again since.
         bool IsReplaced(NodeId node) =>
             order is Order.EndConditions end
@@ -33,11 +37,17 @@ internal static class OrderRules
 
         // An empty subject selects every subject, but the condition of another disk does not replace the named one.
         bool IsSame(Order.EndConditions end, ConditionRecord active) =>
-            state.Incidents.GetValueOrDefault(new(end.Only))?.Condition is not { } named
+            end is Order.Release
+            || state.Incidents.GetValueOrDefault(new(end.Only))?.Condition is not { } named
             || !end.Selects(named.Condition)
             || named.Condition.Key == active.Condition.Key;
 
         bool LosesQuarantine(NodeId node) => order is Order.Remove && state.Conditions.IsQuarantined(node);
+
+        bool HasTooManyHolds(NodeId node) =>
+            order is Order.Quarantine
+            && Changes(state, order, node)
+            && state.Conditions.HoldsOf(node).Count() >= QuarantineHolds.PerNodeMax;
 
         bool HasTooManyLabels(NodeId node) =>
             order is Order.Label label && label.Relabel(state.Agents.LabelsOf(node)).Count > NodeLabel.CountMax;
@@ -50,7 +60,7 @@ internal static class OrderRules
     private static bool Changes(ClusterState state, Order order, NodeId node) =>
         order switch
         {
-            Order.Quarantine => !state.Conditions.IsQuarantined(node),
+            Order.Quarantine quarantine => QuarantineHolds.IsNew(state, node, quarantine.Reason),
             Order.Remove => node.IsAgent,
             Order.Label label => state.Agents.LabelsOf(node) is var labels && label.Relabel(labels) != labels,
             Order.EndConditions end => state.Conditions.ActiveOf(node).Any(end.Ends),

@@ -137,8 +137,8 @@ internal sealed class OrderRunner(
 
     private bool TryQuarantine(Order.Quarantine order, LogIndex index, NodeId node) =>
         !IsListed(node)
-        || State.Conditions.IsQuarantined(node)
-        || conditions.Set(node, Condition.OfQuarantine(order.Reason), index);
+        || !QuarantineHolds.IsNew(State, node, order.Reason)
+        || conditions.Set(node, QuarantineHolds.For(State.Conditions, node, order.Reason, index), index);
 
     /// <summary>Skips conditions that were set after the order, because the operator cannot have meant those.</summary>
     private bool TryEnd(Order.EndConditions order, LogIndex index, NodeId node) =>

@@ -376,7 +376,9 @@ public sealed class SchedulerTests : IDisposable
     [Fact]
     public void TheSettingsOfRelease030_AreAllRead()
     {
-        var read = SchedulerFile.Load(Path.Combine(Harness.Core.Programs.Root, "tests/fixtures/0.3.0/schedulers.json")).Settings.ShouldNotBeNull();
+        var read = SchedulerFile
+            .Load(Path.Combine(Harness.Core.Programs.Root, "tests/fixtures/0.3.0/schedulers.json"))
+            .Settings.ShouldNotBeNull();
 
         (read.Drain, read.DrainMaxPercent, read.CheckTimeout.TotalSeconds, read.MaxAge.TotalSeconds).ShouldBe(
             (true, 25, 30, 90)
@@ -385,11 +387,11 @@ public sealed class SchedulerTests : IDisposable
     }
 
     [Theory]
-    [InlineData("", ":1:1: error")]
-    [InlineData("{\r\n\"drain\" true}", ":2:9: error")]
+    [InlineData("", "the file is empty")]
+    [InlineData("{\r\n\"drain\" true}", ":2:9: unusable: not JSON")]
     [InlineData("{\"chek\": []}", "\"check\"")]
     [InlineData("{\"check\": [\"relative\"]}", "an absolute path")]
-    [InlineData("\uFEFF{\"mark\": [\"oom\"]} \r\n", "one of panic, reboot, silent")]
+    [InlineData("\uFEFF{\"mark\": [\"oom\"]} \r\n", "panic, reboot or silent")]
     [InlineData("{\"check\": \"x\"}", "an absolute path and its arguments")]
     [InlineData("{\"drain\": \"no\"}", "true or false")]
     [InlineData("{\"drain_max_percent\": 0}", "1 to 100")]

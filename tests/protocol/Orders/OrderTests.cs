@@ -85,6 +85,51 @@ public sealed class OrderTests
     }
 
     [Fact]
+    public void Holds_EndOneByOne_OrAllAtOnce_AlsoAfterSnapshotsAndAFailover()
+    {
+        var script = Ask(New(new Order.Quarantine("by script: firmware", Ana), 0, 2));
+        var own = New(new Order.Release(Ana), 0, 2) with { Only = site.State.Orders.Find(script.Order.Id)!.Index };
+        Ask(New(new Order.Quarantine("by ana: DIMM", Ana), 0, 1)).IsChange.ShouldBeTrue();
+        Ask(New(new Order.Quarantine("by bob: fan", Ana), 0, 1)).IsChange.ShouldBeTrue();
+        Ask(New(new Order.Quarantine("by eve: rack", Ana), 100, 100));
+        Cluster.Stop(Cluster.Master);
+        Cluster.Run(5);
+        site.State.Conditions.HoldsOf(agents[0]).Select(hold => hold.Condition.Key).ShouldBeUnique();
+
+        Ended(own).ShouldBe(["by script: firmware", "by script: firmware"]);
+
+        (site.State.Conditions.IsQuarantined(agents[0]), site.State.Conditions.IsQuarantined(agents[1])).ShouldBe(
+            (true, false)
+        );
+        Ended(New(new Order.Release(Ana), 0, 2)).ShouldBe(["by ana: DIMM", "by bob: fan"]);
+        site.State.Conditions.IsQuarantined(agents[0]).ShouldBeFalse();
+
+        IEnumerable<string> Ended(Order.Release order)
+        {
+            var done = (Order.Release)Ask(order).Order;
+            return QuarantineHolds
+                .EndedBy(site.State.Conditions, done, site.State.Orders.Find(order.Id)!.Index)
+                .Select(hold => hold.Condition.Reason);
+        }
+    }
+
+    [Fact]
+    public void Holds_BeyondTheLimit_AreRefused_ButARepeatIsNot()
+    {
+        for (var count = 0; count < QuarantineHolds.PerNodeMax; count++)
+        {
+            Ask(New(new Order.Quarantine($"by ana: {count}", Ana), 1, 1));
+        }
+
+        var refused = Ask(New(new Order.Quarantine("by bob", Ana), 0, 2));
+        var repeated = Ask(New(new Order.Quarantine("by ana: 0", Ana), 1, 1));
+
+        (refused.Refusal, refused.Order.Nodes.Single()).ShouldBe((OrderRefusal.TooManyHolds, agents[1]));
+        (repeated.Refusal, repeated.IsChange).ShouldBe((OrderRefusal.None, false));
+        site.State.Conditions.ActiveCount.ShouldBe(QuarantineHolds.PerNodeMax);
+    }
+
+    [Fact]
     public void Clear_EndsTheSelectedConditions_ButNoQuarantine()
     {
         foreach (var subject in (string[])["sda", "sdb"])

@@ -34,6 +34,19 @@ public class MemberIdTests : TopologyChangeFixture
         var state = cluster.Status(0).State;
         state.OutagesOf(Old).ShouldNotBeEmpty();
         state.NotificationRules.IsInMaintenance(Old, 2000).ShouldBeTrue();
+        state.Conditions.IsQuarantined(Old).ShouldBeTrue();
+    }
+
+    [Fact]
+    public void RemovedMember_StaysQuarantined_UntilItIsReleased()
+    {
+        var (cluster, _) = WithoutItsLastMember();
+        cluster.Run(3);
+        cluster.Status(0).State.Conditions.IsQuarantined(Old).ShouldBeTrue();
+
+        Ask(cluster, 0, new EntryPayload.OrderRequested(new Order.Release(Anna) { Id = 3, Nodes = [Old] }, default));
+
+        cluster.RunUntil(() => !cluster.Status(0).State.Conditions.IsQuarantined(Old), 5).ShouldBeTrue();
     }
 
     [Fact]

@@ -117,8 +117,11 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
         var hosts = Hosts();
         var signing = new Signing();
         var command = isRelease
-            ? new Command("release", "End the quarantine of nodes. Their earlier failures no longer count.")
-            : new Command("quarantine", "Keep nodes out of service until they are released.");
+            ? new Command(
+                "release",
+                "End all holds of quarantined nodes, or one. Their earlier failures no longer count."
+            )
+            : new Command("quarantine", "Add a hold, which keeps nodes out of service until it is released.");
         command.Add(hosts);
         var order = OrderOption();
         if (isRelease)
@@ -161,7 +164,11 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
                     );
                 }
 
-                return Write(parsed, isRelease ? "released" : "quarantined", reply.Hosts, reply.Count, reply.Order);
+                var done =
+                    !isRelease ? "quarantined"
+                    : reply.RemainingHolds.Count > 0 ? "ended a hold of"
+                    : "released";
+                return Write(parsed, done, reply);
             }
         );
         return command;
@@ -204,7 +211,7 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
                     stop,
                     longer
                 );
-                return Write(parsed, "cleared conditions of", reply.Hosts, reply.Count, reply.Order);
+                return Write(parsed, "cleared conditions of", reply);
             }
         );
         return command;
@@ -299,13 +306,30 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
         return command;
     }
 
-    private int Write(ParseResult parsed, string done, string hosts, uint count, ulong order = 0)
+    private int Write(ParseResult parsed, string done, string hosts, uint count) =>
+        Write(parsed, done, new ChangedNodes { Hosts = hosts, Count = count });
+
+    private int Write(ParseResult parsed, string done, ChangedNodes reply)
     {
+        if (asking.IsJson(parsed))
+        {
+            surroundings.Out.WriteLine(ChangedNodesJson.Of(reply).ToJson());
+            return ExitCode.Done;
+        }
+
         surroundings.Out.WriteLine(
-            asking.IsJson(parsed) ? ChangedNodesJson.Of(hosts, count, order).ToJson()
-            : count == 0 ? "nothing changed"
-            : $"{done} {NodesText.Counted(count, "node")}: {Printable.Of(hosts)}"
+            reply.Count == 0
+                ? "nothing changed"
+                : $"{done} {NodesText.Counted(reply.Count, "node")}: {Printable.Of(reply.Hosts)}"
         );
+        foreach (var (state, holds) in new[] { ("ended", reply.EndedHolds), ("still held", reply.RemainingHolds) })
+        {
+            foreach (var hold in holds)
+            {
+                surroundings.Out.WriteLine(Printable.Of($"  {state}: {hold.Hosts}, order {hold.Order}, {hold.Reason}"));
+            }
+        }
+
         return ExitCode.Done;
     }
 }

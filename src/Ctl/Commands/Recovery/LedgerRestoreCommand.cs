@@ -142,6 +142,7 @@ internal static class LedgerRestoreCommand
         var names = new SiteDirectory(topology, state.TopologyRecord.Change?.Former ?? [], state.Agents);
         var quarantined = state
             .Conditions.Active.Where(static one => one.Condition.Type == Condition.Quarantine)
+            .DistinctBy(static one => one.Node)
             .Select(one => names.NameOf(one.Node))
             .ToList();
         var time = backup.LastUnixMs is { } unixMs ? $", written {Spans.Second((ulong)unixMs)}" : "";
