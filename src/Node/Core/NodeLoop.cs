@@ -1,3 +1,4 @@
+using ClusterRas.Processes;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
 
@@ -98,6 +99,8 @@ internal sealed class NodeLoop : IDisposable
 
     private void Run()
     {
+        // In a storm, every ack waits for this thread, while many others receive and store kernel logs.
+        ThreadScheduling.PreferCurrent();
         var effects = new List<Effect>();
         try
         {

@@ -255,6 +255,7 @@ public sealed class Ledger : IDisposable
 
     private void Run(LedgerSignals listener)
     {
+        ThreadScheduling.PreferCurrent();
         var hangs = watch = new HangWatch(options.HungAfter, listener.Stalled, wakeup.Set);
         using var timer = new Timer(_ => hangs.Tick(), null, hangs.TickInterval, hangs.TickInterval);
         while (TakeGroup(hangs, listener))
