@@ -395,7 +395,7 @@ filter_of() {
 }
 
 # These limits only catch a hang: a shared machine may run at half its speed.
-project_seconds=1500 all_seconds=2400
+project_seconds=1800 all_seconds=3300
 run_tests() {
     local name ends=$((SECONDS + all_seconds)) clockless=() of_daemons=() others=()
     reports=$(mktemp -d "$root/artifacts/test.XXXXXX")

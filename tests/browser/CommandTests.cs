@@ -10,7 +10,7 @@ public sealed class CommandTests(Browser browser) : PageFixture(browser)
     private TlsFiles files = null!;
     private string token = "";
 
-    [Fact]
+    [Fact(Explicit = IsLong)]
     public async Task EveryAction_EndsWithItsTrueOutcome()
     {
         nodes = Create(3);

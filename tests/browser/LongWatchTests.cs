@@ -15,7 +15,7 @@ public sealed class LongWatchTests(Browser browser, ITestOutputHelper output) : 
     // Until what the browser compiles and caches once is there.
     private const int WarmLooks = 2;
 
-    /// <summary>Half a minute's worth in <c>.ci/run</c>; <c>CLUSTERRAS_MINUTES=60</c>: an hour's.</summary>
+    /// <summary>Half a minute by default; <c>CLUSTERRAS_MINUTES=60</c>: an hour's.</summary>
     private static readonly long EventsWatched = (long)(
         EventsPerMinute
         * double.Parse(Environment.GetEnvironmentVariable("CLUSTERRAS_MINUTES") ?? "0.5", CultureInfo.InvariantCulture)

@@ -19,7 +19,7 @@ public sealed class NodePagesTests(Browser browser) : PageFixture(browser)
     private TlsFiles files = null!;
     private Tab tab = null!;
 
-    [Fact]
+    [Fact(Explicit = IsLong)]
     public async Task Pages_ShowTheFacts_AgreeWithRasctl_AndCallNothingReadyWithoutAQuorum()
     {
         nodes = Create(3, new Tuning([new(ClusterOption.AgentPort, Ports.Next())]));

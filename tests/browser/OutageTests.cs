@@ -20,7 +20,7 @@ public sealed class OutageTests(Browser browser) : PageFixture(browser)
         "Audit",
     ];
 
-    [Fact]
+    [Fact(Explicit = IsLong)]
     public async Task Page_FollowsTheFailover_WarnsWithoutAQuorum_SaysUnknownWhenBlind_AndGivesEachOutcome()
     {
         var nodes = Create(3);

@@ -13,6 +13,7 @@ public sealed class AgentDownTests
     [InlineData("urma,grpc")]
     [InlineData("uvb,grpc")]
     [InlineData("urma,uvb,grpc")]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task Agent_KilledWhateverTheTransports_IsDownAndNotSilent(string transports)
     {
         using var cluster = new RealCluster(nodeCount: 3, control: 3);

@@ -13,6 +13,7 @@ public sealed class HungDiskTests
         """;
 
     [Fact]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task MastersDiskHangs_APanicIsAcked_ItHandsOver_AndHealthNamesIt()
     {
         using var cluster = new RealCluster(nodeCount: 4, control: 3);

@@ -17,6 +17,7 @@ public sealed class MachineCollectorTests : IDisposable
     private RealNode Victim => cluster[3];
 
     [Fact]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task Qmp_SurvivesBadInput_AndKeepsOnlyWhatEndedTheBoot()
     {
         var path = Path.Combine(cluster.Folder, "qmp");
@@ -85,6 +86,7 @@ public sealed class MachineCollectorTests : IDisposable
     }
 
     [Fact]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task FenceKdump_WaitsForItsPort_AndOnlyCountsPacketsOfLiveOrUnknownSenders()
     {
         using var owner = new UdpClient(On(Collector));

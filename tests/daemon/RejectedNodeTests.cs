@@ -11,6 +11,7 @@ public sealed class RejectedNodeTests : IDisposable
     private RealNode Victim => cluster[3];
 
     [Fact]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task AnExpiredCertificate_OpensNoIncident()
     {
         var tls = await TlsFiles.StartAsync(cluster);

@@ -7,6 +7,7 @@ namespace ClusterRas.Daemon.Tests;
 public sealed class SerialConsoleTests
 {
     [Fact]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task WithTls_AnyNodeRelays_AndOnlyAConfirmedAdminCrashesANode()
     {
         using var conmand = new SimulatedConmand("n3");
@@ -140,6 +141,7 @@ public sealed class SerialConsoleTests
     }
 
     [Fact]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task HangPolicy_LeavesMaintenanceAndAKilledAgentAlone()
     {
         using var conmand = new SimulatedConmand("n2");

@@ -24,6 +24,7 @@ public sealed class SiteRestoreTests
     private static readonly string[] Scheduler = ["--scheduler", "slurm"];
 
     [Fact]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task AllServersAreLost_TheManualRestoresEverything_AndNoNodeIsReleased()
     {
         var port = Ports.Next();

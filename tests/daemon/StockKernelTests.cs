@@ -131,6 +131,7 @@ public sealed class StockKernelTests : IDisposable
     }
 
     [Fact]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task Panic_ThatGoesOnWhenItsWitnessResumes_IsOneIncidentAndAcked()
     {
         // Without CNAs: with them a claim takes words for 40 s more.

@@ -11,6 +11,7 @@ public sealed class TimingTests
     private static readonly Tuning Calm = TimingProfile.Calm.Tuning;
 
     [Fact]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task Topology_OfOtherTiming_IsWhatAllNodesGoBy_AndNoReportIsLost()
     {
         using var cluster = new RealCluster(nodeCount: 3);
@@ -70,6 +71,7 @@ public sealed class TimingTests
     }
 
     [Fact]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task Node_ThatWasOff_GoesByTheNewTimingAsSoonAsItHasCaughtUp()
     {
         using var cluster = new RealCluster(nodeCount: 3);

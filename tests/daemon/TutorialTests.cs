@@ -36,6 +36,7 @@ public sealed partial class TutorialTests : IDisposable
     }
 
     [Fact]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task OnCall_CommandsWork_WhileTheTutorialsAgentIsDown()
     {
         // The long window keeps the incident open on a slow machine.

@@ -8,6 +8,7 @@ public sealed class UncleanBootTests : IDisposable
     private readonly Receiver receiver = new();
 
     [Fact]
+    [Trait(LongRun.Trait, LongRun.Only)]
     public async Task CrashedNodes_GetIncidentsWithTheirEvidence_AndNoHandlerRuns()
     {
         var (dumped, reset, stopped) = (cluster[1], cluster[2], cluster[3]);
