@@ -232,7 +232,7 @@ publish() {
     for how in PublishAot=true "PublishReadyToRun=true -p:SelfContained=false"; do
         rm -rf "artifacts/$program"
         # shellcheck disable=SC2086 # two arguments
-        if run 1200 "${unprofiled[@]}" "$DOTNET" publish "src/$room" -c Release -r "linux-$machine" -p:$how \
+        if run 1800 "${unprofiled[@]}" "$DOTNET" publish "src/$room" -c Release -r "linux-$machine" -p:$how \
             "-p:ArtifactsPath=$root/artifacts/ahead" -o "artifacts/$program" -nologo -v q -tl:off -nodeReuse:false >>"artifacts/ahead-$program.log" 2>&1; then
             status=0
             break
