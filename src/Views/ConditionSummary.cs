@@ -52,13 +52,17 @@ public sealed record ConditionSummary(IReadOnlyList<ConditionGroup> Groups, IRea
         var (latest, nodes) = (all.Latest, all.Count == 1 ? all.Hosts : $"{all.Count} nodes ({all.Hosts})");
         if (latest.Type == Condition.Quarantine)
         {
+            var hasSeveralHolds = records.Count > all.Count;
+            var reasons = records.Select(hold =>
+                hasSeveralHolds ? $"hold {hold.Incident}, {hold.Condition.Reason}" : hold.Condition.Reason
+            );
             return HealthProblem.Warning(
                 "quarantined",
                 null,
-                all.Count == 1
-                    ? $"{nodes} is quarantined ({string.Join("; ", records.Select(static hold => hold.Condition.Reason))})"
-                    : $"{nodes} are quarantined",
-                "after the repair: rasctl nodes release NODE"
+                all.Count == 1 ? $"{nodes} is quarantined ({string.Join("; ", reasons)})" : $"{nodes} are quarantined",
+                hasSeveralHolds
+                    ? "after a repair, end its hold: rasctl nodes release NODE --order INCIDENT"
+                    : "after the repair: rasctl nodes release NODE"
             );
         }
 

@@ -16,7 +16,7 @@ public sealed record NextStep(string Text, string Command = "")
                 ? new("A handler did not succeed. Fix it and repeat the drill.")
                 : new($"None: this is a drill, and it does not mean that {node} failed."),
             { Condition.IsActive: false } => new("None: this condition has been cleared or replaced."),
-            { Condition.Condition.Type: Condition.Quarantine } => Release(node),
+            { Condition.Condition.Type: Condition.Quarantine } => Release(state, incident, node),
             { Condition.Condition: var condition } => new(
                 $"The condition is active. Repair {node}, and clear the condition if it remains.",
                 $"rasctl nodes clear {node} --type {condition.Type}"
@@ -32,7 +32,7 @@ public sealed record NextStep(string Text, string Command = "")
                 $"{node} has another incident that is still open.",
                 $"rasctl events show {current.Id}"
             ),
-            _ when state.Conditions.IsQuarantined(incident.Victim) => Release(node),
+            _ when state.Conditions.IsQuarantined(incident.Victim) => Release(state, incident, node),
             { Closed: CloseReason.HeardAgain } => new(
                 $"{node} did not reboot. Look for a network outage, a paused virtual machine or overload at that time."
             ),
@@ -48,8 +48,23 @@ public sealed record NextStep(string Text, string Command = "")
             _ => AfterFailure(incident, node, sameCrash),
         };
 
-    private static NextStep Release(string node) =>
-        new($"Repair {node}, then release it from quarantine.", $"rasctl nodes release {node} --why repaired");
+    // A plain release ends every hold, so it is only suggested for a node that has one.
+    private static NextStep Release(ClusterState state, Incident incident, string node) =>
+        incident switch
+        {
+            _ when state.Conditions.HoldsOf(incident.Victim).Count() < 2 => new(
+                $"Repair {node}, then release it from quarantine.",
+                $"rasctl nodes release {node} --why repaired"
+            ),
+            { Condition: not null } => new(
+                $"Repair {node}, then end this hold. The node has others too.",
+                $"rasctl nodes release {node} --order {incident.Id} --why repaired"
+            ),
+            _ => new(
+                $"{node} has several quarantine holds. End each one when its cause is repaired.",
+                $"rasctl nodes conditions {node}"
+            ),
+        };
 
     private static bool Has(Incident incident, string type, string name) =>
         incident.Attachments.Any(record => record.Attachment.Type == type && record.Attachment.Name == name);

@@ -83,7 +83,7 @@ public sealed class QuarantineTests : IDisposable
         (await RunAsync("nodes quarantine cn[1-2]")).Error.ShouldContain("cn2");
         await SaysAsync("nodes quarantine cn1,n1 --why fans", "quarantined 2 nodes: cn1,n1");
         var quarantine = (await cluster[1].IncidentsAsync())!.Single(one => one.VictimNodeName == "n1");
-        (await RunAsync($"events close {quarantine.Id}")).Error.ShouldContain("rasctl nodes release n1");
+        (await RunAsync($"events close {quarantine.Id}")).Error.ShouldContain($"release n1 --order {quarantine.Id}");
         var own = new AgentConditionsRequest
         {
             Condition = new() { Type = "quarantine" },
@@ -95,6 +95,8 @@ public sealed class QuarantineTests : IDisposable
         await NotifiedAsync("cn1 of real: resolved, critical condition oops cleared");
         await SaysAsync("incidents", "cn1 +condition +cleared ");
         await SaysAsync("nodes quarantine n1 --why DIMM", "quarantined 1 node: n1");
+        await SaysAsync($"events show {quarantine.Id}", $"release n1 --order {quarantine.Id}");
+        (await RunAsync("health")).Out.ShouldContain("release NODE --order INCIDENT");
         await SaysAsync(
             $"nodes release n1 --order {quarantine.Id}",
             @"ended a hold of 1 node: n1\n  ended: n1, order \d+, by .*: fans\n  still held: n1, order \d+, by .*: DIMM"

@@ -50,7 +50,7 @@ internal static class EventsCloseCommand
         {
             { HasConditionActive: true, ConditionActive: false } => "records a condition that has already ended.",
             { Condition.Type: Protocol.Condition.Quarantine } =>
-                $"records a quarantine. To end it: rasctl nodes release {incident.VictimNodeName}",
+                $"records a quarantine. To end it: rasctl nodes release {incident.VictimNodeName} --order {incident.Id}",
             { Condition: { } condition } =>
                 $"records a condition. To end it: rasctl nodes clear {incident.VictimNodeName} --type {condition.Type}",
             { State: IncidentState.Closed, CloseReason: not CloseReason.Operator } => "was already closed.",

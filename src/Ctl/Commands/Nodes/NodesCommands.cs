@@ -160,7 +160,7 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
                     surroundings.Note(
                         isRelease
                             ? "no such node is quarantined."
-                            : "every such node is quarantined already; see rasctl nodes conditions."
+                            : "every such node has this hold already, or the cluster is being upgraded; see rasctl nodes conditions."
                     );
                 }
 
