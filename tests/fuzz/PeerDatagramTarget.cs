@@ -16,13 +16,24 @@ internal sealed class PeerDatagramTarget
 {
     private const ulong LaneKey = 7;
 
-    private static readonly NodeId Sender = new(0);
-    private static readonly NodeId Receiver = new(1);
+    // Instrumented code cannot run before libFuzzer has started.
+    private static readonly Lazy<PeerDatagramTarget> Instance = new(() => new());
 
     private readonly (HeartbeatSocket From, HeartbeatSocket To) plain = (Open(null), Open(null));
     private readonly (HeartbeatSocket From, HeartbeatSocket To) signed = (Open(Sender), Open(Receiver));
     private readonly FrameCipher cipher = FrameCipher.Of(FrameCipher.NewOffer())!;
     private readonly byte[] buffer = new byte[HeartbeatSocket.BytesMax];
+
+    // A signed datagram is accepted only once its sender has seen the receiver's challenge.
+    private PeerDatagramTarget()
+    {
+        signed.To.TrySend(Sender, signed.From.Incoming.LocalEndPoint!.Serialize(), new Beat());
+        Receive(signed.From);
+    }
+
+    private static NodeId Sender => new(0);
+
+    private static NodeId Receiver => new(1);
 
     public static IEnumerable<byte[]> Seeds() =>
         [
@@ -32,7 +43,9 @@ internal sealed class PeerDatagramTarget
             .. Samples.Frames.Select(frame => FrameCodec.Encode(frame, Samples.Now)),
         ];
 
-    public void Run(byte[] input)
+    public static void Run(byte[] input) => Instance.Value.Check(input);
+
+    private void Check(byte[] input)
     {
         foreach (var (from, to) in new[] { plain, signed })
         {
@@ -84,6 +97,7 @@ internal sealed class PeerDatagramTarget
     {
         List<Beat> beats = [];
         List<byte[]> frames = [];
+        socket.Incoming.Poll(TimeSpan.FromSeconds(10), SelectMode.SelectRead);
         socket.TakeAll(socket.Incoming, buffer, beats, Decrypt, kernels: null);
         return (beats, frames);
 

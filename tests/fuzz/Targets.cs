@@ -30,7 +30,7 @@ internal static class Targets
             "text" => Text,
             "panic-log" => PanicLogTarget.Run,
             "text-pack" => TextPackTarget.Run,
-            "peer-datagram" => new PeerDatagramTarget().Run,
+            "peer-datagram" => PeerDatagramTarget.Run,
             "kernel-log" => KernelLogTarget.Run,
             _ => throw new ArgumentException($"unknown target {name}", nameof(name)),
         };
