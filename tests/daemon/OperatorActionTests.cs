@@ -18,7 +18,8 @@ public sealed class OperatorActionTests
         using var second = Client(cluster[2], tls, token);
         var incident = await SampleCrash.PanicAsync(cluster, cluster[3]);
 
-        await OneChangesAsync("nodes/quarantine", """ "hosts": "n2", """);
+        // Another reason would be another hold.
+        await OneChangesAsync("nodes/quarantine", """ "hosts": "n2", """, firstReason: "fans");
         await OneChangesAsync("nodes/release", """ "hosts": "n2", """);
         await OneChangesAsync($"incidents/{incident}/close", "");
         var started = await BothAsync("maintenance", """ "hosts": "n[2-3]", "for": "10h", """);
@@ -36,9 +37,9 @@ public sealed class OperatorActionTests
             .Select(entry => $"{entry.Kind} {entry.Detail}".Trim())
             .ShouldBe(["NodeAction start", "NodeAction release", "Close", "Maintenance", "Unmute", "Unmute"]);
 
-        async Task OneChangesAsync(string path, string members)
+        async Task OneChangesAsync(string path, string members, string firstReason = "noise")
         {
-            var replies = await BothAsync(path, members, firstReason: "noise");
+            var replies = await BothAsync(path, members, firstReason);
             var unchanged = replies.Count(reply =>
                 (string?)reply["error"] == "not_found" || (bool?)reply["changed"] == false || (int?)reply["count"] == 0
             );
