@@ -224,17 +224,25 @@ without_agent=''
 
 # publish PROJECT PROGRAM: into artifacts/PROGRAM; fails if it cannot be compiled ahead in either way.
 publish() {
-    local machine how room=$1 program=$2 status=1
+    local machine how room=$1 program=$2 status=1 cached
     case $(uname -m) in x86_64) machine=x64 ;; aarch64) machine=arm64 ;; *) return 1 ;; esac
     [ -e "/usr/lib/$(uname -m)-linux-gnu/libsqlite3.a" ] || apt_install "libsqlite3.a is missing" libsqlite3-dev
     lock
     : >"artifacts/ahead-$program.log"
+    cached=$(cache_path "$program")
+    if [ -x "$cached" ] && rm -rf "artifacts/$program" && install -D "$cached" "artifacts/$program/$program"; then
+        say "$program: its sources are unchanged, so $cached is used"
+        unlock
+        return 0
+    fi
     for how in PublishAot=true "PublishReadyToRun=true -p:SelfContained=false"; do
         rm -rf "artifacts/$program"
         # shellcheck disable=SC2086 # two arguments
         if run 1800 "${unprofiled[@]}" "$DOTNET" publish "src/$room" -c Release -r "linux-$machine" -p:$how \
             "-p:ArtifactsPath=$root/artifacts/ahead" -o "artifacts/$program" -nologo -v q -tl:off -nodeReuse:false >>"artifacts/ahead-$program.log" 2>&1; then
             status=0
+            # A file that was edited meanwhile may or may not be in the program.
+            [[ $how != PublishAot=true || -z $cached || $cached != "$(cache_path "$program")" ]] || keep "artifacts/$program/$program" "$cached"
             break
         fi
         say "$program could not be built with ${how%%=*}; using a slower build (see artifacts/ahead-$program.log)"
@@ -243,6 +251,17 @@ publish() {
     ! grep 'error IL[0-9]' "artifacts/ahead-$program.log" || fault "$program is not NativeAOT-compatible"
     unlock
     return "$status"
+}
+
+# cache_path PROGRAM: where all checkouts with these sources keep its NativeAOT build, which takes many minutes. Empty without git.
+cache_path() {
+    local hash
+    hash=$(build/source-hash "$(declare -f publish)" 2>/dev/null) && echo "${XDG_CACHE_HOME:-$HOME/.cache}/clusterras/native/$1-$hash"
+}
+
+# keep FILE CACHE-PATH: also deletes what is older than a day.
+keep() {
+    install -D "$1" "$2.$$" && mv "$2.$$" "$2" && find "${2%/*}" -type f -mmin +1440 -delete
 }
 
 compile_programs() { compile_ahead && compile_ahead Ctl rasctl; }
