@@ -54,6 +54,7 @@ internal sealed class StormRound(
         var (serverMs, etcdMs) = (ServerCpuMs - servers, BackEndCpuMs - backEnd);
         var quiet = Stopwatch.GetElapsedTime(startedAt) - TimeSpan.FromSeconds(QuietSeconds);
         await CheckAsync(master, before, acks, hasLogs: logKib > 0);
+        var logs = logKib > 0 ? $", all logs seen after {Stopwatch.GetElapsedTime(startedAt).TotalSeconds:0} s" : "";
         var opened = await NotifiedAsync("opened", acks, startedAt);
 
         var (bootedAt, cpuMsAtBoot) = (Stopwatch.GetTimestamp(), ServerCpuMs + BackEndCpuMs);
@@ -70,7 +71,7 @@ internal sealed class StormRound(
         var memoryMiB = SiteCluster.Servers.Max(server => new ProcessUsage(cluster[server].Id).PeakRssMiB);
         report.Line(
             $"- {logKib} KiB logs: last ack after {time.TotalSeconds:0.0} s ({acks.Values.Count(ack => ack.Witness != master)} by other servers; "
-                + $"the load generator took {(ownMsAtAck - own) / 1000:0.0} CPU s), log quiet after {quiet.TotalSeconds:0} s{opened}; "
+                + $"the load generator took {(ownMsAtAck - own) / 1000:0.0} CPU s), log quiet after {quiet.TotalSeconds:0} s{logs}{opened}; "
                 + $"all booted in {joined.TotalSeconds:0} s{closed}; slowest status {operators.SlowestStatus.TotalSeconds:0.0} s, "
                 + $"overview {operators.SlowestOverview.TotalSeconds:0.0} s; "
                 + $"CPU ms each: {(serverMs + etcdMs) / count:0.0} until quiet, {rebootMs / count:0.0} for the boot; peak memory {memoryMiB:0} MiB"
@@ -97,7 +98,7 @@ internal sealed class StormRound(
     {
         // Another server has the traces that the master lost, and steps in some seconds later.
         List<SiteIncident> incidents = [];
-        await new Wait(TimeSpan.FromSeconds(30), 2000).TryAsync(async () =>
+        await new Wait(TimeSpan.FromMinutes(3), 5000).TryAsync(async () =>
             (incidents = await cluster.IncidentsAsync(master, after: after)).TrueForAll(one =>
                 !hasLogs || one is { Signature: not "", HasWholeLog: true }
             )

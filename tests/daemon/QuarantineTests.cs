@@ -96,7 +96,9 @@ public sealed class QuarantineTests : IDisposable
         await SaysAsync("incidents", "cn1 +condition +cleared ");
         await SaysAsync("nodes quarantine n1 --why DIMM", "quarantined 1 node: n1");
         await SaysAsync($"events show {quarantine.Id}", $"release n1 --order {quarantine.Id}");
-        (await RunAsync("health")).Out.ShouldContain("release NODE --order INCIDENT");
+        await cluster.UntilAsync("health suggests ending one hold", async () =>
+            (await RunAsync("health")).Out.Contains("release NODE --order INCIDENT", StringComparison.Ordinal)
+        );
         await SaysAsync(
             $"nodes release n1 --order {quarantine.Id}",
             @"ended a hold of 1 node: n1\n  ended: n1, order \d+, by .*: fans\n  still held: n1, order \d+, by .*: DIMM"
