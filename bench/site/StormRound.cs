@@ -98,7 +98,7 @@ internal sealed class StormRound(
     {
         // Another server has the traces that the master lost, and steps in some seconds later.
         List<SiteIncident> incidents = [];
-        await new Wait(TimeSpan.FromMinutes(3), 5000).TryAsync(async () =>
+        await new Wait(TimeSpan.FromSeconds(30), 2000).TryAsync(async () =>
             (incidents = await cluster.IncidentsAsync(master, after: after)).TrueForAll(one =>
                 !hasLogs || one is { Signature: not "", HasWholeLog: true }
             )

@@ -108,7 +108,7 @@ public sealed class ScriptTests : IDisposable
             @"in its name\nFAILED lint: exit code 1\n((FAILED|   ) lint: .*\n)+FAILED native: exit code 127\n    native: "
         );
         end.ShouldContain("\nFAILED chaos: exit code 127\n");
-        end.ShouldMatch(@"No such file or directory\n4 passed, \d\d failed, 0 skipped\n$");
+        end.ShouldEndWith("No such file or directory\n4 passed, 26 failed, 0 skipped\n");
     }
 
     [Fact]
