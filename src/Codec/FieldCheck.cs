@@ -106,7 +106,7 @@ public struct FieldCheck
     public long? DurationMs(bool isSet, ulong value, string field) => isSet ? DurationMs(value, field) : null;
 
     public EventKind Kind(ClusterRas.Wire.V1.EventKind value) =>
-        (EventKind)Choice((int)value, (int)EventKind.Condition, "kind");
+        (EventKind)Choice((int)value, (int)EventKind.Scheduler, "kind");
 
     public ReportOrigin Origin(ClusterRas.Wire.V1.ReportDoor value) =>
         (ReportOrigin)Choice((int)value, (int)ReportOrigin.CrashKernel, "door");
@@ -125,8 +125,8 @@ public struct FieldCheck
         (CloseReason)Choice((int)value, (int)Protocol.CloseReason.HeardAgain, "reason");
 
     public NotificationMoment NotificationMoment(ClusterRas.Wire.V1.NoticeMoment value) =>
-        value == ClusterRas.Wire.V1.NoticeMoment.Annotated
-            ? Protocol.NotificationMoment.Annotated
+        value is ClusterRas.Wire.V1.NoticeMoment.Annotated or ClusterRas.Wire.V1.NoticeMoment.Reminder
+            ? (NotificationMoment)value
             : (NotificationMoment)Choice((int)value, (int)Protocol.NotificationMoment.Diagnosed, "moment");
 
     public NotificationStage NotificationStage(ClusterRas.Wire.V1.NoticeStage value) =>

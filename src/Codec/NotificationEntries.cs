@@ -90,6 +90,7 @@ internal static class NotificationEntries
         {
             UntilUnixMs = (ulong)Math.Max(0, muted.UntilUnixMs),
             Maintenance = muted.IsMaintenance,
+            Drains = muted.Drains,
             Warrant = audit,
             MoreNodes = { muted.MoreNodes.Select(static node => (uint)node.Value) },
         };
@@ -136,6 +137,7 @@ internal static class NotificationEntries
         )
         {
             MoreNodes = AgentEntries.Nodes(wire.MoreNodes, ref check),
+            Drains = wire.Drains,
         };
     }
 }

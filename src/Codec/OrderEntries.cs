@@ -11,6 +11,7 @@ internal static class OrderEntries
         var wire = Details(order);
         (wire.Id, wire.Warrant) = (order.Id, audit);
         wire.Nodes.Add(order.Nodes.Select(static node => (uint)node.Value));
+        wire.Notes.Add(order.Notes.Select(OutageEntries.Write));
         return wire;
     }
 
@@ -27,6 +28,7 @@ internal static class OrderEntries
         {
             Id = wire.Id,
             Nodes = AgentEntries.Nodes(wire.Nodes, ref check),
+            Notes = OutageEntries.Notes(wire, ref check),
         };
     }
 
@@ -70,6 +72,12 @@ internal static class OrderEntries
                 Kind = revoke.IsSerial ? V1.OrderKind.RevokeSerial : V1.OrderKind.RevokeHolder,
                 Subject = revoke.Subject,
             },
+            Order.AnnotateOutages notes => new()
+            {
+                Kind = V1.OrderKind.AnnotateOutages,
+                Forced = notes.IsForced,
+                Owner = notes.Owner,
+            },
             Order.Annotate note => new()
             {
                 Kind = V1.OrderKind.Note + (int)note.Kind,
@@ -103,6 +111,10 @@ internal static class OrderEntries
                 audit
             ),
             V1.OrderKind.Remove => new Order.Remove(wire.Forced, audit),
+            V1.OrderKind.AnnotateOutages => new Order.AnnotateOutages(wire.Forced, audit)
+            {
+                Owner = check.Text(wire.Owner, "owner"),
+            },
             V1.OrderKind.Approve => new Order.Approve(Joins(wire, ref check), audit) { Obstacle = reason },
             V1.OrderKind.RevokeHolder => new Order.Revoke(IsSerial: false, subject, audit),
             V1.OrderKind.RevokeSerial when subject.Length == 0 || RevocationRecord.IsSerial(subject) =>

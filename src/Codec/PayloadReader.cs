@@ -193,6 +193,8 @@ internal static class PayloadReader
             },
             V1.EntryPayload.PayloadOneofCase.CommandFinished => CommandEntries.Read(wire.CommandFinished, ref check),
             V1.EntryPayload.PayloadOneofCase.OrderDone => new EntryPayload.OrderDone(),
+            V1.EntryPayload.PayloadOneofCase.Noted => OutageEntries.Read(wire.Noted, ref check),
+            V1.EntryPayload.PayloadOneofCase.SchedulerSeen => OutageEntries.Read(wire.SchedulerSeen, ref check),
             V1.EntryPayload.PayloadOneofCase.ConditionRequested => ConditionEntries.Read(
                 wire.ConditionRequested,
                 ref check

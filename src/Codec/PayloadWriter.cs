@@ -154,6 +154,8 @@ internal static class PayloadWriter
             },
             EntryPayload.CommandFinished finished => new() { CommandFinished = CommandEntries.Write(finished) },
             EntryPayload.OrderDone => new() { OrderDone = new() },
+            EntryPayload.Noted noted => new() { Noted = OutageEntries.Write(noted) },
+            EntryPayload.SchedulerSeen seen => new() { SchedulerSeen = OutageEntries.Write(seen) },
             EntryPayload.ConditionRequested request => new() { ConditionRequested = ConditionEntries.Write(request) },
             EntryPayload.AccessChecked tested => new() { AccessChecked = AccessEntries.Write(tested) },
             EntryPayload.BootDescribed described => new() { BootDescribed = BootEntries.Write(described) },

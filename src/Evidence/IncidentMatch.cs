@@ -9,7 +9,7 @@ public static class IncidentMatch
     /// <summary>A node's panic, reboot and silent incidents, newest first and without drills.</summary>
     public static IEnumerable<Incident> Failures(ClusterState state, NodeId node) =>
         state
-            .OutagesOf(node)
+            .FatalIncidentsOf(node)
             .Where(static incident => incident.Kind.IsFatal() && !incident.IsDrill)
             .OrderByDescending(static incident => incident.Id.Index);
 

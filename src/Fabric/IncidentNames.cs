@@ -29,6 +29,7 @@ public static class IncidentNames
         new(6, "memory", "memory fault", "memory fault", "memory fault", "had a memory fault"),
         new(7, "link", "link change", "link change", "interconnect port changed state", "had a link change"),
         new(8, "condition", "condition", "condition", "condition", "got a condition"),
+        new(9, "scheduler", "scheduler", "scheduler", "out of service", "was taken out of service in the scheduler"),
     ];
 
     /// <summary>The kinds that a source can report, in the order of sysSentry's alarm ids.</summary>

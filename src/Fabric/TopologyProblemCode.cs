@@ -206,4 +206,7 @@ public enum TopologyProblemCode
 
     /// <summary>A kernel log rule that loads, but probably does not do what was meant.</summary>
     IneffectiveRule,
+
+    /// <summary>A value in schedulers.json is invalid.</summary>
+    SchedulerSetting,
 }

@@ -164,6 +164,11 @@ public sealed record TopologyRule(TopologyProblemCode Code, TopologySeverity Sev
             new(NeedsFlag, Warning, "rasd does not start with this file alone"),
             new(CheckOnNode, Note, "whether rasd starts depends on the node's own files and resolver"),
             new(IneffectiveRule, Warning, "the kernel log rule loads, but may never match or set its condition"),
+            new(
+                SchedulerSetting,
+                Error,
+                "rasd keeps its last valid scheduler settings, and without any only marks failed nodes"
+            ),
         ];
 
     private static string NameOf(TopologyProblemCode code)

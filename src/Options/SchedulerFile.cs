@@ -7,7 +7,7 @@ namespace ClusterRas.Options;
 /// <summary>Reads schedulers.json.</summary>
 public static class SchedulerFile
 {
-    private const string PathDefault = "/etc/clusterras/schedulers.json";
+    public const string PathDefault = "/etc/clusterras/schedulers.json";
     private const string PathVariable = "CLUSTERRAS_SCHEDULER_CONFIG";
 
     private static readonly SchedulerSettings Defaults = new();
@@ -147,7 +147,17 @@ public static class SchedulerFile
             RebootsPerHour = values.Get(RebootsPerHour),
             Interval = values.Get(Interval),
         };
-        return (settings, values.Problems.InOrderOfText());
+        var problems = values
+            .Problems.InOrderOfText()
+            .Select(static problem =>
+                problem.Severity == TopologySeverity.Error
+                    ? problem with
+                    {
+                        Code = TopologyProblemCode.SchedulerSetting,
+                    }
+                    : problem
+            );
+        return (settings, [.. problems]);
     }
 
     private static JsonType<TimeSpan> Milliseconds(int min, int max, TimeSpan example) =>

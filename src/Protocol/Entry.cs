@@ -305,6 +305,9 @@ public closed record EntryPayload
         AuditDetails Audit
     ) : Command
     {
+        /// <summary>This maintenance also takes its nodes out of service: see <see cref="MaintenanceDrains"/>. From feature level 10.</summary>
+        public bool Drains { get; init; }
+
         /// <summary>Further nodes, ascending and above <see cref="Node"/>.</summary>
         public EquatableArray<NodeId> MoreNodes { get; init; }
 
@@ -482,13 +485,23 @@ public closed record EntryPayload
             Refusal == OrderRefusal.None
             && Order switch
             {
-                Order.Quarantine or Order.EndConditions or Order.Label or Order.Remove => Order.Nodes.Count > 0,
+                Order.Quarantine or Order.EndConditions or Order.Label or Order.Remove or Order.AnnotateOutages => Order
+                    .Nodes
+                    .Count > 0,
                 Order.Approve approve => approve.Joins.Count > 0,
                 Order.Revoke revoke => revoke.Subject.Length > 0,
                 Order.Annotate note => note.Incident is not null,
                 Order.ChangeIssue change => change.Issue is not null,
             };
     }
+
+    /// <summary>An order adds a note to the first incident of a node's outage. From feature level 10.</summary>
+    /// <param name="Order">The <see cref="Ordered"/> entry that this one carries out, which is audited in its place.</param>
+    public sealed record Noted(IncidentId Incident, OutageNote Note, string By, LogIndex Order) : EntryPayload;
+
+    /// <summary>A node's state in Slurm or Kubernetes has changed. From feature level 10.</summary>
+    /// <param name="Incident">One of the node's outage, which keeps the record. Null in a request: the master opens one.</param>
+    public sealed record SchedulerSeen(NodeId Node, IncidentId? Incident, SchedulerState State) : EntryPayload;
 
     /// <summary>Marks the latest order as carried out: all its entries precede this one.</summary>
     public sealed record OrderDone : EntryPayload;

@@ -30,6 +30,9 @@ public enum EventKind
 
     /// <summary>A <see cref="Protocol.Condition"/> was set. Never reported.</summary>
     Condition = 8,
+
+    /// <summary>Slurm or Kubernetes has a node out of service that no other incident explains. Never reported, and has no handlers.</summary>
+    Scheduler = 9,
 }
 
 /// <summary>What an <see cref="EventKind"/> means for the protocol (protocol.md 9).</summary>
@@ -45,7 +48,12 @@ public static class EventKindRules
 
     /// <summary>The node survives the event and no decision depends on it, so its incident closes at once.</summary>
     public static bool IsOnlyNoted(this EventKind kind) =>
-        kind is EventKind.OutOfMemory or EventKind.MemoryFault or EventKind.LinkChange or EventKind.Condition;
+        kind
+            is EventKind.OutOfMemory
+                or EventKind.MemoryFault
+                or EventKind.LinkChange
+                or EventKind.Condition
+                or EventKind.Scheduler;
 
     /// <summary>A kind that a source may raise.</summary>
     public static bool IsReportable(this EventKind kind) => kind is >= EventKind.PowerOff and <= EventKind.LinkChange;

@@ -37,6 +37,9 @@ public static class FeatureLevels
     /// <summary>A node can have several <see cref="QuarantineHolds"/>. Below this level, a second quarantine changes nothing.</summary>
     public const int SeveralHolds = 10;
 
+    /// <summary>Notes on outages, the scheduler's state and maintenance that drains: see <see cref="Outage"/>.</summary>
+    public const int Outages = 10;
+
     /// <summary>The highest level that this build supports. A new cluster starts at it.</summary>
     public const int Supported = 10;
 }

@@ -127,7 +127,10 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         nodes = new LiveDirectory(activeTopology, states);
         agents = new AgentLiveness(self.Node, activeTopology, states, peers, step);
         var liveness = new SiteLiveness(new MemberLiveness(context, watch, backend), agents);
-        master = new MasterMachine(self.Node, activeTopology, nodes, liveness, options, step, raft, states, this);
+        master = new MasterMachine(self.Node, activeTopology, nodes, liveness, options, step, raft, states, this)
+        {
+            Clock = entryClock,
+        };
         compactor = new LogCompactor(
             new SnapshotSchedule(self.Node, activeTopology, options),
             options,

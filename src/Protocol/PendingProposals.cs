@@ -224,6 +224,7 @@ internal sealed class PendingProposals(BackendContext context, ulong nonce, Back
         {
             EntryPayload.Notified notified => notified.Incident,
             EntryPayload.Attached attached => attached.Incident,
+            EntryPayload.SchedulerSeen seen => seen.Incident,
             _ => null,
         };
 

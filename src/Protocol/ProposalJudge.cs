@@ -130,6 +130,7 @@ internal sealed class ProposalJudge
             EntryPayload.Revoked revoked => Revocations.Holds(revoked),
             EntryPayload.SessionEnded end => Revocations.Sessions.Contains(end.Session),
             EntryPayload.AccessChecked tested => State.Proofs.Holds(tested),
+            EntryPayload.SchedulerSeen seen => SchedulerRules.IsRecorded(State, seen),
             EntryPayload.BootDescribed described => State.Boots.Holds(described),
             EntryPayload.Opened { IsFoundAtBoot: true } ended => UncleanEnd.Find(State, ended.Victim, ended.Boot)
                 is not null,

@@ -8,6 +8,9 @@ namespace ClusterRas.Schedulers;
 /// <summary>The slow questions before a step: the site's check before a release, and the proof of death before an eviction.</summary>
 internal static class Preconditions
 {
+    private const int OutputBytes = 4096;
+    private const int OutputLengthMax = 200;
+
     // Only a signed report can become a proof, and it does so soon.
     private static readonly TimeSpan ProofComesWithin = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan ProofWaitMin = TimeSpan.FromSeconds(3);
@@ -33,16 +36,22 @@ internal static class Preconditions
         var command = new ProcessCommand("/bin/sh", ["-c", "exec \"$0\" \"$@\" >&2", .. settings.Check, step.Name])
         {
             Environment = [("CLUSTERRAS_NODE", step.Node), ("CLUSTERRAS_POWERED_DOWN", step.IsPoweredDown ? "1" : "0")],
-            Output = null,
-            Error = null,
+            Error = new(OutputBytes, KeepsTail: true),
         };
         var result = await ProcessRunner.RunAsync(command, settings.CheckTimeout, stop);
         var start = $"{step.Name} stays out of service: the check";
+        var lastLines = result
+            .Error.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+            .TakeLast(3);
+        var output =
+            result.Error.Trim().Length > 0
+                ? $": {PlainText.Of(string.Concat(string.Join("; ", lastLines).TakeLast(OutputLengthMax)))}"
+                : "";
         return result switch
         {
             { ExitCode: 0 } => null,
-            { ExitCode: { } code } => $"{start} exited with {code}",
-            { IsTimedOut: true } => $"{start} did not end within {settings.CheckTimeout.TotalSeconds} s",
+            { ExitCode: { } code } => $"{start} exited with {code}{output}",
+            { IsTimedOut: true } => $"{start} did not end within {settings.CheckTimeout.TotalSeconds} s{output}",
             _ => $"{start} {result.Summary}",
         };
     }

@@ -200,7 +200,7 @@ public sealed record AgentSummary(
             }
             else if (
                 state == NodeState.Unreachable
-                && status.State.OutagesOf(node).LastOrDefault() is { Closed: CloseReason.Operator } outage
+                && status.State.FatalIncidentsOf(node).LastOrDefault() is { Closed: CloseReason.Operator } outage
                 && status.State.IsCurrentBoot(outage, announcedBoot: null)
             )
             {

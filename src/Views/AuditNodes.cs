@@ -35,6 +35,8 @@ public static class AuditNodes
         {
             Order.Annotate note => TriageView.ActionOf(note),
             Order.ChangeIssue change => TriageView.ActionOf(change),
+            Order.AnnotateOutages notes => TriageView.ActionOf(notes),
+            Order.Quarantine { Notes.Count: > 0 } => ("quarantine", $"start, {TriageView.FieldsOf(order.Notes)}"),
             Order.Quarantine => ("quarantine", "start"),
             Order.Release => ("quarantine", "release"),
             Order.Clear clear => (

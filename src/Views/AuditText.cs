@@ -19,7 +19,8 @@ public static class AuditText
             ActKind.Map => $"applied topology version {entry.MapVersion}",
             ActKind.Stop => $"requested a drain of {entry.NodeName}",
             ActKind.Keep => $"ended the drain of {entry.NodeName}",
-            ActKind.Maintenance => $"started maintenance of {Nodes(entry.NodeName)}{Period(entry)}",
+            ActKind.Maintenance =>
+                $"started maintenance of {Nodes(entry.NodeName)}{Period(entry)}{After(", ", entry.Detail)}",
             ActKind.Mute when entry.Detail.Length > 0 =>
                 $"muted {entry.Detail} of {Nodes(entry.NodeName)}{Period(entry)}",
             ActKind.Mute => $"muted {Nodes(entry.NodeName)}{Period(entry)}",
@@ -38,6 +39,11 @@ public static class AuditText
         (entry.Action, entry.Detail) switch
         {
             ("quarantine", "start") => $"quarantined {entry.NodeName}",
+            ("quarantine", var fields) when fields.Split(", ", 2) is ["start", var rest] =>
+                $"quarantined {entry.NodeName} ({rest})",
+            ("take_outage", var how) => $"took the outage of {entry.NodeName}{After(" ", how)}",
+            ("untake_outage", var how) => $"left the outage of {entry.NodeName} without an owner{After(" ", how)}",
+            ("note_outage", var fields) => $"added a note to the outage of {entry.NodeName}{After(": ", fields)}",
             ("quarantine", "release") => $"released a quarantine of {entry.NodeName}",
             ("clear", var condition) => $"cleared {condition} on {entry.NodeName}",
             ("approve", var joins) => $"approved the join of {joins}",

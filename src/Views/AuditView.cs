@@ -53,7 +53,7 @@ public static class AuditView
                 shown.Kind = muted.IsMaintenance ? V1.ActKind.Maintenance : V1.ActKind.Mute;
                 shown.NodeName = AuditNodes.Of(muted, view.Name);
                 shown.UntilUnixMs = (ulong)muted.UntilUnixMs;
-                shown.Detail = string.Join(", ", muted.Kinds.Select(EnumNames.Keyword));
+                shown.Detail = muted.Drains ? "with a drain" : string.Join(", ", muted.Kinds.Select(EnumNames.Keyword));
                 Sign(shown, muted.Audit);
                 break;
             case EntryPayload.AgentsRemoved removed:

@@ -11,8 +11,7 @@ public sealed record ConditionGroup(Condition Latest, int Count, string Hosts);
 
 /// <summary>A site's active conditions, in a size that does not grow with the site.</summary>
 /// <param name="Groups">Worst first. Nodes choose the types, so there are at most 50.</param>
-/// <param name="Problems">For the health judgement.</param>
-public sealed record ConditionSummary(IReadOnlyList<ConditionGroup> Groups, IReadOnlyList<HealthProblem> Problems)
+public sealed record ConditionSummary(IReadOnlyList<ConditionGroup> Groups)
 {
     private const int GroupsMax = 50;
     private const int TypesNamed = 8;
@@ -24,6 +23,19 @@ public sealed record ConditionSummary(IReadOnlyList<ConditionGroup> Groups, IRea
     public static ConditionSummary Of(NodeStatus status) =>
         Cache.GetValue(status.State.Conditions, index => Create(index, status.Nodes));
 
+    /// <summary>For the health judgement. A node whose outage has an owner is no problem, because that person deals with it.</summary>
+    public static IEnumerable<HealthProblem> Problems(NodeStatus status)
+    {
+        var owned = OutageSummary.Of(status).Owned;
+        return status
+            .State.Conditions.Active.Where(record =>
+                record.Condition.Severity > ConditionSeverity.Info && !owned.Contains(record.Node)
+            )
+            .GroupBy(static record => (record.Condition.Severity, record.Condition.Type == Condition.Quarantine))
+            .OrderByDescending(static same => same.Key)
+            .Select(same => Problem([.. same], Group(same, status.Nodes)));
+    }
+
     private static ConditionSummary Create(ConditionIndex index, SiteDirectory site)
     {
         var groups = index
@@ -32,12 +44,7 @@ public sealed record ConditionSummary(IReadOnlyList<ConditionGroup> Groups, IRea
             .ThenBy(static same => same.Key.Type, StringComparer.Ordinal)
             .Take(GroupsMax)
             .Select(same => Group(same, site));
-        var problems = index
-            .Active.Where(static record => record.Condition.Severity > ConditionSeverity.Info)
-            .GroupBy(static record => (record.Condition.Severity, record.Condition.Type == Condition.Quarantine))
-            .OrderByDescending(static same => same.Key)
-            .Select(same => Problem([.. same], Group(same, site)));
-        return new([.. groups], [.. problems]);
+        return new([.. groups]);
     }
 
     private static ConditionGroup Group(IEnumerable<ConditionRecord> records, SiteDirectory site)

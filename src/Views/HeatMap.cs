@@ -33,7 +33,7 @@ public static class HeatMap
         var by = keys.Contains(request.By) ? request.By : keys.FirstOrDefault("");
         var groups = found
             .GroupBy(cell => status.Nodes.LabelsOf(cell.Id).FirstOrDefault(label => label.Key == by).Value ?? "")
-            .OrderBy(static group => (group.Min(static cell => (int)cell.Fact), -group.Count(HasProblem)))
+            .OrderBy(static group => (group.Min(RankOf), -group.Count(HasProblem)))
             .ThenBy(static group => group.Key, Comparer<string>.Create(NodeQuery.Compare))
             .ToList();
         var attention = Array.FindAll(all, cell => NeedsAttention(status, cell));
@@ -47,7 +47,7 @@ public static class HeatMap
             Groups = { groups.Take(GroupsMax).Select(Group) },
             OmittedGroups = (uint)Math.Max(0, groups.Count - GroupsMax),
             Nodes = { found.Length <= DetailedMax ? found.Select(InDetail) : [] },
-            Attention = { attention.OrderBy(static cell => cell.Fact).Take(AttentionMax).Select(InDetail) },
+            Attention = { attention.OrderBy(RankOf).Take(AttentionMax).Select(InDetail) },
             AttentionCount = (uint)attention.Length,
         };
 
@@ -71,12 +71,16 @@ public static class HeatMap
                 .Take(KeysMax),
         ];
 
-    private static bool HasProblem(Cell cell) => cell.Fact < NodeFact.Maintenance;
+    /// <summary>A node that only the scheduler keeps out of service ranks with the warnings.</summary>
+    private static int RankOf(Cell cell) => (int)(cell.Fact == NodeFact.Out ? NodeFact.Warning : cell.Fact);
+
+    private static bool HasProblem(Cell cell) => RankOf(cell) < (int)NodeFact.Maintenance;
 
     /// <summary>Open failures have their own list. Without a quorum every node is unknown, which singles out none.</summary>
     private static bool NeedsAttention(NodeStatus status, Cell cell) =>
         HasProblem(cell)
         && status.State.OpenFatal(cell.Id) is null
+        && cell.Fact != NodeFact.Out
         && (cell.Fact != NodeFact.Unknown || status.StateOf(cell.Id) != NodeState.Up);
 
     private static V1.HeatGroup Group(IGrouping<string, Cell> group) =>

@@ -29,6 +29,7 @@ public sealed class MuteMessages(NodeStatus status, long? nowUnixMs = null)
             Kinds = { muted.Kinds.Select(static kind => (V1.EventKind)kind) },
             UntilUnixMs = (ulong)muted.UntilUnixMs,
             Maintenance = muted.IsMaintenance,
+            Drain = muted.Drains,
             By = muted.Audit.By,
             Why = muted.Audit.Why,
         };
@@ -40,7 +41,7 @@ public sealed class MuteMessages(NodeStatus status, long? nowUnixMs = null)
     {
         var kinds = mute.Kinds.Count == 0 ? "" : $"{string.Join(", ", mute.Kinds.Select(EnumNames.Keyword))} of ";
         var nodes = mute.NodeName.Length == 0 ? "any node" : mute.NodeName;
-        return $"{(CoversEverything(mute) ? "all notifications" : kinds + nodes)}{(mute.Maintenance ? " (maintenance)" : "")}";
+        return $"{(CoversEverything(mute) ? "all notifications" : kinds + nodes)}{(mute.Drain ? " (maintenance, drained)" : mute.Maintenance ? " (maintenance)" : "")}";
     }
 
     /// <summary>What one node's mutes amount to: <c>maintenance</c>, <c>all</c>, or the muted kinds; empty: it has none.</summary>

@@ -24,6 +24,11 @@ public sealed record NextStep(string Text, string Command = "")
             { Kind: EventKind.Condition } => new(
                 "None: this condition has ended, and its release did not keep the details."
             ),
+            { Kind: EventKind.Scheduler, Scheduler: [.., { State.IsOut: true }] } => new(
+                $"{node} is out of service in the scheduler.",
+                $"rasctl nodes out {node}"
+            ),
+            { Kind: EventKind.Scheduler } => new($"None: the scheduler has {node} in service again."),
             { Kind: EventKind.OutOfMemory } => new($"Check which workload exhausted the memory of {node}."),
             { Kind: EventKind.MemoryFault } => new($"Have the memory of {node} checked if this recurs."),
             { Kind: EventKind.LinkChange } => new("Check the cable and switch port if the change was not planned."),

@@ -25,4 +25,7 @@ public enum NodeFact
     Healthy,
 
     Off,
+
+    /// <summary>It is out of service: see <see cref="Protocol.Outage"/>.</summary>
+    Out,
 }

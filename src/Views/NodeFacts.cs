@@ -16,11 +16,12 @@ public sealed class NodeFacts(NodeStatus status, long? nowUnixMs = null)
 
     private readonly long now = nowUnixMs ?? ClusterTime.UnixMs;
     private readonly PlannedAbsences absences = new(status, nowUnixMs);
+    private readonly OutageFinder outages = new(status);
     private readonly bool isCurrent = HealthViewBuilder.Blocker(status) is null;
 
     /// <summary>The word of each <see cref="NodeFact"/>, in its order.</summary>
     public static IReadOnlyList<string> Words { get; } =
-    ["down", "quarantined", "critical", "warning", "unknown", "never_joined", "maintenance", "healthy", "off"];
+    ["down", "quarantined", "critical", "warning", "unknown", "never_joined", "maintenance", "healthy", "off", "out"];
 
     /// <exception cref="FormatException">No fact has this word.</exception>
     public static NodeFact Parse(string word) =>
@@ -35,7 +36,7 @@ public sealed class NodeFacts(NodeStatus status, long? nowUnixMs = null)
     public bool Has(NodeId node, NodeFact fact) => Has(node, status.StateOf(node), fact);
 
     /// <summary>See <see cref="PlannedAbsences"/>.</summary>
-    public bool IsPlanned(NodeId node) => absences.Covers(node, status.StateOf(node));
+    public bool IsPlanned(NodeId node) => absences.IsIntended(node, status.StateOf(node));
 
     /// <summary>The fact that colours the node. A planned absence is no problem, so it yields to maintenance.</summary>
     public NodeFact Foremost(NodeId node)
@@ -53,6 +54,7 @@ public sealed class NodeFacts(NodeStatus status, long? nowUnixMs = null)
         {
             NodeState.Off or NodeState.ShuttingDown => NodeFact.Off,
             _ when Has(node, state, NodeFact.Maintenance) => NodeFact.Maintenance,
+            _ when Has(node, state, NodeFact.Out) => NodeFact.Out,
             NodeState.NeverJoined => NodeFact.NeverJoined,
             _ => NodeFact.Healthy,
         };
@@ -78,6 +80,7 @@ public sealed class NodeFacts(NodeStatus status, long? nowUnixMs = null)
             NodeFact.NeverJoined => state == NodeState.NeverJoined,
             NodeFact.Maintenance => status.State.NotificationRules.IsInMaintenance(node, now),
             NodeFact.Healthy => Foremost(node) == NodeFact.Healthy,
+            NodeFact.Out => outages.Of(node) is not null,
             _ => state == NodeState.Off,
         };
 
@@ -88,7 +91,7 @@ public sealed class NodeFacts(NodeStatus status, long? nowUnixMs = null)
         state switch
         {
             NodeState.Degraded or NodeState.AgentDown => true,
-            NodeState.Off or NodeState.ShuttingDown => !absences.Covers(node, state),
+            NodeState.Off or NodeState.ShuttingDown => !absences.IsIntended(node, state),
             NodeState.Up => status.PanicReporting.CaptureOf(node).IsImpaired,
             _ => false,
         };

@@ -75,6 +75,7 @@ public static class NodeMessages
             Conditions = { status.State.Conditions.ActiveOf(node.Id).Select(ConditionMessages.Of) },
             Mutes = { (mutes ?? new(status)).Covering(node.Id) },
             Quarantined = status.State.Conditions.IsQuarantined(node.Id),
+            Outage = new OutageFinder(status).Of(node.Id) is { } outage ? OutageMessages.Of(status, outage) : null,
             Life = status.State.NodeBoots.TryGetValue(node.Id, out var boots) ? StatusView.Of(boots.Current) : null,
         };
         if (status.State.OpenFatal(node.Id) is { } open)

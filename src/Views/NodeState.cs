@@ -129,7 +129,8 @@ public static class NodeStates
 
         // Closing its incident does not switch a node on.
         var isOff =
-            status.State.OutagesOf(node).LastOrDefault() is { Closed: CloseReason.Operator, IsOutlived: false } last
+            status.State.FatalIncidentsOf(node).LastOrDefault()
+                is { Closed: CloseReason.Operator, IsOutlived: false } last
             && last.Boot == status.State.NodeBoots.GetValueOrDefault(node)?.Current
             && Shutdowns.StaysDown(last);
         return isOff ? NodeState.Off : state;

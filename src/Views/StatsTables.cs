@@ -16,7 +16,7 @@ public static partial class StatsTables
 
     /// <summary>The tables of a report.</summary>
     public static IReadOnlyList<string> Names { get; } =
-    ["summary", "intervals", "nodes", "kernels", "models", "signatures"];
+    ["summary", "intervals", "nodes", "kernels", "models", "signatures", "outages"];
 
     /// <summary>Failures per node-day; null: there was no running time.</summary>
     public static double? Rate(int failures, double nodeDays) => nodeDays > 0 ? failures / nodeDays : null;
@@ -26,6 +26,14 @@ public static partial class StatsTables
         nodeDays > 0 || downtimeMs > 0
             ? nodeDays / (nodeDays + ((double)downtimeMs / TimeSpan.MillisecondsPerDay))
             : null;
+
+    public static long LostMs(OutageStats row) => row.JobsMs + row.RebootMs + row.TestMs + row.BudgetMs + row.PersonMs;
+
+    /// <summary>The share of its nodes' time in the cluster, from 0 to 1; null: the row has no nodes of its own.</summary>
+    public static double? InService(OutageStats row) =>
+        row.MemberMs > 0 ? 1 - ((double)LostMs(row) / row.MemberMs) : null;
+
+    public static double Hours(long ms) => Math.Round((double)ms / TimeSpan.MillisecondsPerHour, 4);
 
     /// <summary>One of <see cref="Names"/>, with a header line. Times are UTC, in a form that spreadsheets read.</summary>
     public static string Csv(StatsJson report, string table)
@@ -38,6 +46,7 @@ public static partial class StatsTables
             Kernels = { new GroupStats() },
             Models = { new GroupStats() },
             Signatures = { new SignatureStats() },
+            Outages = { new OutageStats() },
         };
         var header = Rows(StatsJson.Of(blank), table)
             .Single()

@@ -46,6 +46,7 @@ public sealed class StatusView(
             Conditions = { ConditionMessages.Groups(status) },
             Mutes = { mutes.Listed },
             MuteCount = (uint)mutes.Count,
+            OutOfService = (uint)OutageSummary.Of(status).All.Count,
             FeatureLevel = new V1.FeatureLevelView
             {
                 Level = (uint)status.State.FeatureLevel,

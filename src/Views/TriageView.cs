@@ -51,16 +51,8 @@ public static class TriageView
         };
 
     /// <summary>For people, without its time.</summary>
-    public static string Describe(V1.NoteView note)
-    {
-        var kind = note.Kind switch
-        {
-            V1.NoteKind.Take => NoteKind.Take,
-            V1.NoteKind.Untake => NoteKind.Untake,
-            _ => NoteKind.Note,
-        };
-        return IncidentNote.Describe(kind, note.By, note.Text);
-    }
+    public static string Describe(V1.NoteView note) =>
+        IncidentNote.Describe((NoteKind)(note.Kind - 1), note.By, note.Text);
 
     /// <summary>An order's action and detail, as the audit log names them.</summary>
     public static (string Action, string Detail) ActionOf(Order.Annotate order) =>
@@ -79,6 +71,26 @@ public static class TriageView
             IssueChange.MarkFixed => ("mark_fixed", Describe(order.Issue)),
             _ => ("forget_issue", Describe(order.Issue)),
         };
+
+    /// <inheritdoc cref="ActionOf(Order.Annotate)"/>
+    public static (string Action, string Detail) ActionOf(Order.AnnotateOutages order) =>
+        order.Notes switch
+        {
+            [{ Kind: NoteKind.Take }] => ("take_outage", order.IsForced ? "by force" : ""),
+            [{ Kind: NoteKind.Untake }] => ("untake_outage", order.IsForced ? "by force" : ""),
+            var notes => ("note_outage", FieldsOf(notes)),
+        };
+
+    /// <summary>Such as "ticket OPS-7, due date removed"; empty: the notes change neither.</summary>
+    public static string FieldsOf(EquatableArray<OutageNote> notes) =>
+        string.Join(
+            ", ",
+            notes
+                .Where(static note => note.Kind is NoteKind.Ticket or NoteKind.Due)
+                .Select(static note =>
+                    $"{(note.Kind == NoteKind.Due ? "due date" : "ticket")} {(note.Text.Length > 0 ? note.Text : "removed")}"
+                )
+        );
 
     /// <summary>For the daemon's log: what an operator did, without the subject and the reason.</summary>
     public static string Sentence(Order.Annotate order) =>
@@ -103,16 +115,11 @@ public static class TriageView
             ? ""
             : $"{issue.Signature}, pages {EnumNames.Word((V1.IssuePaging)issue.Paging)}: {issue.Note} {issue.Link}".TrimEnd();
 
-    private static V1.NoteView Of(IncidentNote note) =>
+    internal static V1.NoteView Of(IncidentNote note) =>
         new()
         {
             LogIndex = (ulong)note.Index.Value,
-            Kind = note.Kind switch
-            {
-                NoteKind.Take => V1.NoteKind.Take,
-                NoteKind.Untake => V1.NoteKind.Untake,
-                _ => V1.NoteKind.Note,
-            },
+            Kind = (V1.NoteKind)(note.Kind + 1),
             By = note.By,
             Text = note.Text,
             UnixMs = (ulong)note.UnixMs,

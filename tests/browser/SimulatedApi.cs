@@ -22,6 +22,7 @@ internal sealed class SimulatedApi(Protocol.NodeStatus status)
         );
         Get("nodes", query => NodeListJson.Of("n01", NodeMessages.List(status, NodeFilter(query), null, "1")));
         Get("incidents", query => IncidentListJson.Of("n01", Incidents(query["state"] == "open"), new(message)));
+        Get("outages", _ => OutageListJson.Of("n01", OutageMessages.List(status, new() { Count = 10 }, _ => true)));
         routes.MapGet("/api/v1/stream", StreamAsync);
 
         void Get(string path, Func<IQueryCollection, IReply> answer) =>

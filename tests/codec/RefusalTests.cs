@@ -115,8 +115,8 @@ public sealed class RefusalTests
 
     [Fact]
     public void Kind_OfALaterVersion_IsRefused() =>
-        Refusal(frame => frame.Reporting.Report.Words.Id.Kind = (V1.EventKind)9, Reporting())
-            .ShouldBe("kind is 9: not known here");
+        Refusal(frame => frame.Reporting.Report.Words.Id.Kind = (V1.EventKind)99, Reporting())
+            .ShouldBe("kind is 99: not known here");
 
     [Fact]
     public void Kind_Negative_IsRefused() =>

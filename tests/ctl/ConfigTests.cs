@@ -24,6 +24,7 @@ public sealed class ConfigTests : IDisposable
     [InlineData("schedulers.json", "{}", 0, "scheduler settings")]
     [InlineData("next.json", """{ "mark": ["silent"], "drain_max_percent": 5 }""", 0, "scheduler settings")]
     [InlineData("schedulers.json", """{ "check_timeout_ms": -1 }""", 1, "schedulers.json:1:23: error")]
+    [InlineData("schedulers.json", """{ "drain": 1 }""", 1, "why: rasd keeps its last valid scheduler settings")]
     [InlineData("schedulers.json", """{ "drian": false }""", 1, "\"drain\"")]
     public async Task Check_ReadsSchedulerSettings(string name, string text, int exitCode, string said)
     {
@@ -31,6 +32,18 @@ public sealed class ConfigTests : IDisposable
 
         run.Out.ShouldContain(said);
         run.ExitCode.ShouldBe(exitCode);
+    }
+
+    [Fact]
+    public async Task Check_OfANodeFile_ReadsTheSchedulerSettingsThatItNames()
+    {
+        var settings = Write("next.json", """{ "drain_max_percent": 0 }""");
+        var node =
+            $$"""{ "version": 1, "topology": "/nowhere/map.json", "scheduler": "slurm", "scheduler_config": "{{settings}}" }""";
+        var run = await Run.OfAsync("config", "check", Write("rasd.json", node));
+
+        run.Out.ShouldContain("next.json:1:24: error");
+        run.ExitCode.ShouldBe(1);
     }
 
     [Fact]

@@ -81,7 +81,7 @@ public sealed class NodesTests : IAsyncLifetime
     public async Task List_AsJson_OrAsAHostListOfAllPages()
     {
         (await AskAsync("nodes list --limit 1 --json")).Out.ShouldBe(
-            """{"node":"n01","age_ms":5,"count":1500,"states":[{"state":"up","count":1500}],"more":true,"nodes":[{"name":"cn1","id":32,"role":"agent","state":"up","facts":[],"planned":false,"unauthenticated_panic":false,"addresses":["10.0.0.1:7400"],"kernel":"6.1\n","version":null,"problems":[],"capture":"module","capture_gives":"the kernel sends a signed report and its stack trace at once","capture_impaired":false,"panic_reporting":"armed","labels":{"rack":"r1"},"open_incident":null,"quarantined":false,"conditions":[],"life":null,"mutes":[]}]}"""
+            """{"node":"n01","age_ms":5,"count":1500,"states":[{"state":"up","count":1500}],"more":true,"nodes":[{"name":"cn1","id":32,"role":"agent","state":"up","facts":[],"planned":false,"unauthenticated_panic":false,"addresses":["10.0.0.1:7400"],"kernel":"6.1\n","version":null,"problems":[],"capture":"module","capture_gives":"the kernel sends a signed report and its stack trace at once","capture_impaired":false,"panic_reporting":"armed","labels":{"rack":"r1"},"open_incident":null,"quarantined":false,"conditions":[],"life":null,"mutes":[],"outage":null}]}"""
                 + "\n"
         );
         (await AskAsync("nodes --hostlist")).ShouldBe(new Run(0, "cn[1-1500]\n", ""));

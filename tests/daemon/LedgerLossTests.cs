@@ -109,7 +109,7 @@ public sealed class LedgerLossTests
     }
 
     private static async Task<bool> IsQuarantinedAsync(RealNode node) =>
-        (await node.StatusAsync())?.Health.Problems.Any(one => one.Code == "quarantined") == true;
+        (await node.StatusAsync())?.Conditions.Any(one => one.Latest.Type == "quarantine") == true;
 
     private static void Damage(RealNode node)
     {

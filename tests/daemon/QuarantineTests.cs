@@ -96,9 +96,7 @@ public sealed class QuarantineTests : IDisposable
         await SaysAsync("incidents", "cn1 +condition +cleared ");
         await SaysAsync("nodes quarantine n1 --why DIMM", "quarantined 1 node: n1");
         await SaysAsync($"events show {quarantine.Id}", $"release n1 --order {quarantine.Id}");
-        await cluster.UntilAsync("health suggests ending one hold", async () =>
-            (await RunAsync("health")).Out.Contains("release NODE --order INCIDENT", StringComparison.Ordinal)
-        );
+        await SaysAsync("nodes show n1", $"way back +rasctl nodes release n1 --order {quarantine.Id}");
         await SaysAsync(
             $"nodes release n1 --order {quarantine.Id}",
             @"ended a hold of 1 node: n1\n  ended: n1, order \d+, by .*: fans\n  still held: n1, order \d+, by .*: DIMM"
@@ -106,7 +104,7 @@ public sealed class QuarantineTests : IDisposable
         await SaysAsync("nodes release n1", @"released 1 node: n1\n  ended: n1, order \d+, by .*: DIMM");
         await SaysAsync("nodes --type quarantine --hostlist", "^cn1$");
         await SaysAsync("audit", "quarantined cn1,n1 .*fans");
-        await NotifiedAsync("n1 of real: resolved, quarantine hold released");
+        receiver.All.ShouldNotContain(one => one.Body.GetRawText().Contains("quarantin", StringComparison.Ordinal));
         await NotifiedAsync("cn1 of real: critical condition oops", "/default");
     }
 

@@ -29,8 +29,11 @@ public sealed class ReportTests : IAsyncLifetime
         var incidents = await cluster.SameOnAllAsync("each word's one ending", list =>
             list.Count == windows.Length && list.All(incident => incident.ReleaseCount == 1)
         );
-        incidents.Select(incident => incident.Reports.Single().WindowMs).ShouldBe(windows);
-        foreach (var (reply, incident) in replies.Zip(incidents))
+
+        // A report whose window is over is answered before it commits, so the next one can overtake it.
+        var byWindow = incidents.OrderBy(incident => incident.Reports.Single().WindowMs).ToList();
+        byWindow.Select(incident => incident.Reports.Single().WindowMs).ShouldBe(windows);
+        foreach (var (reply, incident) in replies.Zip(byWindow))
         {
             ShouldAgree(reply, incident);
         }

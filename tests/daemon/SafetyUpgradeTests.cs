@@ -74,6 +74,18 @@ public sealed class SafetyUpgradeTests : IDisposable
 
         await AskAsync(asked, isOldRasctl, "nodes", "quarantine", "n2", "--why", "memory test");
         await QuarantinedAsync("n2", "n3");
+        foreach (
+            var line in (string[])["nodes quarantine n2 --why test --ticket RMA-1", "maintenance n1 --for 1s --drain"]
+        )
+        {
+            var run = await Rasctl.RunAsync(
+                cluster.TopologyPath,
+                [.. line.Split(' '), "--node", asked.Name, "--credentials", files.Admin, "--timeout", "60s"]
+            );
+            run.Error.Contains("needs every member to be upgraded", StringComparison.Ordinal)
+                .ShouldBe(level < FeatureLevels.Outages, run.Error);
+        }
+
         await AskAsync(asked, isOldRasctl, "nodes", "release", "n2");
         await QuarantinedAsync("n3");
 

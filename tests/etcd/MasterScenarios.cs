@@ -107,6 +107,8 @@ internal static class MasterScenarios
         (await lab.RasctlAsync(1, "recover", "--lost", "n03")).ShouldContain("runs on etcd");
         (await lab.RasctlAsync(1, "cluster", "init", "--without", "n03")).ShouldContain("runs on etcd");
 
+        await lab.RasctlAsync(0, "nodes", "quarantine", "n01", "--why", "GPU", "--ticket", "RMA-1", "--by", "ana");
+        await lab.RasctlAsync(0, "maintenance", "n02", "--for", "1h", "--drain", "--why", "BIOS", "--by", "bob");
         var target = lab.Followers[^1];
         await lab.RasctlAsync(0, "transfer", "--to", target.Name);
         await lab.SettleAsync();
@@ -119,6 +121,13 @@ internal static class MasterScenarios
         await lab.StopAsync(lab.Master);
         (await File.ReadAllTextAsync(lab.Master.LogPath)).ShouldContain("Handed over before stopping");
         await lab.BootAllAsync();
+
+        (await lab.RasctlAsync(0, "nodes", "out")).ShouldMatch(@"n01 .* ana +RMA-1\s+n02 .* bob");
+        await lab.RasctlAsync(0, "nodes", "release", "n01");
+        await lab.RasctlAsync(0, "maintenance", "n02", "--end");
+        await Lab.EventuallyAsync(async () =>
+            (await lab.RasctlAsync(0, "nodes", "out")).ShouldContain("no node is out")
+        );
 
         // Remove the master from the topology.
         var last = lab.Nodes[2];

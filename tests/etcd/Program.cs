@@ -12,7 +12,12 @@ using ClusterRas.EtcdE2e;
         MasterScenarios.PartitionAsync,
         "an isolated master yields; a node alive in etcd is not silent"
     ),
-    ("commands", false, MasterScenarios.CommandsAsync, "transfer, drain, topology changes; voter commands refuse"),
+    (
+        "commands",
+        false,
+        MasterScenarios.CommandsAsync,
+        "transfer, drain, outages, topology changes; voter commands refuse"
+    ),
     ("etcd-leader-killed", false, OutageScenarios.LeaderAsync, "etcd's leader is killed, and then a member hangs"),
     ("etcd-away", true, OutageScenarios.AwayAsync, "no ack without etcd; the outbox is delivered afterwards"),
     ("unknown-outcome", true, OutageScenarios.UnknownOutcomeAsync, "etcd commits, but its answer is lost"),

@@ -7,7 +7,7 @@ public class NumberTests
     [InlineData(
         typeof(EventKind),
         0,
-        "None Silent PowerOff KernelReboot Panic OutOfMemory MemoryFault LinkChange Condition"
+        "None Silent PowerOff KernelReboot Panic OutOfMemory MemoryFault LinkChange Condition Scheduler"
     )]
     [InlineData(typeof(Verdict), 0, "None Recorded Handled Failed Closed UnknownVictim")]
     [InlineData(typeof(ReleaseOutcome), 0, "None Acked Late NoSuchMessage Overtaken Failed NobodyWaits")]
@@ -16,7 +16,7 @@ public class NumberTests
     [InlineData(typeof(GroupCause), 0, "None Seated Died DiskLost Stopped Undone NonVoter=60")]
     [InlineData(typeof(ReportOrigin), 0, "None Device Said Drill KernelModule Logind KernelLog CrashKernel")]
     [InlineData(typeof(Waiter), 0, "Nobody StockRemote StockLocal Ours")]
-    [InlineData(typeof(NotificationMoment), 1, "Opened Closed Escalated Overdue Diagnosed Annotated=19")]
+    [InlineData(typeof(NotificationMoment), 1, "Opened Closed Escalated Overdue Diagnosed Annotated=19 Reminder=20")]
     [InlineData(typeof(NotificationStage), 1, "Started Sent Failed Unknown Muted Inhibited")]
     public void Numbers_ThatStandInLedgers_AreThoseOfEveryVersion(Type kind, int first, string names)
     {

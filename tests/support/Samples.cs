@@ -306,6 +306,25 @@ public static class Samples
         new EntryPayload.NodesLabelled([new(32)], [], new("anna", "", 5)) { Order = new(9) },
         new EntryPayload.Closed(Incident, CloseReason.Operator, "anna") { Request = ulong.MaxValue },
         new EntryPayload.OrderDone(),
+        new EntryPayload.Noted(Incident, new(NoteKind.Ticket, "OPS-7"), "anna", new(9)),
+        new EntryPayload.Noted(Incident, OutageNote.Due(1_800_000_000_000), "anna", new(9)),
+        new EntryPayload.SchedulerSeen(
+            new(32),
+            Incident,
+            new(SchedulerHold.Foreign, "down", OutageWait.Person, "fan", "scontrol update")
+        ),
+        new EntryPayload.SchedulerSeen(new(1), null, SchedulerState.InService),
+        new EntryPayload.Muted(new(1), [], 9, true, new("anna", "", 5)) { Drains = true },
+        new EntryPayload.Ordered(
+            new Order.AnnotateOutages(true, new("anna", "mine", 5))
+            {
+                Id = 14,
+                Nodes = [new(32)],
+                Notes = [new(NoteKind.Take, "mine")],
+                Owner = "bob",
+            },
+            OrderRefusal.Taken
+        ),
         new EntryPayload.Ordered(
             new Order.Annotate(NoteKind.Take, Incident, new("anna", "mine", 5))
             {

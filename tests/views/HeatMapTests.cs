@@ -16,7 +16,7 @@ public sealed class HeatMapTests(ITestOutputHelper output)
         string.Join(' ', site.Groups.Select(group => group.Name)).ShouldBe("r3 r2  r1 r4 r5 r6 r7 r8 r9 r10 r11");
         site.Groups[0].Nodes.Skip(18).Take(2).ShouldBe(["cn99", "cn100"]);
         site.Groups[1].Cells.ShouldStartWith("32176737");
-        Counts(site).ShouldBe("1 down, 1 quarantined, 2 critical, 3 warning, 1 maintenance, 437 healthy");
+        Counts(site).ShouldBe("1 down, 1 quarantined, 2 critical, 3 warning, 1 maintenance, 437 healthy, 3 out");
         site.Attention.Select(node => node.Name).ShouldBe(["cn43", "cn42", "cn41", "cn47"]);
         site.Nodes.ShouldBeEmpty();
     }
@@ -66,7 +66,9 @@ public sealed class HeatMapTests(ITestOutputHelper output)
         var map = Of(status);
 
         Counts(map)
-            .ShouldBe("1 down, 1 quarantined, 2 critical, 3 warning, 2 never_joined, 81 maintenance, 43 healthy");
+            .ShouldBe(
+                "1 down, 1 quarantined, 2 critical, 3 warning, 2 never_joined, 81 maintenance, 43 healthy, 3 out"
+            );
         foreach (var one in map.Facts)
         {
             NodeMessages

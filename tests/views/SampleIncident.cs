@@ -53,6 +53,15 @@ internal sealed class SampleIncident
                 .Log(new EntryPayload.HoldDecided([one.Id], IsHeld: true, null)),
         ["silent-found-at-boot"] = one =>
             one.Rejoin().Open(Opening(EventKind.Silent, null) with { IsFoundAtBoot = true, Handlers = [] }),
+        ["scheduler"] = one =>
+            one.Open(Opening(EventKind.Scheduler, null) with { Handlers = [] })
+                .Log(
+                    new EntryPayload.SchedulerSeen(
+                        Victim,
+                        one.Id,
+                        new(SchedulerHold.Foreign, "down", OutageWait.Person, "Node unexpectedly rebooted")
+                    )
+                ),
         ["condition"] = one => one.Set(DiskError),
         ["quarantine"] = one => one.Set(Condition.OfQuarantine("3 failures in 24 h")),
     };

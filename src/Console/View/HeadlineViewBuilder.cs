@@ -20,12 +20,14 @@ internal static class HeadlineViewBuilder
         "unresponsive",
         "powered off",
         "critical",
+        "shared",
         "unreachable",
         "rasd down",
         "rebooting",
         "no spare voter",
         "muted",
         "quarantined",
+        "out",
         "degraded",
         "warning",
     ];
@@ -37,7 +39,7 @@ internal static class HeadlineViewBuilder
             return new(Level.Bad, Sentence(blocker)) { Fix = blocker.Fix, Parts = [new(Sentence(blocker), Servers)] };
         }
 
-        List<Finding> findings = [.. NodeFindings(status), .. ConditionFindings(status)];
+        List<Finding> findings = [.. NodeFindings(status), .. ConditionFindings(status), .. OutageFindings(status)];
         if (quorum.CanLose <= 0 && quorum.CanLose < ClusterViewBuilder.PlannedSpare(status) && status.Store is null)
         {
             findings.Add(
@@ -162,6 +164,28 @@ internal static class HeadlineViewBuilder
                     count == 1 ? LinkTo(status, same.First()) : $"#/nodes?is={same.Key}"
                 );
             });
+
+    /// <summary>The label that failed nodes share, and the outages that the other findings leave out.</summary>
+    private static IEnumerable<Finding> OutageFindings(NodeStatus status)
+    {
+        var outages = OutageSummary.Of(status);
+        foreach (var shared in outages.SharedCauses)
+        {
+            yield return new("shared", Level.Bad, $"Failed together: {shared}.", "#/out");
+        }
+
+        var unnamed = outages
+            .All.Where(one =>
+                !one.Holds.Any(static hold => hold is { End: null, Kind: HoldKind.Condition or HoldKind.Operator })
+                && (status.StateOf(one.Node).IsRunning() || (one.Node.IsAgent && outages.Owned.Contains(one.Node)))
+            )
+            .ToList();
+        if (unnamed.Count > 0)
+        {
+            var who = unnamed is [var only] ? $"{status.Of(only.Node)} is" : $"{unnamed.Count} nodes are";
+            yield return new("out", Level.Weak, $"{who} out of service.", "#/out");
+        }
+    }
 
     private static string Nodes(int count, string hosts) =>
         count == 1 ? hosts : $"{count} nodes{(hosts.Length <= HostsLengthMax ? $" ({hosts})" : "")}";

@@ -42,7 +42,7 @@ public static class HistoryViewBuilder
     private static string Why(NodeStatus status, NodeId before, long beforeTerm, long unixMs)
     {
         var name = status.Of(before);
-        foreach (var incident in status.State.OutagesOf(before).Reverse())
+        foreach (var incident in status.State.FatalIncidentsOf(before).Reverse())
         {
             if (
                 incident.Kind.IsFatal()

@@ -114,6 +114,15 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
                         ("severity", group.Latest.SeverityName)
                     ))
         ),
+        new(
+            "clusterras.nodes_out",
+            "",
+            "Servers and agents that are out of service, by what they wait for and whether they have an owner.",
+            (status, _) => NodesOut(status)
+        ),
+        One("clusterras.outages_overdue", "Nodes that are still out of service after their due date.", status =>
+            OutageSummary.Of(status).All.Count(static outage => outage.IsOverdue(ClusterTime.UnixMs))
+        ),
         new("clusterras.node_state", "", "1 for each node's current state, as this node sees it.", (status, _) =>
             status.TopologyStatus.Topology.Nodes.Select(
                 (node, at) =>
@@ -306,6 +315,19 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
             );
     }
 
+    private static IEnumerable<Sample> NodesOut(NodeStatus status)
+    {
+        var (now, outages) = (ClusterTime.UnixMs, OutageSummary.Of(status));
+        var counts = outages.All.CountBy(one => (one.WaitsFor(now), outages.Owned.Contains(one.Node))).ToDictionary();
+        return from wait in Enum.GetValues<OutageWait>().Skip(1)
+            from isOwned in (bool[])[false, true]
+            select new Sample(
+                counts.GetValueOrDefault((wait, isOwned)),
+                ("waits_for", EnumNames.Word((Wire.V1.OutageWait)wait)),
+                ("owned", isOwned ? "true" : "false")
+            );
+    }
+
     private static IEnumerable<Sample> Captures(NodeStatus status)
     {
         var now = ClusterTime.UnixMs;
@@ -347,7 +369,7 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
             .Select(id => status.State.Incidents[id].Kind)
             .ToList();
         return Enum.GetValues<EventKind>()
-            .Where(kind => kind is not (EventKind.None or EventKind.Condition))
+            .Where(kind => kind is not (EventKind.None or EventKind.Condition or EventKind.Scheduler))
             .Select(kind => new Sample(open.Count(one => one == kind), ("kind", EnumNames.ConsoleValue(kind))));
     }
 

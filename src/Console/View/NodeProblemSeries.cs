@@ -20,6 +20,7 @@ internal sealed class NodeProblemSeries(NodeStatus status)
 
     private readonly long now = ClusterTime.UnixMs;
     private readonly PlannedAbsences absences = new(status);
+    private readonly OutagePaging outages = new(status);
 
     public IEnumerable<Sample> Samples() =>
         status
@@ -44,10 +45,13 @@ internal sealed class NodeProblemSeries(NodeStatus status)
     private IEnumerable<Problem> ProblemsOf(NodeId node)
     {
         var state = status.StateOf(node);
-        if (state != NodeState.Up && !absences.Covers(node, state))
+        // An agent under repair keeps its series, or the rule for many agents would take it for one that is left out.
+        if (state != NodeState.Up && !absences.IsIntended(node, state))
         {
             var moment = state == NodeState.Rebooting ? NotificationMoment.Overdue : NotificationMoment.Opened;
-            yield return With(new(node, "state", state.Name()), status.State.OpenFatal(node), moment);
+            yield return absences.Covers(node, state)
+                ? new(node, "state", state.Name()) { Notification = "muted" }
+                : With(new(node, "state", state.Name()), status.State.OpenFatal(node), moment);
         }
 
         if (state.IsRunning() && status.PanicReporting.CaptureOf(node) is { IsImpaired: true } capture)
@@ -118,7 +122,12 @@ internal sealed class NodeProblemSeries(NodeStatus status)
         }
 
         var paging = moment == NotificationMoment.Overdue ? IssuePaging.Normal : PagingOf(incident);
-        if (paging == IssuePaging.Muted || status.State.NotificationRules.Find(incident, now) is not null)
+        if (
+            OutagePaging.IsByHand(incident)
+            || outages.IsUpdate(incident)
+            || paging == IssuePaging.Muted
+            || status.State.NotificationRules.Find(incident, now) is not null
+        )
         {
             return "muted";
         }

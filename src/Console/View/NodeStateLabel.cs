@@ -37,6 +37,6 @@ internal static class NodeStateLabel
         && boots.Previous is not null
         && status.At - boots.JoinedAt <= RejoinedFor
         && status
-            .State.OutagesOf(node)
+            .State.FatalIncidentsOf(node)
             .Any(incident => incident.Closed == CloseReason.Rebooted && incident.ClosedAt == boots.CurrentIndex);
 }

@@ -22,6 +22,8 @@ const periods = { "1h": "1 hour", "4h": "4 hours", "12h": "12 hours", "1d": "1 d
 const period = () =>
   h("label", null, "Duration", h("select", { name: "for" }, Object.entries(periods).map(([value, text]) => h("option", { value }, text))));
 
+const drainChoice = () => h("fieldset", null, h("legend", null, "Scheduler"), h("label", null, h("input", { type: "checkbox", name: "drain", value: "true" }), "Drain the node for this window"));
+
 /** @param {Action} action */
 export const ActionButton = (action) => h("button", { type: "button", "aria-haspopup": "dialog", onclick: () => ask(action) }, `${action.button}…`);
 
@@ -47,9 +49,9 @@ const startMaintenance = (node) => ({
   path: "maintenance",
   button: "Start maintenance",
   title: `Start maintenance of ${node}`,
-  effect: "Incidents are still recorded and handlers still run. Nobody is notified, and there is no automatic recovery.",
+  effect: "Incidents are still recorded and handlers still run. Only a real panic is notified, as a warning. There is no automatic recovery.",
   values: { hosts: node },
-  fields: () => [reason(), period()],
+  fields: () => [reason(), period(), drainChoice()],
 });
 
 /** @type {(node: string, windows: Mute[]) => Action} */

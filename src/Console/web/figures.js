@@ -17,7 +17,13 @@ import { dateTime, duration, fact } from "./words.js";
  *   node_count: number, failed_nodes: number, panics: number, lost_jobs?: number, planned: number, interruptions: number, recovered: number,
  *   recovery_median_ms: number | null, recovery_p90_ms: number | null, interval_ms: number, intervals: (Timed & { start_unix_ms: number })[],
  *   nodes: (Timed & { name: string, last_failure_unix_ms: number, outlier: boolean })[], kernels: Group[], models: Group[],
- *   signatures: Signature[] }} Stats
+ *   signatures: Signature[], in_service?: number | null, outage_count: number, lost_node_hours: number, repair_median_ms: number | null,
+ *   outages_by: string | null, outages?: OutageRow[] }} Stats
+ */
+
+/**
+ * @typedef {{ name: string | null, outages: number, lost_node_hours: number, in_service: number | null, repair_median_ms: number | null,
+ *   jobs_hours: number, reboot_hours: number, test_hours: number, budget_hours: number, person_hours: number }} OutageRow
  */
 
 const whole = new Intl.NumberFormat("en", { maximumFractionDigits: 0 });
@@ -47,11 +53,12 @@ export const nodeDays = ({ node_days: days }) => (days > 0 && days < 0.01 ? "< 0
 
 /** @param {Stats} stats */
 export const mainFacts = (stats) => [
+  stats.in_service !== undefined && fact("In service", percent(stats.in_service), `${counted(stats.outage_count, "outage")}, ${counted(stats.lost_node_hours, "node-hour")} lost`),
   fact("Failures", number(stats.failures), `${counted(stats.panics, "panic")}, ${number(stats.failures - stats.panics)} unresponsive`),
   stats.node_days < 1
     ? fact("Failures per node-day", "–", "under one node-day so far")
     : fact("Failures per node-day", number(stats.failures_per_node_day), `in ${counted(stats.node_days, "node-day")}`),
-  fact("Availability", percent(stats.availability), stats.downtime_ms ? `${span(stats.downtime_ms)} of downtime` : "no downtime"),
+  fact("Kernel uptime", percent(stats.availability), stats.downtime_ms ? `${span(stats.downtime_ms)} of downtime` : "no downtime"),
   fact(
     "Median time to recover",
     span(stats.recovery_median_ms),

@@ -9,6 +9,7 @@ import { Incident } from "./incident.js";
 import { Incidents } from "./incidents.js";
 import { Issues } from "./issues.js";
 import { NodeOrList } from "./node.js";
+import { Outages } from "./outages.js";
 import { Pending } from "./pending.js";
 import { afterDraw, beforeDraw, keepPositions } from "./position.js";
 import { Readiness } from "./readiness.js";
@@ -39,8 +40,9 @@ const root = document.getElementById("page");
 /** The entry of `pages` that the address names, and what draws it. */
 function place() {
   const [path = "", number] = pathParts();
-  const [section, title, draw, part] = pages.find(([one]) => one === (path === "issues" ? "incidents" : path)) ?? pages[0];
+  const [section, title, draw, part] = pages.find(([one]) => one === (path === "issues" ? "incidents" : path === "out" ? "nodes" : path)) ?? pages[0];
   const id = Number.parseInt(number, 10);
+  if (path === "out") return { section, part, title: "Out of service", draw: () => h(Outages, null) };
   if (path === "issues") return { section, part, title: "Known issues", draw: () => h(Issues, null) };
   if (path === "incidents" && id > 0) return { section, part, title, draw: () => h(Incident, { key: id, id }) };
   return { section, part, title, draw };

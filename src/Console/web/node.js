@@ -7,6 +7,7 @@ import { mainFacts, minute, span } from "./figures.js";
 import { label } from "./labels.js";
 import { Nodes } from "./nodes.js";
 import { flag, labelsText, nodeFlags, nodeLevel, spaced, stateBadge, worstConditions } from "./nodestate.js";
+import { outagePanel, pastOutageRow } from "./outages.js";
 import { Polled } from "./polled.js";
 import { NodeReadiness } from "./readiness.js";
 import { filters, link, pathParts, setFilters } from "./route.js";
@@ -25,7 +26,7 @@ import { badge, dateTime, empty, table } from "./words.js";
  * @typedef {{ id: number, opened_unix_ms: number | null, kind: string | null, drill: boolean, open: boolean, active: boolean,
  *   outage: Outage | null, cause: string | null, downtime_ms: number | null }} Incident
  * @typedef {{ node: import("./nodestate.js").Node | null, cleared_conditions: import("./conditions.js").Condition[], boots: Boot[],
- *   changes: Change[], incidents: Incident[], warnings: string[] }} View
+ *   changes: Change[], incidents: Incident[], warnings: string[], outages?: import("./outages.js").Outage[] }} View
  */
 
 const rowsAtFirst = 6;
@@ -146,13 +147,16 @@ class NodePage extends Polled {
   sections(view) {
     const { name } = this.props;
     const { node, cleared_conditions: cleared } = view;
+    const past = view.outages?.filter((one) => one.ended_unix_ms) ?? [];
     // What is polled rarely starts over when the node fails or reboots.
     const key = `${node?.open_incident} ${view.boots[0]?.start_unix_ms}`;
     return [
       summary(view),
       view.warnings.map((warning) => h("p", { class: "headline weak" }, warning)),
+      outagePanel(view.outages?.[0]),
       node && node.conditions.length > 0 && [h("h2", null, "Conditions"), h(ConditionTable, { conditions: worstConditions(node), node: name })],
       h(Figures, { key, name }),
+      past.length > 0 && listing("outages", "Earlier outages", ["Since", "Lasted", "Why", "Owner and ticket"], past.map(pastOutageRow)),
       listing("incidents", "Incidents", ["Id", "Time", "Kind", "Downtime", "Cause"], view.incidents.map(incidentRow)),
       listing("changes", "Kernel and firmware changes", ["Time", "What", "From", "To"], view.changes.map(changeRow)),
       listing("boots", "Boots", ["Joined", "Ran for", "Ended", "Kernel", "Taint", "Firmware"], view.boots.map(bootRow)),

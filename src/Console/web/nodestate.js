@@ -41,6 +41,7 @@ export const factLevels = {
   maintenance: "Unknown",
   healthy: "Good",
   off: "Unknown",
+  out: "Weak",
 };
 
 const conditionsShown = 3;
@@ -70,7 +71,7 @@ export function stateBadge(node) {
 /** @param {Node} node The worst of its state and its faults. */
 export function nodeLevel(node) {
   const own = stateLook(node.state, node.planned).level;
-  const faults = node.facts.filter((fact) => ["critical", "warning"].includes(fact)).map((fact) => factLevels[fact]);
+  const faults = node.facts.filter((fact) => ["critical", "warning", "out"].includes(fact)).map((fact) => factLevels[fact]);
   return ["Bad", "Weak"].find((level) => [own, ...faults].includes(level)) ?? own;
 }
 
@@ -98,6 +99,7 @@ export function nodeFlags(node) {
   return [
     ...conditions.slice(0, conditionsShown).map((one) => flag(severityLevel(one.severity), conditionName(one), one.reason)),
     conditions.length > conditionsShown && h("span", { class: "flag" }, `and ${conditions.length - conditionsShown} more`),
+    node.state === "up" && node.facts.includes("out") && !node.facts.includes("critical") && flag("Weak", "out of service"),
     node.state === "up" && node.capture_impaired && flag("Weak", `panic reporting: ${spaced(node.panic_reporting)}`),
     node.facts.includes("maintenance") && flag("Unknown", "maintenance", node.mutes.find((one) => one.maintenance)?.why),
     mutes.length > 0 && muteFlag(mutes),

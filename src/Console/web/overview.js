@@ -4,6 +4,7 @@ import { causeExcerpt, levelOf, sentence } from "./incidents.js";
 import { triageFlags } from "./triage.js";
 import { label } from "./labels.js";
 import { agentSummary } from "./nodes.js";
+import { OutOfService } from "./outages.js";
 import { problems } from "./problems.js";
 import { Reader } from "./reader.js";
 import { panicReporting } from "./reporting.js";
@@ -125,6 +126,7 @@ export function Overview() {
   return [
     h("h1", null, "Overview"),
     !isBlind() && headlineOf(o.headline),
+    h(OutOfService, null),
     h(Site, { first: [openIncidents(), notes.some(Boolean) && h("h2", null, "Warnings and mutes"), notes], last: recentFailures() }),
     h("h2", null, "Cluster"),
     h(

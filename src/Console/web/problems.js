@@ -4,7 +4,7 @@ import { mark } from "./words.js";
 /** @typedef {{ severity: string, code: string, message: string, fix: string }} Problem */
 
 /** The headline, the node cards and the lists beside them show these. */
-const nodeStates = new Set(["open_incident", "agent_down", "degraded", "unreachable", "quarantined", "condition_warning", "condition_critical", "agents_failed"]);
+const nodeStates = new Set(["open_incident", "agent_down", "degraded", "unreachable", "quarantined", "condition_warning", "condition_critical", "agents_failed", "out_of_service", "outage_overdue"]);
 
 /**
  * The health problems that the headline does not name.

@@ -4,7 +4,8 @@ import { FailureChart, intervalName } from "./chart.js";
 import { Download } from "./download.js";
 import { counted, mainFacts, minute, nodeDays, number, percent, span } from "./figures.js";
 import { Polled } from "./polled.js";
-import { pathParts } from "./route.js";
+import { filters, pathParts } from "./route.js";
+import { choice, filterForm } from "./search.js";
 import { v1 } from "./store.js";
 import { issueBadge, signatureLink, webLink } from "./triage.js";
 import { badge, empty, nodeLink, table } from "./words.js";
@@ -58,7 +59,7 @@ function findings(stats) {
 const nodeTable = ({ nodes }) =>
   table(
     "Worst nodes",
-    ["Node", "Failures", "Per node-day", "Downtime", "Availability", "Last failure"],
+    ["Node", "Failures", "Per node-day", "Downtime", "Kernel uptime", "Last failure"],
     nodes.map((row) =>
       h(
         "tr",
@@ -114,6 +115,44 @@ const signatureTable = ({ signatures }) =>
     ),
   );
 
+/** @param {Stats} stats */
+const outageTable = ({ outages = [], outages_by: by }) =>
+  table(
+    "Outages",
+    [by === "cause" ? "Cause" : by === "node" ? "Node" : by, "Outages", "Node-hours lost", "In service", "Median time to repair", "Hours for jobs", "Reboot", "Test", "Budget", "A person"],
+    outages.map((row) =>
+      h(
+        "tr",
+        null,
+        nameCell(by === "node" && row.name ? nodeLink(row.name) : (row.name ?? "none"), false),
+        cells(
+          number(row.outages),
+          number(row.lost_node_hours),
+          percent(row.in_service),
+          span(row.repair_median_ms),
+          ...[row.jobs_hours, row.reboot_hours, row.test_hours, row.budget_hours, row.person_hours].map((hours) => number(hours)),
+        ),
+      ),
+    ),
+  );
+
+/**
+ * The labels to group by are those that the heat map offers.
+ * @extends {Polled<{ by: string }, { keys: string[] }>}
+ */
+class OutageGrouping extends Polled {
+  refreshMs = 60_000;
+
+  path() {
+    return v1("heat-map", { is: "out" });
+  }
+
+  render() {
+    const keys = new Set(["cause", "node", ...(this.state.data?.keys ?? []), this.props.by]);
+    return filterForm(choice("Group by", "by", [...keys].map((key) => [key, key]), this.props.by));
+  }
+}
+
 /** @typedef {{ days: string }} ReportProps */
 
 /** @extends {Polled<ReportProps, Stats>} */
@@ -121,16 +160,16 @@ class Report extends Polled {
   refreshMs = 30_000;
 
   path() {
-    return v1("stats", { since: `${this.props.days}d`, count: top });
+    return v1("stats", { since: `${this.props.days}d`, count: top, ...filters("by") });
   }
 
   /**
    * @param {string} title
-   * @param {"intervals" | "nodes" | "kernels" | "models" | "signatures"} name
+   * @param {"intervals" | "nodes" | "kernels" | "models" | "signatures" | "outages"} name
    */
   heading(title, name) {
-    const text = name !== "intervals" && this.state.data?.[name].length === top ? "All rows as CSV" : "CSV";
-    const path = v1("stats", { since: `${this.props.days}d`, csv: name });
+    const text = name !== "intervals" && this.state.data?.[name]?.length === top ? "All rows as CSV" : "CSV";
+    const path = v1("stats", { since: `${this.props.days}d`, csv: name, ...filters("by") });
     return h("div", { class: "section-title" }, h("h2", null, title), h(Download, { path, name: `clusterras-${name}.csv`, label: `${title}: ${text}` }, text));
   }
 
@@ -142,10 +181,11 @@ class Report extends Polled {
         "p",
         { class: "lead" },
         `${counted(stats.node_count, "node")}, from ${minute(stats.from_unix_ms)}${isCut ? `, where the history of ${stats.server} begins,` : ""} to ${minute(stats.until_unix_ms)}. `,
-        `Not counted: drills, ${counted(stats.planned, "planned reboot")} and ${counted(stats.interruptions, "interruption")} without a reboot.`,
+        `Not counted as failures: drills, ${counted(stats.planned, "planned reboot")} and ${counted(stats.interruptions, "interruption")} without a reboot.`,
       ),
       findings(stats),
       h("dl", { class: "facts" }, mainFacts(stats)),
+      stats.outage_count > 0 && [this.heading("Outages", "outages"), h(OutageGrouping, { by: stats.outages_by ?? "cause" }), outageTable(stats)],
       stats.failures > 0 && [this.heading(`Failures per ${intervalName(stats)}, by kernel`, "intervals"), h(FailureChart, { stats })],
       this.heading("Kernels", "kernels"),
       groupTable("Kernel", stats.kernels, stats),

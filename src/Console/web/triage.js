@@ -22,7 +22,7 @@ const issueRefusals = { replaced: "this issue has been changed since you opened 
 export const pagings = { normal: "As usual", lowered: "Lowered to a warning", muted: "Muted" };
 
 /** @type {Record<string, string>} */
-const ownerChanges = { take: " took it", untake: " left it without an owner" };
+const ownerChanges = { take: " took it", untake: " left it without an owner", ticket: " changed the ticket", due: " changed the due date" };
 
 /** @param {string} signature */
 export const signatureLink = (signature) => h("a", { href: link("incidents", { signature }), title: "All incidents with this signature" }, h("code", null, signature));
@@ -62,7 +62,7 @@ function takeAction(id, owner) {
     fields,
     button: owner ? "Take over" : "Take",
     title: `Take incident ${id}${owner ? ` from ${owner}` : ""}`,
-    effect: "Your colleagues see that you are working on it. Pages and automatic recovery go on.",
+    effect: "Your colleagues see that you are working on it. While the node is out of service, its further faults page nobody. Automatic recovery goes on.",
     values: { from: owner },
   };
 }
@@ -103,7 +103,7 @@ const knownIssue = (issueState, issue, ruleNote) =>
     : ruleNote && h("p", null, h("span", { class: "note" }, "Known issue: "), ruleNote);
 
 /** @param {Note[]} notes */
-function noteList(notes) {
+export function noteList(notes) {
   /** @param {Note} note */
   const item = ({ kind, by, text, unix_ms: at }) =>
     h("li", null, h("span", { class: "note" }, `${dateTime(at)} `), h("bdi", null, `${by}${ownerChanges[kind] ?? ""}${text ? `: ${text}` : ""}`));

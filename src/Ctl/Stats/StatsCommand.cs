@@ -32,25 +32,35 @@ internal sealed class StatsCommand(AskingOptions asking, Surroundings surroundin
         HelpName = "TABLE",
     };
 
+    private readonly Option<string?> by = new("--by")
+    {
+        Description = "Show only the outages, grouped by cause, node or the key of a label",
+        HelpName = "WHAT",
+    };
+
     public static ((string Line, string Says)[] Examples, string Notes) Help { get; } =
         (
             [
                 ("rasctl stats", "the last 30 days"),
                 ("rasctl stats 'cn[001-040]' --since 7d", "one rack, one week"),
-                ("rasctl stats --csv kernels", "rates by kernel, for a spreadsheet"),
+                ("rasctl stats --by rack --csv outages", "lost node-hours by rack, for a spreadsheet"),
             ],
             "A failure is a panic, or a node that stayed unresponsive until it rebooted. See docs/guides/trends.md."
         );
 
     public Command Create()
     {
-        top.Description = "Rows of each ranking (default: 10; all with --json or --csv)";
+        top.Description = "Rows of each ranking (default: 10; all with --by, --json or --csv)";
         csv.AcceptOnlyFromAmong([.. StatsTables.Names]);
-        var command = new Command("stats", "Show failure rates by node, kernel and model, and availability.")
+        var command = new Command(
+            "stats",
+            "Show the time in service, outages, and failure rates by node, kernel and model."
+        )
         {
             hosts,
             since,
             until,
+            by,
             top,
             csv,
         };
@@ -81,7 +91,7 @@ internal sealed class StatsCommand(AskingOptions asking, Surroundings surroundin
         }
         else
         {
-            StatsText.Write(Page.On(surroundings), report);
+            StatsText.Write(Page.On(surroundings), report, isOnlyOutages: request.By.Length > 0);
         }
 
         return ExitCode.Done;
@@ -99,7 +109,10 @@ internal sealed class StatsCommand(AskingOptions asking, Surroundings surroundin
         var request = new GetStatsRequest
         {
             Hosts = parsed.GetValue(hosts) is { } list ? HostArgument.Checked(list) : "",
-            Top = parsed.GetValue(top) ?? (isCsv || isJson ? StatsTables.TopMax : 0),
+            By = parsed.GetValue(by) is ""
+                ? throw RefusedException.Usage("--by is empty; give cause, node or the key of a label.")
+                : parsed.GetValue(by) ?? "",
+            Top = parsed.GetValue(top) ?? (isCsv || isJson || parsed.GetValue(by) is not null ? StatsTables.TopMax : 0),
         };
         if (parsed.GetValue(until) is { } end)
         {

@@ -8,7 +8,7 @@ namespace ClusterRas.Ctl.Stats;
 /// <summary>The statistics for a terminal.</summary>
 internal static class StatsText
 {
-    public static void Write(Page page, StatsReport report)
+    public static void Write(Page page, StatsReport report, bool isOnlyOutages = false)
     {
         var history =
             report.HistoryFromUnixMs > 0
@@ -21,6 +21,21 @@ internal static class StatsText
         }
 
         page.Line($"period:        {Time(report.FromUnixMs)} to {Time(report.UntilUnixMs)}; {history}");
+        // A server of release 0.5.0 does not count outages.
+        if (report.OutageTotal is { } total)
+        {
+            var repair = total.Repaired > 0 ? $"; median time to repair {Span(total.RepairMedianMs)}" : "";
+            page.Line(
+                $"in service:    {Percent(StatsTables.InService(total))}; {NodesText.Counted((uint)total.Outages, "outage")}, {Hours(StatsTables.LostMs(total))} node-hours lost{repair}"
+            );
+        }
+
+        if (isOnlyOutages)
+        {
+            WriteTables(page, Outages(report));
+            return;
+        }
+
         page.Line(
             $"failures:      {report.Failures} on {report.FailedNodes} of {report.NodeCount} nodes (panic: {report.Panics}, unresponsive: {report.Failures - report.Panics})"
         );
@@ -28,7 +43,7 @@ internal static class StatsText
             $"rate:          {Rate(report.Failures, report.NodeDays)} per node-day, in {Number(report.NodeDays)} node-days"
         );
         page.Line(
-            $"availability:  {Percent(report.NodeDays, report.DowntimeMs)}, {Span(report.DowntimeMs)} of downtime"
+            $"kernel uptime: {Percent(report.NodeDays, report.DowntimeMs)}, {Span(report.DowntimeMs)} of downtime"
         );
         if (report.Recovered > 0)
         {
@@ -55,13 +70,18 @@ internal static class StatsText
             page.Line($"{label, -15}{string.Join(' ', report.Intervals.Select(static interval => interval.Failures))}");
         }
 
-        Sheet[] sheets =
-        [
+        WriteTables(
+            page,
+            Outages(report),
             Nodes(report),
             Groups("KERNEL", report.Kernels),
             Groups("MODEL", report.Models),
-            Signatures(report),
-        ];
+            Signatures(report)
+        );
+    }
+
+    private static void WriteTables(Page page, params Sheet[] sheets)
+    {
         foreach (var sheet in sheets.Where(static sheet => sheet.Rows.Count > 0))
         {
             page.Line();
@@ -69,9 +89,46 @@ internal static class StatsText
         }
     }
 
+    /// <summary>The last five columns split the node-hours by what was waited for.</summary>
+    private static Sheet Outages(StatsReport report)
+    {
+        var sheet = new Sheet(
+            Printable.Of(report.OutagesBy.ToUpperInvariant()),
+            "OUTAGES",
+            "NODE-HOURS",
+            "IN SERVICE",
+            "MEDIAN REPAIR",
+            "JOBS",
+            "REBOOT",
+            "TEST",
+            "BUDGET",
+            "PERSON"
+        );
+        foreach (var row in report.Outages)
+        {
+            sheet.Add(
+                Printable.Of(row.Name.Length > 0 ? row.Name : "(none)"),
+                $"{row.Outages}",
+                Hours(StatsTables.LostMs(row)),
+                Percent(StatsTables.InService(row)),
+                row.Repaired > 0 ? Span(row.RepairMedianMs) : "",
+                Hours(row.JobsMs),
+                Hours(row.RebootMs),
+                Hours(row.TestMs),
+                Hours(row.BudgetMs),
+                Hours(row.PersonMs)
+            );
+        }
+
+        return sheet;
+    }
+
+    private static string Hours(long ms) =>
+        ms is > 0 and < 36_000 ? "<0.01" : StatsTables.Hours(ms).ToString("0.##", CultureInfo.InvariantCulture);
+
     private static Sheet Nodes(StatsReport report)
     {
-        var sheet = new Sheet("NODE", "FAILURES", "PER NODE-DAY", "DOWNTIME", "AVAILABILITY", "LAST FAILURE");
+        var sheet = new Sheet("NODE", "FAILURES", "PER NODE-DAY", "DOWNTIME", "UPTIME", "LAST FAILURE");
         foreach (var row in report.Nodes)
         {
             sheet.Add(
@@ -143,9 +200,12 @@ internal static class StatsText
             CultureInfo.InvariantCulture
         );
 
-    /// <summary>Rounded down, so that only no downtime at all shows as 100%.</summary>
     private static string Percent(double nodeDays, long downtimeMs) =>
-        StatsTables.Availability(nodeDays, downtimeMs) is { } share
+        Percent(StatsTables.Availability(nodeDays, downtimeMs));
+
+    /// <summary>Rounded down, so that only no loss at all shows as 100%.</summary>
+    private static string Percent(double? ratio) =>
+        ratio is { } share
             ? string.Create(CultureInfo.InvariantCulture, $"{Math.Floor(share * 100_000) / 1000}%")
             : "-";
 }

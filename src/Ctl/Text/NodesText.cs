@@ -6,6 +6,8 @@ namespace ClusterRas.Ctl.Text;
 /// <summary>The node list, and the agents' lines of the status.</summary>
 internal static class NodesText
 {
+    private const int HoldsListedMax = 100;
+
     public static void Write(Page page, ListNodesReply reply)
     {
         if (reply.Nodes.Count == 0)
@@ -59,6 +61,17 @@ internal static class NodesText
             page.Line(Printable.Of($"{same.Key}: {Fabric.HostList.Compress(same)}"), Tone.Uneasy);
         }
 
+        if (
+            reply.Nodes.Where(static node => node.Outage is not null).Select(static node => node.Name).ToList()
+            is [_, ..] outOfService
+        )
+        {
+            page.Line(
+                Printable.Of($"out of service: {Fabric.HostList.Compress(outOfService)}; see rasctl nodes out"),
+                Tone.Uneasy
+            );
+        }
+
         var methods = reply.Nodes.Select(static node => node.Capture).Distinct().OrderDescending();
         foreach (var method in methods.Where(static method => method != CaptureMethod.Unspecified))
         {
@@ -103,6 +116,33 @@ internal static class NodesText
         if (status is { Agents: not null, Coverage: { } coverage })
         {
             page.Line(Printable.Of($"{heading} {Coverage.Line(coverage)}"));
+        }
+    }
+
+    /// <summary>The reply to a command on nodes.</summary>
+    /// <param name="done">Such as "quarantined".</param>
+    public static void WriteChanged(TextWriter output, bool isJson, string done, ChangedNodes reply)
+    {
+        if (isJson)
+        {
+            output.WriteLine(Views.Json.ChangedNodesJson.Of(reply).ToJson());
+            return;
+        }
+
+        output.WriteLine(
+            reply.Count == 0 ? "nothing changed" : $"{done} {Counted(reply.Count, "node")}: {Printable.Of(reply.Hosts)}"
+        );
+        foreach (var (state, holds) in new[] { ("ended", reply.EndedHolds), ("still held", reply.RemainingHolds) })
+        {
+            foreach (var hold in holds)
+            {
+                output.WriteLine(Printable.Of($"  {state}: {hold.Hosts}, order {hold.Order}, {hold.Reason}"));
+            }
+
+            if (holds.Count == HoldsListedMax)
+            {
+                output.WriteLine($"  {state}: possibly more; a reply lists only the oldest {HoldsListedMax} orders");
+            }
         }
     }
 

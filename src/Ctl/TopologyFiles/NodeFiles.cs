@@ -141,12 +141,19 @@ internal static class NodeFiles
         [
             .. settings
                 .Values.Problems.Concat(settings.Warnings)
+                .Concat(ProblemsOf(settings.Scheduler))
                 .Where(one => one.Path == path || !IsAmong(given, one.Path))
                 .OrderBy(one => one.Path != path)
                 .ThenBy(one => one.Line)
                 .ThenBy(one => one.Column),
         ];
     }
+
+    private static ImmutableArray<TopologyProblem> ProblemsOf(SchedulerOptions? scheduler) =>
+        scheduler is not null
+        && ReadFile.Of(scheduler.SettingsPath ?? SchedulerFile.PathDefault) is { Problem: null } file
+            ? SchedulerFile.Read(file.Bytes, file.Path).Problems
+            : [];
 
     private static bool IsAmong(IReadOnlyList<string> paths, string path) =>
         paths.Any(other => Path.Exists(other) && Path.GetFullPath(other) == Path.GetFullPath(path));

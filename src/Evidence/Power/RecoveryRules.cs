@@ -63,7 +63,7 @@ public static class RecoveryRules
         ObjectionToAnyAction(incident, view.HealthOf(incident.Victim), view.State.NotificationRules, nowUnixMs)
         ?? (view.State.Conditions.IsQuarantined(incident.Victim) ? "the node is quarantined" : null)
         ?? ObjectionAfterLoss(view.State.LostHistory, incident)
-        ?? HistoryObjection(incident, view.State.OutagesOf(incident.Victim))
+        ?? HistoryObjection(incident, view.State.FatalIncidentsOf(incident.Victim))
         ?? DoubtOfSilence(view, incident)
         ?? DumpObjection(incident);
 

@@ -13,6 +13,8 @@ internal static class AlertBody
     /// <summary>Alertmanager ignores an earlier end that is still in its future, so ends are backdated by this much.</summary>
     private static readonly TimeSpan ClockSkewMax = TimeSpan.FromMinutes(1);
 
+    private static readonly TimeSpan ReminderFiresFor = TimeSpan.FromHours(1);
+
     public static byte[] Of(IEnumerable<Notification> notifications, DateTimeOffset now)
     {
         using var bytes = new MemoryStream();
@@ -29,6 +31,21 @@ internal static class AlertBody
         json.WriteStartArray();
         foreach (var one in notifications)
         {
+            if (one.Moment == NotificationMoment.Reminder)
+            {
+                WriteAlert(
+                    json,
+                    one with
+                    {
+                        Labels = AlertLabels.Current,
+                        Condition = null,
+                    },
+                    hasKind: true,
+                    now + ReminderFiresFor
+                );
+                continue;
+            }
+
             var end =
                 one.Moment == NotificationMoment.Closed
                     ? now - ClockSkewMax
@@ -81,7 +98,7 @@ internal static class AlertBody
         // The labels of an overdue alert stay the same if its incident escalates.
         var (kind, severity) = isOverdue
             ? ((one with { Kind = EventKind.KernelReboot }).KindWord, "critical")
-            : (one.KindWord, one.Severity);
+            : (one.Moment == NotificationMoment.Reminder ? "reminder" : one.KindWord, one.Severity);
         json.WriteStartObject();
         json.WriteStartObject("labels");
         json.WriteString("alertname", "ClusterRasIncident");

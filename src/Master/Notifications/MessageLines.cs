@@ -77,6 +77,11 @@ internal static class MessageLines
             yield return $"owner: {owner}";
         }
 
+        if (one.Ticket.Length > 0)
+        {
+            yield return $"ticket: {one.Ticket}";
+        }
+
         if (notes.Count > NotesListed)
         {
             yield return $"{notes.Count} notes; for all of them, see rasctl events show {one.Incident}";

@@ -77,8 +77,20 @@ public sealed record Notification
     /// <summary>The notifications that a grouped message stands for, oldest first; empty: it is not grouped.</summary>
     public IReadOnlyList<Notification> Group { get; init; } = [];
 
-    /// <summary>A known issue makes it at most a warning.</summary>
+    /// <summary>A known issue, maintenance or an owner makes it at most a warning.</summary>
     public bool IsLowered { get; init; }
+
+    /// <inheritdoc cref="OutagePaging.IsUpdate"/>
+    public bool IsOutageUpdate { get; init; }
+
+    /// <summary>It is a real panic during maintenance.</summary>
+    public bool IsInMaintenance { get; init; }
+
+    /// <summary>That of the node's outage; empty: none.</summary>
+    public string Ticket { get; init; } = "";
+
+    /// <summary>What the nodes of its group share: see <see cref="SharedLabels"/>.</summary>
+    public string SharedLabel { get; init; } = "";
 
     /// <summary>Distinguishes one <see cref="NotificationMoment.Annotated"/> message of an incident from the next.</summary>
     public int NoteCount { get; init; }
@@ -102,8 +114,11 @@ public sealed record Notification
     /// <summary><c>opened</c> or <c>closed</c>. An update repeats the last value, because receivers know only these two.</summary>
     public string MomentWord => Moment == NotificationMoment.Closed || FollowsEnd ? "closed" : "opened";
 
-    /// <summary><c>escalated</c>, <c>overdue</c>, <c>diagnosed</c> or <c>annotated</c>; empty: it is no update.</summary>
-    public string UpdateWord => Moment > NotificationMoment.Closed ? Moment.ToString().ToLowerInvariant() : "";
+    /// <summary><c>escalated</c>, <c>overdue</c>, <c>diagnosed</c>, <c>annotated</c>, <c>reminder</c> or <c>fault</c>; empty: it is no update.</summary>
+    public string UpdateWord =>
+        Moment > NotificationMoment.Closed ? Moment.ToString().ToLowerInvariant()
+        : Moment == NotificationMoment.Opened && IsOutageUpdate ? "fault"
+        : "";
 
     /// <summary>The incidents that it is about.</summary>
     public IEnumerable<IncidentId> Incidents => Group.Count > 0 ? Group.Select(static one => one.Incident) : [Incident];
@@ -128,6 +143,7 @@ public sealed record Notification
         (Moment == NotificationMoment.Overdue ? ConditionSeverity.Critical : SeverityOf(Kind, Condition)) switch
         {
             _ when Audit is not null => "info",
+            _ when Moment == NotificationMoment.Reminder => "warning",
             ConditionSeverity.Critical when !IsLowered => "critical",
             ConditionSeverity.Critical or ConditionSeverity.Warning => "warning",
             _ => "info",
@@ -137,7 +153,7 @@ public sealed record Notification
     public string Summary =>
         Audit is not null ? Audit.Summary(Cluster)
         : TestId is not null ? $"[test] {Node} of {Cluster}: test of channel {Channel}, no action needed"
-        : $"{(IsDrill ? "[drill] " : "")}{Subject} of {Cluster}: {News} ({Reference})";
+        : $"{(IsDrill ? "[drill] " : "")}{Subject} of {Cluster}: {News}{Context} ({Reference})";
 
     internal static ConditionSeverity SeverityOf(EventKind kind, Condition? condition) =>
         kind switch
@@ -162,6 +178,7 @@ public sealed record Notification
                     + Details.Notes.Count
                     > 0,
             VictimMessage = "",
+            Ticket = "",
             Audit = Audit is null ? null : Audit with { About = "", Why = "" },
             Condition = Condition is { } condition
                 ? new(condition.Type, "", condition.Severity, "", condition.Clearing)
@@ -208,7 +225,7 @@ public sealed record Notification
 
     private string KeySubject => TestId ?? (Audit is { } entry ? $"audit-{entry.Index}" : Incident.ToString());
 
-    private string NoteSuffix => Moment == NotificationMoment.Annotated ? $"-{NoteCount}" : "";
+    private string NoteSuffix => Moment >= NotificationMoment.Annotated ? $"-{NoteCount}" : "";
 
     private string LossSuffix =>
         Group.Append(this).Max(static one => one.AfterLoss.Value) is > 0 and var index
@@ -228,6 +245,7 @@ public sealed record Notification
             NotificationMoment.Closed => $"resolved, {EndWords}",
             NotificationMoment.Escalated => $"escalated to {KindWords}{SameCrash}{Regression}",
             NotificationMoment.Annotated => $"{KindWords}, update from an operator",
+            NotificationMoment.Reminder => "still out of service after the due date",
             NotificationMoment.Overdue when Kind != EventKind.KernelReboot => "not back after a crash",
             NotificationMoment.Overdue => Shutdown == ShutdownKind.Reboot
                 ? "not back after a reboot"
@@ -235,6 +253,13 @@ public sealed record Notification
             NotificationMoment.Diagnosed => $"{KindWords}{SameCrash}{Regression}, diagnosis available",
             _ => KindWords + SameCrash + Regression,
         };
+
+    private string Context =>
+        Moment is NotificationMoment.Opened or NotificationMoment.Escalated or NotificationMoment.Overdue
+            ? (IsInMaintenance ? ", during maintenance" : "")
+                + (IsOutageUpdate ? ", already out of service" : "")
+                + (SharedLabel.Length > 0 ? $", {SharedLabel}" : "")
+            : "";
 
     private string SameCrash =>
         Group.Count > 0 && Details.Signature.Length > 0 && Group.All(one => one.Details.Signature == Details.Signature)

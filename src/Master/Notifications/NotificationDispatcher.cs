@@ -92,6 +92,10 @@ public sealed class NotificationDispatcher(
                 opened.Enqueue(reported.Incident);
                 Wake();
                 break;
+            case DiagnosticEvent.EntryCommitted { Entry.Payload: EntryPayload.Noted noted }:
+                opened.Enqueue(noted.Incident);
+                Wake();
+                break;
             case DiagnosticEvent.EntryCommitted { Entry.Payload: EntryPayload.Attached attached }:
                 opened.Enqueue(attached.Incident);
                 Wake();
@@ -450,11 +454,16 @@ public sealed class NotificationDispatcher(
 
         acksFirst.NoteMessage();
         var (tracker, delivery) = (trackers.GetValueOrDefault(channel.Name), retries[channel.Name]);
+        var shared = SharedLabels.Describe(
+            status.Nodes,
+            batch.Items.Select(static due => due.Incident.Victim).Distinct()
+        );
         var members = batch.Items.ConvertAll(due =>
         {
             var what = text.Of(due.Incident, channel, due.Moment) with
             {
                 Attempt = ((NotificationStep.Send)due.Step).Attempt,
+                SharedLabel = shared,
             };
             var detail = SentContent.StartDetail(due.Incident, channel, what.IsLowered);
             (what, detail) = tracker?.Prepare(status, what, due.Incident, detail) ?? (what, detail);

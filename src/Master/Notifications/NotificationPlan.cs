@@ -54,6 +54,7 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
         NotificationMoment.Closed,
         NotificationMoment.Diagnosed,
         NotificationMoment.Annotated,
+        NotificationMoment.Reminder,
     ];
 
     // The module sends its log right behind the report.
@@ -72,6 +73,8 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
     private static readonly NotificationStep Over = new NotificationStep.Over();
     private static readonly NotificationStep UntilChanged = new NotificationStep.Wait(null);
 
+    private readonly QuietOutages outages = new(status, nowUnixMs);
+
     /// <summary>A scheduler controller lists the jobs of a failed node, which is worth a short wait too.</summary>
     public bool AwaitsCasualties { get; init; }
 
@@ -87,7 +90,7 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
         return step is NotificationStep.Send send
             ? send with
             {
-                IsLowered = QuietIssues.Lowers(Issues, incident, channel, moment),
+                IsLowered = outages.Lowers(incident, channel, moment),
                 IsRegression = Issues.IsRegression(incident),
             }
             : step;
@@ -108,19 +111,23 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
             return AfterStart(last, channel);
         }
 
-        if (last is not null && moment != NotificationMoment.Annotated)
+        if (last is not null && moment < NotificationMoment.Annotated)
         {
             return Over;
         }
 
         var step = moment switch
         {
+            NotificationMoment.Opened when OutagePaging.IsByHand(incident) => Over,
+            NotificationMoment.Reminder => outages.OfReminder(incident, channel),
+
             // An open incident may still escalate to a kind that the channel covers, such as from silent to panic.
             NotificationMoment.Opened when !Coverage[channel.Name].Covers(incident) => incident.IsOpen
                 ? UntilChanged
                 : Over,
             NotificationMoment.Opened => Muted(incident)
                 ?? Withheld(incident, channel)
+                ?? outages.Withheld(incident, channel)
                 ?? OfBeginning(incident, channel, age),
             NotificationMoment.Annotated => OfNotes(incident, channel),
             NotificationMoment.Closed => OfEnd(incident, channel),
@@ -138,6 +145,9 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
     }
 
     private NotificationStep? Muted(Incident incident) =>
+        outages.IsCrashInMaintenance(incident) ? null : MutedInAnyCase(incident);
+
+    private NotificationStep? MutedInAnyCase(Incident incident) =>
         status.State.NotificationRules.Find(incident, nowUnixMs) is not { } mute ? null
         // An ongoing incident may outlast the mute, and must be notified then.
         : incident.IsOngoing ? new NotificationStep.Wait(TimeSpan.FromMilliseconds(mute.Mute.UntilUnixMs - nowUnixMs))
@@ -225,7 +235,8 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
         var left = channel.Policy.RebootTimeout - (status.At - incident.OccurredAt);
         return left > TimeSpan.Zero ? new NotificationStep.Wait(left)
             : HealthOf(incident.Victim) is null or NodeHealth.Up or NodeHealth.Degraded ? UntilChanged
-            : Muted(incident) ?? new NotificationStep.Send(1);
+            : outages.IsUpdate(incident) ? UntilChanged
+            : MutedInAnyCase(incident) ?? new NotificationStep.Send(1);
     }
 
     private NotificationStep OfDiagnosis(Incident incident, NotificationChannel channel)
@@ -245,6 +256,12 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
 
     private NotificationStep OfBeginning(Incident incident, NotificationChannel channel, TimeSpan age)
     {
+        // Only the kernel's text tells a kdump test from a real panic.
+        if (outages.IsCrashInMaintenance(incident) && Diagnosis.Of(incident).Cause.Length == 0)
+        {
+            return new NotificationStep.Send(1) { Hold = SignatureWait };
+        }
+
         if (
             (Issues.HasQuiet || Issues.HasFixed)
             && incident is { Kind: EventKind.Panic or EventKind.Silent, IsDrill: false }
@@ -292,6 +309,7 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
         // delivered it.
         return incident.Notifications.Any(notification =>
             notification.Channel == channel.Name
+            && notification.Moment != NotificationMoment.Reminder
             && (
                 notification.Stage == NotificationStage.Sent
                 || (notification.Stage == NotificationStage.Failed && channel.IsAlertmanager)

@@ -8,6 +8,8 @@ internal sealed class NotificationText(NodeStatus status, DateTimeOffset now)
 {
     private const int LostShown = 5;
 
+    private readonly QuietOutages outages = new(status, now.ToUnixTimeMilliseconds());
+
     // Built once for all members of a group.
     private readonly RepeatSuspects repeats = new(status.State);
     private readonly Lazy<Dictionary<string, (int Times, int Nodes)>> recurrences = new(() =>
@@ -50,7 +52,10 @@ internal sealed class NotificationText(NodeStatus status, DateTimeOffset now)
             Shutdown = Shutdowns.KindOf(incident),
             FollowsEnd = incident.FindNotification(channel.Name, NotificationMoment.Closed) is not null,
             ConsoleUrl = channel.Policy.ConsoleUrl,
-            IsLowered = QuietIssues.Lowers(status.State.KnownIssues, incident, channel, moment),
+            IsLowered = outages.Lowers(incident, channel, moment),
+            IsOutageUpdate = outages.IsUpdate(incident),
+            IsInMaintenance = outages.IsCrashInMaintenance(incident),
+            Ticket = outages.OutageOf(incident)?.Ticket ?? "",
             NoteCount = SentContent.NoteCountOf(incident, channel.Name, moment),
             AfterLoss = SentContent.LossBefore(incident, channel.Name, moment, status.State.LostHistory),
         };
@@ -79,7 +84,7 @@ internal sealed class NotificationText(NodeStatus status, DateTimeOffset now)
             KnownIssue = status.State.KnownIssues.NoteOf(incident),
             KnownIssueLink = status.State.KnownIssues.Of(incident)?.Details.Link ?? "",
             IsRegression = status.State.KnownIssues.IsRegression(incident),
-            Owner = incident.Owner,
+            Owner = outages.OutageOf(incident)?.Owner ?? incident.Owner,
             Notes = [.. incident.Notes.Select(static note => IncidentNote.Describe(note.Kind, note.By, note.Text))],
             Occurrences = times,
             OccurrenceNodes = nodes,

@@ -59,7 +59,7 @@ internal readonly record struct SentContent(EventKind Kind, Findings Awaited)
         var change = moment switch
         {
             NotificationMoment.Closed => incident.Condition?.Index ?? incident.ClosedAt,
-            NotificationMoment.Annotated => incident
+            NotificationMoment.Annotated or NotificationMoment.Reminder => incident
                 .Notes.Take(NoteCountOf(incident, channel, moment))
                 .LastOrDefault()
                 ?.Index,

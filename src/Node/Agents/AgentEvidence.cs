@@ -41,7 +41,10 @@ internal sealed class AgentEvidence(CurrentTopology currentTopology, IEvidenceSi
             Previous = boots.Previous is { } previous ? AgentCall.Write(previous) : null,
             PreviousIndex = (ulong)(boots.PreviousIndex?.Value ?? 0),
             Details = state.Boots.Of(node, boots.Current.Id) is { } boot ? BootEntries.Write(boot.Details, null) : null,
-            Outages = { state.OutagesOf(node).Where(static one => !one.IsDrill).TakeLast(OutagesMax).Select(Write) },
+            Outages =
+            {
+                state.FatalIncidentsOf(node).Where(static one => !one.IsDrill).TakeLast(OutagesMax).Select(Write),
+            },
         };
         if (master is { } known)
         {

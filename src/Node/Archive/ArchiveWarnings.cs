@@ -16,7 +16,13 @@ internal sealed class ArchiveWarnings(string server, V1.ArchiveExtent? extent, l
     public IEnumerable<string> OfAudit() => DroppedActions().Concat(DamageIn(V1.ArchiveTable.Acts));
 
     public IEnumerable<string> OfFailures() =>
-        Gaps("failures").Concat(DamageIn(V1.ArchiveTable.Boots, V1.ArchiveTable.Outages));
+        Gaps("failures")
+            .Concat(DamageIn(V1.ArchiveTable.Boots, V1.ArchiveTable.Outages))
+            .Concat(
+                HasDroppedRepeats
+                    ? ["At its size limit, the archive has dropped repeated incidents, so outages may be missing."]
+                    : []
+            );
 
     /// <param name="what">A plural noun.</param>
     public IEnumerable<string> Gaps(string what) =>
@@ -33,11 +39,14 @@ internal sealed class ArchiveWarnings(string server, V1.ArchiveExtent? extent, l
 
     private bool Overlaps(long start, long end) => end >= since && start <= until;
 
+    private bool HasDroppedRepeats =>
+        extent is { DroppedCount: > 0 } && Overlaps(extent.DroppedFromUnixMs, extent.DroppedUntilUnixMs);
+
     private IEnumerable<string> DroppedIncidents() =>
-        extent is { DroppedCount: > 0 } && Overlaps(extent.DroppedFromUnixMs, extent.DroppedUntilUnixMs)
+        HasDroppedRepeats
             ? Limits("incidents")
                 .Append(
-                    $"At its size limit, the archive has dropped {extent.DroppedCount} repeats of its most frequent incidents, "
+                    $"At its size limit, the archive has dropped {extent!.DroppedCount} repeats of its most frequent incidents, "
                         + $"from {Time(extent.DroppedFromUnixMs)} to {Time(extent.DroppedUntilUnixMs)}."
                 )
             : Limits("incidents");

@@ -201,7 +201,14 @@ internal sealed class RecordRpcs(StatusFeed feed, ArchiveAccess archive, SiteRul
                 Before = BeforeOf(request.Before),
                 IsOpen = request.HasState ? request.State == V1.IncidentState.Open : null,
                 IsOngoing = request.HasOngoing ? request.Ongoing : null,
-                Kinds = [.. request.Kinds.Select(EventsService.AnyKind).Distinct()],
+                Kinds =
+                [
+                    .. request
+                        .Kinds.Select(static kind =>
+                            kind == V1.EventKind.Scheduler ? EventKind.Scheduler : EventsService.AnyKind(kind)
+                        )
+                        .Distinct(),
+                ],
                 Signature = request.Signature,
                 Job = request.Job,
                 Period = (

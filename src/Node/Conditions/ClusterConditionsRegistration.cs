@@ -14,9 +14,11 @@ internal static partial class ClusterConditionsRegistration
             .AddSingleton<ConditionWriter>()
             .AddSingleton<ConditionTypes>()
             .AddSingleton<Services.NodeOrders>()
+            .AddSingleton<Services.OutageOrders>()
             .AddSingleton<AgentConditionCalls>()
             .AddSingleton<IConditionSink, MemberConditionSink>()
-            .AddProblemSource(_ => status => ConditionSummary.Of(status).Problems)
+            .AddProblemSource(_ => ConditionSummary.Problems)
+            .AddProblemSource(_ => status => OutageSummary.Problems(status, ClusterTime.UnixMs))
             .AddProblemSource(_ => status => QuarantineCapProblems(status, ClusterTime.Now))
             .AddSingleton(provider =>
             {

@@ -23,7 +23,12 @@ internal sealed class ApiActions(ClusterService cluster, NodesService nodes) : I
             Post("/maintenance", "Cluster/Mute", given => new MaintenanceBody(given), StartMaintenanceAsync),
             Post("/mutes/{id}/end", "Cluster/Unmute", given => new EndMuteBody(given), EndMuteAsync),
             Post("/nodes/label", "Nodes/LabelNodes", given => new LabelBody(given), LabelNodesAsync),
-            Post("/nodes/quarantine", "Nodes/QuarantineNodes", given => new HostsBody(given), QuarantineNodesAsync),
+            Post(
+                "/nodes/quarantine",
+                "Nodes/QuarantineNodes",
+                given => new QuarantineBody(given),
+                QuarantineNodesAsync
+            ),
             Post("/nodes/release", "Nodes/ReleaseNodes", given => new ReleaseBody(given), ReleaseNodesAsync),
             Post("/conditions/clear", "Nodes/ClearConditions", given => new ClearBody(given), ClearConditionsAsync),
             Post("/servers/{name}/drain", "Cluster/Drain", given => new DrainBody(given), DrainServerAsync),
@@ -61,7 +66,17 @@ internal sealed class ApiActions(ClusterService cluster, NodesService nodes) : I
 
     /// <summary>Mute nodes during planned work.</summary>
     private Task<MuteJson> StartMaintenanceAsync(MaintenanceBody body, ApiRequest request) =>
-        AddAsync(new() { NodeName = body.Hosts, Maintenance = true }, body.For, body.Why, request);
+        AddAsync(
+            new()
+            {
+                NodeName = body.Hosts,
+                Maintenance = true,
+                Drain = body.Drain,
+            },
+            body.For,
+            body.Why,
+            request
+        );
 
     private async Task<MuteJson> AddAsync(Mute mute, TimeSpan duration, string why, ApiRequest request)
     {
@@ -97,8 +112,19 @@ internal sealed class ApiActions(ClusterService cluster, NodesService nodes) : I
     }
 
     /// <summary>Keep nodes out of service until they are released.</summary>
-    private async Task<ChangedNodesJson> QuarantineNodesAsync(HostsBody body, ApiRequest request) =>
-        ChangedNodesJson.Of(await nodes.QuarantineNodes(new() { Hosts = body.Hosts, Why = body.Why }, request.Call));
+    private async Task<ChangedNodesJson> QuarantineNodesAsync(QuarantineBody body, ApiRequest request) =>
+        ChangedNodesJson.Of(
+            await nodes.QuarantineNodes(
+                new()
+                {
+                    Hosts = body.Hosts,
+                    Why = body.Why,
+                    Ticket = body.Ticket,
+                    Due = body.Due,
+                },
+                request.Call
+            )
+        );
 
     /// <summary>End the quarantine of nodes.</summary>
     private async Task<ChangedNodesJson> ReleaseNodesAsync(ReleaseBody body, ApiRequest request)
@@ -156,6 +182,8 @@ internal sealed class ApiActions(ClusterService cluster, NodesService nodes) : I
     {
         public string Hosts { get; } = given.Required(AboutHosts);
         public TimeSpan For { get; } = given.Duration(AboutFor);
+
+        public bool Drain { get; } = given.Flag("Also take the nodes out of service for the window.");
     }
 
     private sealed class EndMuteBody(ApiValues given) : ReasonBody(given)
@@ -170,9 +198,13 @@ internal sealed class ApiActions(ClusterService cluster, NodesService nodes) : I
         public string[] Remove { get; } = given.Texts("Keys.");
     }
 
-    private sealed class HostsBody(ApiValues given) : ReasonBody(given)
+    private sealed class QuarantineBody(ApiValues given) : ReasonBody(given)
     {
         public string Hosts { get; } = given.Required(AboutHosts);
+
+        public string Ticket { get; } = given.Text(ApiOutages.AboutTicket);
+
+        public string Due { get; } = given.Text(ApiOutages.AboutDue);
     }
 
     private sealed class ReleaseBody(ApiValues given) : ReasonBody(given)

@@ -41,7 +41,7 @@ internal sealed class ApiNodes(
             Get("/readiness", "Readiness/CheckCluster", given => new ReadinessQuery(given), CheckReadinessAsync),
         ];
 
-    private static NodeLabel LabelFilter(string text) =>
+    internal static NodeLabel LabelFilter(string text) =>
         text.Split('=', 2) is var parts && DnsLabel.IsValid(parts[0]) && parts.Skip(1).All(SiteLabel.IsValid)
             ? new() { Key = parts[0], Value = parts.ElementAtOrDefault(1) ?? "" }
             : throw Invalid($"label takes KEY or KEY=VALUE, not {Spelling.Shown(text)}");

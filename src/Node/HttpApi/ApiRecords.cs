@@ -110,10 +110,15 @@ internal sealed class ApiRecords(NodeOptions options, ClusterService cluster, St
         return AuditJson.Of(options.Node.Name, await cluster.ListActs(page, request.Call));
     }
 
-    /// <summary>Show failure rates and availability.</summary>
+    /// <summary>Show the time in service, outages and failure rates.</summary>
     private async Task<StatsJson> GetStatsAsync(StatsQuery query, ApiRequest request)
     {
-        var period = new GetStatsRequest { Hosts = query.Hosts, Top = (int)query.Count };
+        var period = new GetStatsRequest
+        {
+            Hosts = query.Hosts,
+            Top = (int)query.Count,
+            By = query.By,
+        };
         if (query.Since is { } since)
         {
             period.SinceUnixMs = since;
@@ -166,5 +171,8 @@ internal sealed class ApiRecords(NodeOptions options, ClusterService cluster, St
         public uint Count { get; } =
             given.Count(StatsTables.TopMax, StatsTables.TopMax, "The most rows of each ranking.");
         public string Csv { get; } = given.OneOf(StatsTables.Names, "Return this table as CSV.");
+
+        public string By { get; } =
+            given.Text("Group the outages by cause, node or the key of a label. Default: cause.");
     }
 }

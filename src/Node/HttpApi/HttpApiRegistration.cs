@@ -15,6 +15,7 @@ internal static class HttpApiRegistration
             .AddSingleton<IApiRoutes, ApiStream>()
             .AddSingleton<IApiRoutes, ApiActions>()
             .AddSingleton<IApiRoutes, ApiTriage>()
+            .AddSingleton<IApiRoutes, ApiOutages>()
             .AddSingleton<ApiFreshness>()
             .AddSingleton(provider => new ConsoleRoutes(routes =>
                 ApiEndpoints.Map(

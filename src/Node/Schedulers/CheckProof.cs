@@ -9,6 +9,9 @@ namespace ClusterRas.Node.Schedulers;
 /// <remarks>It does not rely on the condition of a failed check, which may be committed after the report or, with attempts, not yet exist.</remarks>
 internal static class CheckProof
 {
+    public static bool MayHaveChecks(NodeStatus status, NodeId node, ConfigurationBoard reports) =>
+        reports.Find(node, status.State.NodeBoots.GetValueOrDefault(node)?.Current.Id ?? default)?.Checks.Count != 0;
+
     /// <returns>Null: the node is proven in its current boot.</returns>
     public static AwaitedChecks? Missing(NodeStatus status, NodeId node, ConfigurationBoard reports)
     {

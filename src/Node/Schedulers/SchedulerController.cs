@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using ClusterRas.Evidence;
 using ClusterRas.Fabric;
 using ClusterRas.Node.Reloading;
@@ -27,6 +28,7 @@ internal sealed class SchedulerController : IDisposable
     private readonly IScheduler scheduler;
     private readonly Reconciler reconciler;
     private readonly TimeProvider time = TimeProvider.System;
+    private readonly Channel<bool> unrecorded = Channel.CreateBounded<bool>(1);
     private volatile SchedulerSettings settings = new();
     private bool hasSettings;
     private long? configurationReadAt;
@@ -46,7 +48,7 @@ internal sealed class SchedulerController : IDisposable
         (this.options, this.feed, this.cluster, this.board, this.reports) = (options, feed, cluster, board, reports);
         this.follower = options is { Name: "kubernetes", IsDryRun: false } ? follower : null;
         scheduler = adapters.Nodes;
-        reconciler = new(scheduler, cluster, time, board.Note, adapters.Workloads);
+        reconciler = new(scheduler, cluster, time, NoteStep, adapters.Workloads);
         board.Reconciler = reconciler;
     }
 
@@ -140,6 +142,18 @@ internal sealed class SchedulerController : IDisposable
         }
     }
 
+    /// <summary>Records the scheduler's states after each plan. No drain waits for that.</summary>
+    public async Task RecordStatesAsync(SchedulerRecorder recorder, CancellationToken stop)
+    {
+        while (await unrecorded.Reader.ReadAsync(stop))
+        {
+            if (reconciler.Plan is { } plan)
+            {
+                await recorder.RecordAsync(plan, reconciler.Setbacks, stop);
+            }
+        }
+    }
+
     public void Dispose() => reconciler.Dispose();
 
     private static IEnumerable<Incident> DueMarks(NodeStatus status, SchedulerSettings current) =>
@@ -148,6 +162,15 @@ internal sealed class SchedulerController : IDisposable
             .Where(incident =>
                 status.IsReady && SchedulerView.KindOf(incident) is { } kind && current.Mark.Contains(kind)
             );
+
+    private void NoteStep(StepResult result)
+    {
+        board.Note(result);
+        if (result.Outcome != Outcome.Done)
+        {
+            unrecorded.Writer.TryWrite(true);
+        }
+    }
 
     /// <returns>There may be more.</returns>
     private async Task<bool> DrainEarlyAsync(NodeStatus status, CancellationToken stop)
@@ -185,6 +208,7 @@ internal sealed class SchedulerController : IDisposable
             board.NoteScheduler(null);
             board.NoteWatch(scheduler.WatchRefusal);
             board.NotePlan(plan);
+            unrecorded.Writer.TryWrite(true);
             if (plan is not null && !options.IsDryRun)
             {
                 var steps = plan.Steps.Where(step => areSettingsValid || step.Kind == StepKind.Mark);

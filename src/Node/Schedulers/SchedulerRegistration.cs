@@ -14,10 +14,12 @@ internal static class SchedulerRegistration
     /// <summary>The API on every server; the controller where it is configured.</summary>
     public static IServiceCollection AddScheduler(this IServiceCollection services, NodeOptions options)
     {
-        services.AddSingleton<SchedulerService>();
+        services.AddSingleton<SchedulerService>().AddSingleton<SchedulerRecorder>();
         if (options.Scheduler is not { } scheduler)
         {
-            return services;
+            return services.AddWorker("clean-up of the scheduler's states", (provider, stop) =>
+                provider.GetRequiredService<SchedulerRecorder>().EndLeftoversAsync(stop)
+            );
         }
 
         services
@@ -30,6 +32,11 @@ internal static class SchedulerRegistration
             .AddProblemSource(provider => _ => provider.GetRequiredService<SchedulerBoard>().Problems())
             .AddWorker("scheduler controller", (provider, stop) =>
                 provider.GetRequiredService<SchedulerController>().ReconcileAsync(stop)
+            )
+            .AddWorker("recording of the scheduler's states", (provider, stop) =>
+                provider
+                    .GetRequiredService<SchedulerController>()
+                    .RecordStatesAsync(provider.GetRequiredService<SchedulerRecorder>(), stop)
             )
             .AddWorker("comparison of the scheduler options", CompareWithMasterAsync);
         return scheduler.IsDryRun

@@ -66,6 +66,7 @@ internal static class SchedulerView
             NodeOf(status, site.Listed(node)!, repeats, now) with
             {
                 AwaitedChecks = CheckProof.Missing(status, node, reports),
+                MayHaveChecks = status.State.Open.ContainsKey(node) && CheckProof.MayHaveChecks(status, node, reports),
                 IsForeignIncident = number =>
                     VictimOf(status.State, archived, number) is not { } victim
                     || site.NameOf(victim) != site.NameOf(node),
@@ -81,9 +82,13 @@ internal static class SchedulerView
 
     public static IEnumerable<ActiveFault> Faults(NodeStatus status) =>
         from record in status.State.Conditions.Active
-        let isQuarantine = record.Condition.Type == Condition.Quarantine
-        where isQuarantine || record.Condition.Severity == ConditionSeverity.Critical
-        select new ActiveFault(status.Nodes.NameOf(record.Node), (ulong)record.Incident.Index.Value, isQuarantine);
+        let hold = Hold.KindOf(record.Condition)
+        where hold is not null
+        select new ActiveFault(
+            status.Nodes.NameOf(record.Node),
+            (ulong)record.Incident.Index.Value,
+            hold == HoldKind.Operator
+        );
 
     /// <summary>Null: the node survives this kind, or may still veto it.</summary>
     public static FailureKind? KindOf(Incident incident) =>
@@ -101,7 +106,7 @@ internal static class SchedulerView
         var known = ClusterNode.Of(NodeMessages.Of(status, node, ownVersion: ""));
         var open = state.OpenFatal(node.Id);
         var crash = state
-            .OutagesOf(node.Id)
+            .FatalIncidentsOf(node.Id)
             .LastOrDefault(incident => incident.OpenedUnixMs > now - CrashIsNewsMs && IsCrash(incident));
         var rebootedFor = state
             .Conditions.HistoryOf(node.Id)
@@ -149,7 +154,7 @@ internal static class SchedulerView
 
     // Silence is a crash once the node has booted again.
     private static bool IsCrash(Incident incident) =>
-        incident.IsOutage()
+        incident.IsDowntime()
         && (incident.IsCrash() || incident is { Kind: EventKind.Silent, Closed: CloseReason.Rebooted });
 
     private static Failure? FailureOf(Incident incident)

@@ -60,10 +60,17 @@ internal static class AccessRules
             ["clusterras.v1.SerialConsoles", "SendSysRq"] => AccessRole.Operator,
             ["clusterras.v1.SerialConsoles", "SendDestructiveSysRq" or "AttachConsole" or "Vouch"] => AccessRole.Admin,
             ["clusterras.v1.SerialRelay", _] => AccessRole.Node,
-            ["clusterras.v1.Nodes", "ListNodes" or "GetHeatMap" or "GetNodeHistory" or "ListRefusedJoins"] =>
-                AccessRole.Viewer,
+            [
+                "clusterras.v1.Nodes",
+                "ListNodes"
+                or "GetHeatMap"
+                or "GetNodeHistory"
+                or "ListRefusedJoins"
+                or "ListOutages",
+            ] => AccessRole.Viewer,
             ["clusterras.v1.Nodes", "LabelNodes" or "QuarantineNodes" or "ReleaseNodes" or "ClearConditions"] =>
                 AccessRole.Operator,
+            ["clusterras.v1.Nodes", "TakeOutages" or "NoteOutages"] => AccessRole.Operator,
             ["clusterras.v1.Nodes", "AddNodes" or "RemoveNodes" or "ApproveJoins"] => AccessRole.Admin,
             ["clusterras.v1.Triage", "ListKnownIssues"] => AccessRole.Viewer,
             ["clusterras.v1.Triage", "AddNote" or "TakeIncident" or "MarkKnown" or "MarkFixed" or "ForgetIssue"] =>

@@ -30,7 +30,7 @@ internal sealed class EventsService(
             : throw Refused($"kind {kind} cannot be reported; expected one of POWER_OFF to LINK_CHANGE");
     }
 
-    /// <summary>Any kind that an incident can be of; throws InvalidArgument otherwise.</summary>
+    /// <summary>Any kind that can have handlers and notifications; throws InvalidArgument otherwise.</summary>
     public static EventKind AnyKind(V1.EventKind kind) =>
         (EventKind)kind is EventKind.Silent or EventKind.Condition ? (EventKind)kind : Kind(kind);
 

@@ -22,6 +22,11 @@ internal sealed class MuteOperations(StatusFeed feed, StatusView view, ClusterCl
             throw Refused(StatusCode.InvalidArgument, Refusal);
         }
 
+        if (mute is { Drain: true, Maintenance: false })
+        {
+            throw Refused(StatusCode.InvalidArgument, "only a maintenance window can drain its nodes");
+        }
+
         // The HTTP API takes a duration, so each attempt has another end.
         var timeless = new V1.Mute(mute) { UntilUnixMs = 0 };
         var call = commands.Begin(context, timeless, mute.By, mute.Why);
@@ -41,10 +46,16 @@ internal sealed class MuteOperations(StatusFeed feed, StatusView view, ClusterCl
 
         EntryPayload.Muted Request(NodeStatus status, long until)
         {
+            if (mute.Drain)
+            {
+                OutageOrders.RequireFeature(status, "maintenance with a drain");
+            }
+
             var nodes = mute.NodeName.Length == 0 ? [] : status.Nodes.All(mute.NodeName);
             return new(nodes.Count == 0 ? null : nodes[0], kinds, until, mute.Maintenance, call.Audit)
             {
                 MoreNodes = [.. nodes.Skip(1)],
+                Drains = mute.Drain,
             };
         }
     }

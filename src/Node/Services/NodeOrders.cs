@@ -13,7 +13,7 @@ internal sealed class NodeOrders(CommandExecutor commands, ConditionTypes types)
 {
     private const int HoldsListedMax = 100;
 
-    public Task<V1.ChangedNodes> QuarantineAsync(V1.QuarantineRequest request, ServerCallContext context)
+    public async Task<V1.ChangedNodes> QuarantineAsync(V1.QuarantineRequest request, ServerCallContext context)
     {
         if (request.Order != 0)
         {
@@ -21,7 +21,21 @@ internal sealed class NodeOrders(CommandExecutor commands, ConditionTypes types)
         }
 
         var call = commands.Begin(context, request, request.By, request.Why);
-        return SendAsync(call, request.Hosts, new Order.Quarantine(QuarantineReason(call.Audit), call.Audit));
+        var outcome = await commands.OrderAsync(call, status =>
+        {
+            EquatableArray<OutageNote> notes = [.. OutageOrders.Fields(request.Ticket, request.Due)];
+            if (notes.Count > 0)
+            {
+                OutageOrders.RequireFeature(status, "a ticket or a due date");
+            }
+
+            return new Order.Quarantine(QuarantineReason(call.Audit), call.Audit)
+            {
+                Nodes = status.Nodes.All(request.Hosts),
+                Notes = notes,
+            };
+        });
+        return ChangedBy(outcome);
     }
 
     public async Task<V1.ChangedNodes> ReleaseAsync(V1.QuarantineRequest request, ServerCallContext context)
@@ -140,7 +154,7 @@ internal sealed class NodeOrders(CommandExecutor commands, ConditionTypes types)
 
     private static RpcException Invalid(string why) => new(new(StatusCode.InvalidArgument, why));
 
-    private static IEnumerable<NodeId> RemovedButHeld(NodeStatus status) =>
+    internal static IEnumerable<NodeId> RemovedButHeld(NodeStatus status) =>
         Enumerable
             .Range(0, Limits.NodeCountMax)
             .Select(static id => new NodeId(id))
@@ -159,7 +173,7 @@ internal sealed class NodeOrders(CommandExecutor commands, ConditionTypes types)
                 Order = (ulong)same.Key,
             });
 
-    private static V1.ChangedNodes ChangedBy(CommandOutcome outcome)
+    internal static V1.ChangedNodes ChangedBy(CommandOutcome outcome)
     {
         var nodes = (outcome.Change?.Payload as EntryPayload.Ordered)?.Order.Nodes ?? [];
         return new()

@@ -53,10 +53,32 @@ internal static class NodeResolver
     public static void RequireKnown(this SiteDirectory site, HostList hosts) =>
         RequireKnown(site, hosts, [.. site.Names()]);
 
+    /// <summary>Tests for the nodes that have all of these labels, each of which some node must have.</summary>
+    public static Func<NodeId, bool> LabelMatcher(this SiteDirectory site, IReadOnlyList<Wire.V1.NodeLabel> labels)
+    {
+        if (labels.Count > NodeLabel.CountMax)
+        {
+            throw new RpcException(
+                new(StatusCode.InvalidArgument, $"a filter has at most {NodeLabel.CountMax} labels")
+            );
+        }
+
+        foreach (var label in labels)
+        {
+            site.RequireLabel(label.Key, label.Value);
+        }
+
+        return node =>
+            labels.All(wanted =>
+                site.LabelsOf(node)
+                    .Any(label => label.Key == wanted.Key && (wanted.Value.Length == 0 || label.Value == wanted.Value))
+            );
+    }
+
     /// <summary>Fails unless some node has the label. An empty value stands for any.</summary>
     public static void RequireLabel(this SiteDirectory site, string key, string value)
     {
-        var labels = site.Ids().SelectMany(node => site.LabelsOf(node)).Distinct().ToList();
+        var labels = site.LabelCounts.Keys.ToList();
         var known = labels.ConvertAll(label => value.Length == 0 ? label.Key : label.ToString()).Distinct().ToList();
         var wanted = value.Length == 0 ? key : $"{key}={value}";
         if (!known.Contains(wanted))

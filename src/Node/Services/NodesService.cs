@@ -11,6 +11,7 @@ namespace ClusterRas.Node.Services;
 internal sealed class NodesService(
     StatusFeed feed,
     NodeOrders orders,
+    OutageOrders outages,
     Conditions.ConditionTypes conditionTypes,
     Agents.JoinApprovals approvals,
     Inventory.InventoryWriter inventory,
@@ -54,7 +55,13 @@ internal sealed class NodesService(
             status,
             lag: 0,
             reader =>
-                Stats.NodeHistoryMessages.Of(status, node, reader?.History.Of(node) ?? new(), new(status, reader)),
+                Stats.NodeHistoryMessages.Of(
+                    status,
+                    node,
+                    reader?.History.Of(node) ?? new(),
+                    new(status, reader),
+                    reader?.HoldsSince(node, 0)
+                ),
             stop
         );
         if (warning is not null)
@@ -95,6 +102,23 @@ internal sealed class NodesService(
         V1.ClearConditionsRequest request,
         ServerCallContext context
     ) => orders.ClearAsync(request, context);
+
+    public override async Task<V1.ListOutagesReply> ListOutages(
+        V1.ListOutagesRequest request,
+        ServerCallContext context
+    )
+    {
+        var status = await feed.ReadAsync().WaitAsync(context.CancellationToken);
+        var isNamed = request.Hosts.Length > 0 ? status.Nodes.Matcher(request.Hosts) : static _ => true;
+        var hasLabels = status.Nodes.LabelMatcher(request.Labels);
+        return OutageMessages.List(status, request, node => isNamed(node) && hasLabels(node));
+    }
+
+    public override Task<V1.ChangedNodes> TakeOutages(V1.TakeOutagesRequest request, ServerCallContext context) =>
+        outages.TakeAsync(request, context);
+
+    public override Task<V1.ChangedNodes> NoteOutages(V1.NoteOutagesRequest request, ServerCallContext context) =>
+        outages.NoteAsync(request, context);
 
     private static T Filtered<T>(Func<T> select)
     {

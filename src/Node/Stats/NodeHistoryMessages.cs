@@ -13,8 +13,17 @@ internal static class NodeHistoryMessages
 {
     private const int RowsMax = 200;
     private const int ClearedMax = 10;
+    private const int OutagesMax = 20;
+    private const int NotesMax = 4 * IncidentNote.CountMax;
 
-    public static V1.GetNodeHistoryReply Of(NodeStatus status, NodeId node, NodeHistory history, ClusterRecord record)
+    /// <param name="holds">The node's, from the archive; null: that cannot be read.</param>
+    public static V1.GetNodeHistoryReply Of(
+        NodeStatus status,
+        NodeId node,
+        NodeHistory history,
+        ClusterRecord record,
+        List<Hold>? holds = null
+    )
     {
         var changes = ChangesOf(history, "kernel", static boot => boot.Kernel)
             .Concat(ChangesOf(history, "firmware", static boot => boot.Firmware))
@@ -33,8 +42,31 @@ internal static class NodeHistoryMessages
             Boots = { history.Spans().Take(RowsMax).Select(Boot) },
             Changes = { changes.OrderByDescending(static change => change.UnixMs).Take(RowsMax) },
             Incidents = { incidents.OrderByDescending(static one => one.Id).Take(RowsMax) },
+            Outages =
+            {
+                OutagesOf(status, node, record, holds).Select(one => OutageMessages.Of(status, one, NotesMax)),
+            },
             ClearedConditions = { ClearedOf(node, record).Select(ConditionMessages.Of) },
         };
+    }
+
+    /// <summary>Newest first. The one that lasts comes from the working set, which alone has the texts of the scheduler's state.</summary>
+    private static IEnumerable<Outage> OutagesOf(
+        NodeStatus status,
+        NodeId node,
+        ClusterRecord record,
+        List<Hold>? holds
+    )
+    {
+        var finder = new OutageFinder(status);
+        var all = holds is null
+            ? finder.HistoryOf(node)
+            : Protocol.Outage.AllOf(node, holds, finder.NodesMaySleep, id => record.Find(id.Index.Value));
+        return all.Where(static one => one.End is not null)
+            .Append(finder.Of(node))
+            .OfType<Outage>()
+            .TakeLast(OutagesMax)
+            .Reverse();
     }
 
     private static string WordOf(OutageKind? kind) =>

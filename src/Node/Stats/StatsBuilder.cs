@@ -44,13 +44,15 @@ internal sealed class StatsBuilder
 
     /// <param name="since">The period begins here, or with the history if that is later.</param>
     /// <param name="top">The most rows of each ranking.</param>
+    /// <param name="outages">Null leaves them out.</param>
     public static V1.StatsReport Build(
         HistoryReader history,
         long since,
         long until,
         int top,
         Func<NodeId, bool> includes,
-        Func<NodeId, string> nameOf
+        Func<NodeId, string> nameOf,
+        OutageReport? outages = null
     )
     {
         var start = history.Start();
@@ -59,10 +61,12 @@ internal sealed class StatsBuilder
         foreach (var (id, node) in history.Since(builder.from).Where(node => includes(node.Node)))
         {
             builder.Add(id, node);
+            outages?.Add(id, node, builder.from, until);
         }
 
         builder.Summarize();
         builder.Rank(top, nameOf);
+        outages?.WriteTo(builder.report, top);
 
         // Also before the period, or an old crash would look new.
         foreach (var row in builder.report.Signatures)

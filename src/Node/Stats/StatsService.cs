@@ -87,6 +87,17 @@ internal sealed class StatsService(
         }
 
         var includes = request.Hosts.Length > 0 ? site.Matcher(request.Hosts) : static _ => true;
+        var by = request.By.Length > 0 ? request.By : OutageReport.ByCause;
+        var keys = site
+            .LabelCounts.Keys.Select(static label => label.Key)
+            .Union([OutageReport.ByCause, OutageReport.ByNode])
+            .ToList();
+        if (!keys.Contains(by))
+        {
+            var problem = $"by takes cause, node or the key of a label, and no node has the label {Spelling.Shown(by)}";
+            throw new RpcException(new(StatusCode.InvalidArgument, problem + Services.NodeResolver.Guess(by, keys)));
+        }
+
         var top = request.Top > 0 ? request.Top : TopDefault;
         var newest = new List<(V1.SignatureStats Row, Protocol.Incident Incident)>();
         var (report, warning) = await archive.ReadAsync(status, Build, stop);
@@ -113,7 +124,15 @@ internal sealed class StatsService(
         V1.StatsReport Build(ArchiveReader reader)
         {
             var record = new ClusterRecord(status, reader);
-            var built = StatsBuilder.Build(reader.History, since, until, top, includes, site.NameOf);
+            var built = StatsBuilder.Build(
+                reader.History,
+                since,
+                until,
+                top,
+                includes,
+                site.NameOf,
+                new(status, reader, by)
+            );
             foreach (var row in built.Signatures)
             {
                 var last = record.Find(row.LastIncident);

@@ -65,6 +65,16 @@ public sealed class SiteDirectory(Topology members, EquatableArray<FormerNode> f
         return [.. all.OrderBy(static label => label.Key, StringComparer.Ordinal)];
     }
 
+    /// <summary>How many servers and agents have each label.</summary>
+    public IReadOnlyDictionary<NodeLabel, int> LabelCounts =>
+        field ??= members
+            .Nodes.Select(static node => node.Id)
+            .Concat(agents.Active.Keys)
+            .Concat(agents.Expected.Keys)
+            .SelectMany(node => LabelsOf(node))
+            .CountBy(static label => label)
+            .ToDictionary();
+
     /// <summary>Also knows the names of removed nodes.</summary>
     public string NameOf(NodeId id) =>
         id.IsAgent

@@ -130,6 +130,8 @@ public sealed record AuditRecord
             or EntryPayload.ConditionRequested
             or EntryPayload.OrderRequested
             or EntryPayload.OrderDone
+            or EntryPayload.Noted
+            or EntryPayload.SchedulerSeen
             or EntryPayload.CommandFinished
             or EntryPayload.Unknown => false,
         };

@@ -8,6 +8,9 @@ public static class QuarantineHolds
     /// <summary>The most holds of one node.</summary>
     public const int PerNodeMax = 8;
 
+    /// <summary>Who ordered a hold. Its reason is "by NAME" or "by NAME: WHY".</summary>
+    public static string AuthorOf(ConditionRecord hold) => hold.Condition.Reason.Split(": ", 2)[0].Split(' ', 2)[^1];
+
     /// <summary>Whether an order with this reason adds a hold. The reason names its author, so a script that runs twice holds a node once.</summary>
     internal static bool IsNew(ClusterState state, NodeId node, string reason) =>
         !state

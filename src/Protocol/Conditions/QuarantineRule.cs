@@ -22,7 +22,7 @@ internal static class QuarantineRule
         }
 
         var failures = state
-            .OutagesOf(node)
+            .FatalIncidentsOf(node)
             .Where(incident => IsRecent(incident) && IsStrike(state, incident))
             .ToList();
         if (limit > 0 && failures.Count >= limit)

@@ -60,7 +60,7 @@ internal static class Correlation
     private static Incident? FullIncidentThatAnswered(ClusterState state, NodeId victim, EventReport report) =>
         report.Kind.IsFatal()
             ? state
-                .OutagesOf(victim)
+                .FatalIncidentsOf(victim)
                 .FirstOrDefault(known => known.IsFull && known.Releases.Exists(ended => ended.Report == report.Id))
             : null;
 }

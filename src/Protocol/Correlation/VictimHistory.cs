@@ -17,7 +17,7 @@ internal readonly struct VictimHistory(ClusterState state, NodeId node, Func<Nod
     public Incident? LastFatalIncident(BootIdentity boot, Func<Incident, bool> filter)
     {
         Incident? last = null;
-        foreach (var incident in state.OutagesOf(node))
+        foreach (var incident in state.FatalIncidentsOf(node))
         {
             if (incident.Kind.IsFatal() && IsSameBoot(incident.Boot, boot) && filter(incident))
             {

@@ -47,7 +47,8 @@ public sealed partial record Incident
         )
             is { } source
             ? EventDetail.TextOf(source.Report)
-            : Condition?.Condition.Summary ?? "";
+            : Condition?.Condition.Summary
+                ?? (this is { Kind: EventKind.Scheduler, Scheduler: [var first, ..] } ? first.State.Summary : "");
 
     /// <summary>The condition that it records; null: it is of another kind.</summary>
     public ConditionRecord? Condition { get; init; }
@@ -60,6 +61,9 @@ public sealed partial record Incident
 
     /// <summary>Operators' notes and changes of owner, in log order.</summary>
     public EquatableArray<IncidentNote> Notes { get; init; }
+
+    /// <summary>The changes of its node's state in Slurm or Kubernetes, in log order. One incident of an outage has them all.</summary>
+    public EquatableArray<SchedulerRecord> Scheduler { get; init; }
 
     /// <summary>The operator who has taken it; empty: nobody.</summary>
     public string Owner => IncidentNote.OwnerAfter(Notes);
@@ -187,7 +191,7 @@ public sealed partial record Incident
         );
 
     /// <summary>The node went down or is assumed to be down: this is not a drill, and nothing shows that the boot survived.</summary>
-    public bool IsOutage() =>
+    public bool IsDowntime() =>
         !IsDrill
         && !IsOutlived
         && Closed is null or CloseReason.Rebooted or CloseReason.Operator
@@ -205,7 +209,7 @@ public sealed partial record Incident
     /// display only.</summary>
     public bool IsUnauthenticatedPanic() =>
         Kind == EventKind.Silent
-        && IsOutage()
+        && IsDowntime()
         && Attachments.Any(static record => record.Attachment.Type == AttachmentTypes.Panic);
 
     /// <summary>The node's next boot has found that rasd was never stopped, so a presumed shutdown was not an orderly one.</summary>
@@ -220,11 +224,11 @@ public sealed partial record Incident
     {
         if (!inMaintenance)
         {
-            return IsOutage() && (IsCrash() || Kind == EventKind.Silent || (IsPresumedShutdown && HasUncleanEnd));
+            return IsDowntime() && (IsCrash() || Kind == EventKind.Silent || (IsPresumedShutdown && HasUncleanEnd));
         }
 
         var isTest = Diagnosis.Of(this).Cause.Contains("sysrq triggered crash", StringComparison.Ordinal);
-        return IsOutage() && IsCrash() && !isTest;
+        return IsDowntime() && IsCrash() && !isTest;
     }
 
     /// <summary>The entry from which this handler may start; null while the incident is on hold or has not reached the handler's kind.</summary>

@@ -20,7 +20,7 @@ internal readonly record struct IncidentSet(
     );
 
     /// <summary>The incident that an entry belongs to, if any. A snapshot keeps the entry for as long as it keeps the incident.</summary>
-    /// <remarks>Attachments and condition changes give null, because a snapshot keeps them only until a later entry replaces them. So does
+    /// <remarks>Attachments, scheduler states and condition changes give null, because a snapshot keeps them only until a later entry replaces them. So does
     /// a hold decision, which can name several incidents and is kept through their <c>DependsOn</c>.</remarks>
     public static IncidentId? IncidentOf(Entry entry) =>
         entry.Payload switch
@@ -33,6 +33,7 @@ internal readonly record struct IncidentSet(
             EntryPayload.SilenceSeen seen => seen.Incident,
             EntryPayload.Closed closed => closed.Incident,
             EntryPayload.Notified notified => notified.Incident,
+            EntryPayload.Noted noted => noted.Incident,
             EntryPayload.Ordered { IsChange: true, Order: Order.Annotate note } => note.Incident,
             _ => null,
         };
@@ -126,6 +127,15 @@ internal readonly record struct IncidentSet(
                 entry,
                 id,
                 one => one with { Notes = [.. one.Notes, IncidentNote.Of(entry, order)] }
+            ),
+            EntryPayload.Noted noted => Change(entry, noted.Incident, one =>
+                one with
+                {
+                    Notes = [.. one.Notes, IncidentNote.Of(entry, noted)],
+                }
+            ),
+            EntryPayload.SchedulerSeen { Incident: { } id } seen => Change(entry, id, one =>
+                SchedulerRules.Apply(one, entry, seen.State)
             ),
             EntryPayload.Joined joined when boots.Of(joined.Node)?.Current != joined.Boot => Change(
                 entry,

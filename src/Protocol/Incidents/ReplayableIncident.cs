@@ -68,6 +68,7 @@ public sealed class ReplayableIncident
         {
             EntryPayload.Attached attached => [attached.Incident],
             EntryPayload.ConditionChanged change => [change.Incident],
+            EntryPayload.SchedulerSeen { Incident: { } seen } => [seen],
             EntryPayload.HoldDecided hold => hold.Incidents,
             EntryPayload.Batch batch => [.. batch.Parts.Select(EntryPayload.Batch.IncidentOf).OfType<IncidentId>()],
             _ => ClusterState.IncidentOf(entry) is { } id ? [id] : [],
@@ -89,6 +90,7 @@ public sealed class ReplayableIncident
         return single
             .OfType<LogIndex>()
             .Concat(incident.DependsOn)
+            .Concat(incident.Scheduler.Select(static record => record.At.Index))
             .Concat(incident.Attachments.Select(static record => record.Index));
     }
 

@@ -67,7 +67,12 @@ public static class RetentionRule
         var panics = KeptPanics(state, outages.FindAll(IsPanic), limit);
         return Surplus(state, outages, noted, limit)
             .Select(static incident => incident.Id)
-            .Except(dismissed.Concat(panics).Select(static incident => incident.Id));
+            .Except(dismissed.Concat(panics).Select(static incident => incident.Id))
+            .Except(
+                state.FeatureLevel < FeatureLevels.Outages
+                    ? []
+                    : new OutageFinder(state, nodesMaySleep: false).All().SelectMany(OutageFinder.Needed)
+            );
     }
 
     /// <summary>A node's last quarantine is kept. Otherwise the failures before its release would count towards a new quarantine.</summary>

@@ -22,7 +22,7 @@ public static class UncleanEnd
         var boots = state.NodeBoots.GetValueOrDefault(node);
         var registered = boots?.Previous?.Id == ended.Id ? boots?.PreviousIndex?.Value : null;
         return state
-            .OutagesOf(node)
+            .FatalIncidentsOf(node)
             .LastOrDefault(incident =>
                 (incident.Kind.IsFatal() || incident.IsFailureReported)
                 && incident is { IsDrill: false, IsOutlived: false }

@@ -192,7 +192,7 @@ internal sealed partial class MasterMachine
         // Do not filter by boot, because the incident may be about one that was too short to register. Order by closing and not by opening:
         // a power-off can stay open through a temporary silence, and fall silent itself afterwards.
         var last = Appended
-            .OutagesOf(node)
+            .FatalIncidentsOf(node)
             .Where(static incident => incident.FellSilent)
             .MaxBy(static incident => incident.ClosedAt?.Value);
         // A registration after the closing also shows that the node came back, even if this process started later and never heard it.
@@ -292,7 +292,7 @@ internal sealed partial class MasterMachine
     {
         // Use the highest number and not a count, because earlier incidents may have been dropped from the state.
         var survived = 0;
-        foreach (var incident in Appended.OutagesOf(node))
+        foreach (var incident in Appended.FatalIncidentsOf(node))
         {
             if (incident.Boot == boot && incident.Kind.IsFatal())
             {

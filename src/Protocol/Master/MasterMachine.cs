@@ -32,6 +32,7 @@ internal sealed partial class MasterMachine : IHandlerContext
     private readonly HandoverCoordinator handover;
     private readonly ConditionController conditions;
     private readonly OrderRunner orders;
+    private readonly MaintenanceDrains drains;
 
     // The incidents about this node for which it has handed leadership over.
     private readonly HashSet<IncidentId> transferred = [];
@@ -73,7 +74,10 @@ internal sealed partial class MasterMachine : IHandlerContext
         handover = new HandoverCoordinator(self, activeTopology, options, step, raft, states);
         conditions = new ConditionController(states, activeTopology, nodes, raft, OpenWithHandlers);
         orders = new OrderRunner(states, activeTopology, raft, conditions, host.PresenceOf);
+        drains = new MaintenanceDrains(states, activeTopology, conditions, () => Clock.UnixMs(step.Now));
     }
+
+    public EntryClock Clock { get; init; } = new();
 
     /// <summary>Set only if this machine's previous boot ended in an orderly shutdown.</summary>
     public SiteShutdown? Shutdown { get; set; }
@@ -241,6 +245,8 @@ internal sealed partial class MasterMachine : IHandlerContext
                 return conditions.Decide(request);
             case EntryPayload.OrderRequested request:
                 return orders.Decide(request);
+            case EntryPayload.SchedulerSeen seen:
+                return conditions.IsBusy ? MasterReply.Busy : SchedulerRules.Decide(Appended, seen, raft);
             case EntryPayload.AccessChecked tested:
                 return ProofIndex.Decide(Appended, tested, entry => raft.Propose(entry));
             case EntryPayload.BootDescribed described:
@@ -304,6 +310,7 @@ internal sealed partial class MasterMachine : IHandlerContext
         foreach (var entry in entries)
         {
             conditions.OnCommitted(entry);
+            drains.OnCommitted(entry);
             switch (entry.Payload)
             {
                 case EntryPayload.NoOp when entry.Term == raft.Term:
@@ -362,6 +369,7 @@ internal sealed partial class MasterMachine : IHandlerContext
         CorrelateRefused();
         orders.Continue();
         conditions.Review();
+        drains.Review();
 
         // The committed state already includes the whole batch, so one pass over the unanswered reports is enough. With a backlog, one pass
         // for each entry would delay the master's heartbeats.
@@ -396,6 +404,7 @@ internal sealed partial class MasterMachine : IHandlerContext
             Review();
             orders.Continue();
             conditions.Review();
+            drains.Review();
         }
     }
 
@@ -543,7 +552,7 @@ internal sealed partial class MasterMachine : IHandlerContext
             dispatcher.Begin(incident, raft.Term, id.Index);
 
             // Operators page on the alarm's log line, and conditions should not trigger those pages.
-            if (opened.Condition is null)
+            if (opened is { Condition: null, Kind: not EventKind.Scheduler })
             {
                 step.Emit(new Effect.Alarm(id, opened.Victim, opened.Kind, new Decision(raft.Term, step.Now)));
             }

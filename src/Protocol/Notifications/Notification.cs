@@ -20,8 +20,11 @@ public enum NotificationMoment
     /// <summary>Its cause or dump became known after it was notified.</summary>
     Diagnosed = 5,
 
-    /// <summary>The incident has new <see cref="Incident.Notes"/>. Only this moment can repeat.</summary>
+    /// <summary>The incident has new <see cref="Incident.Notes"/>. This moment can repeat.</summary>
     Annotated = 19,
+
+    /// <summary>Its outage has missed its due date. This repeats for a new date. From feature level 10.</summary>
+    Reminder = 20,
 }
 
 /// <summary>The progress of one notification. Every stage except <see cref="Started"/> is final.</summary>
@@ -110,7 +113,7 @@ public sealed partial record Incident
     public string WhyNot(EntryPayload.Notified next)
     {
         var last = FindNotification(next.Channel, next.Moment);
-        if (next.Moment == NotificationMoment.Annotated && last is not null && next.NoteCount != last.NoteCount)
+        if (next.Moment >= NotificationMoment.Annotated && last is not null && next.NoteCount != last.NoteCount)
         {
             var isNextUpdate = last.IsFinal && next.NoteCount > last.NoteCount;
             if (!isNextUpdate)

@@ -26,6 +26,9 @@ public enum OrderRefusal
     /// <summary>The nodes have <see cref="QuarantineHolds.PerNodeMax"/> holds.</summary>
     TooManyHolds = 6,
 
+    /// <summary>None of the nodes has an outage.</summary>
+    InService = 7,
+
     /// <summary>The ledger has <see cref="RevocationRecord.CountMax"/> revocations.</summary>
     TooManyRevocations = 16,
 
@@ -55,6 +58,17 @@ public closed record Order(AuditDetails Audit)
 
     /// <summary>The nodes that it concerns, ascending.</summary>
     public EquatableArray<NodeId> Nodes { get; init; }
+
+    /// <summary>What a quarantine or <see cref="AnnotateOutages"/> adds to the nodes' outages. From feature level 10.</summary>
+    public EquatableArray<OutageNote> Notes { get; init; }
+
+    /// <summary>Only adds its <see cref="Notes"/>. Nodes that are in service are left out.</summary>
+    /// <param name="IsForced">Change the owner although it is another operator.</param>
+    public sealed record AnnotateOutages(bool IsForced, AuditDetails Audit) : Order(Audit)
+    {
+        /// <summary>In a refusal, that other operator.</summary>
+        public string Owner { get; init; } = "";
+    }
 
     /// <summary>Adds a hold.</summary>
     /// <param name="Reason">The reason of the condition.</param>

@@ -61,6 +61,12 @@ public static class OrderResults
                 $"incident {note.Incident} has reached the limit of {IncidentNote.CountMax} notes and changes of owner; continue in a ticket",
             (OrderRefusal.Taken, Order.Annotate note) =>
                 $"{note.Owner} has taken incident {note.Incident}; ask them, or use force. Nothing was changed",
+            (OrderRefusal.TooManyNotes, _) =>
+                $"the outage of {hosts} has reached its limit of notes; continue in a ticket. Nothing was changed",
+            (OrderRefusal.Taken, Order.AnnotateOutages notes) =>
+                $"{notes.Owner} has taken the outage of {hosts}; ask them, or use force. Nothing was changed",
+            (OrderRefusal.InService, _) =>
+                $"no node of {hosts} is out of service; rasctl nodes out lists those that are. Nothing was changed",
             _ => $"the master refused it: {decision.Refusal}",
         };
 }

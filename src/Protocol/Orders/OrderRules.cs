@@ -12,10 +12,13 @@ internal static class OrderRules
             ?? Refusal(OrderRefusal.Replaced, IsReplaced)
             ?? Refusal(OrderRefusal.TooManyLabels, HasTooManyLabels)
             ?? Refusal(OrderRefusal.TooManyHolds, HasTooManyHolds)
+            ?? Refusal(OrderRefusal.TooManyNotes, node =>
+                OutageOf(node) is { } one && OutageNoteRules.IsFull(one, order)
+            )
             ?? Refusal(OrderRefusal.Quarantined, node =>
                 order is Order.Remove { IsForced: false } && LosesQuarantine(node)
             )
-            ?? new(Of(node => Changes(state, order, node)), OrderRefusal.None)
+            ?? new(Of(node => Changes(state, order, node) || GetsNotes(node)), OrderRefusal.None)
             {
                 Quarantined = Of(LosesQuarantine).Nodes,
             };
@@ -42,6 +45,10 @@ internal static class OrderRules
             || !end.Selects(named.Condition)
             || named.Condition.Key == active.Condition.Key;
 
+        Outage? OutageOf(NodeId node) => order.Notes.Count > 0 ? new OutageFinder(state, members).Of(node) : null;
+
+        bool GetsNotes(NodeId node) => OutageOf(node) is { } outage && OutageNoteRules.Changes(outage, order).Any();
+
         bool LosesQuarantine(NodeId node) => order is Order.Remove && state.Conditions.IsQuarantined(node);
 
         bool HasTooManyHolds(NodeId node) =>
@@ -64,6 +71,6 @@ internal static class OrderRules
             Order.Remove => node.IsAgent,
             Order.Label label => state.Agents.LabelsOf(node) is var labels && label.Relabel(labels) != labels,
             Order.EndConditions end => state.Conditions.ActiveOf(node).Any(end.Ends),
-            Order.Approve or Order.Revoke or Order.Annotate or Order.ChangeIssue => false,
+            Order.Approve or Order.Revoke or Order.Annotate or Order.AnnotateOutages or Order.ChangeIssue => false,
         };
 }

@@ -55,8 +55,9 @@ internal sealed class OrderRunner(
         var isDone = order switch
         {
             Order.Quarantine quarantine => TryEach(order, entry.Index, node =>
-                TryQuarantine(quarantine, entry.Index, node)
+                TryQuarantine(quarantine, entry.Index, node) && TryAnnotate(order, entry.Index, node)
             ),
+            Order.AnnotateOutages => TryEach(order, entry.Index, node => TryAnnotate(order, entry.Index, node)),
             Order.EndConditions end => TryEach(order, entry.Index, node => TryEnd(end, entry.Index, node)),
             Order.Label label => TryLabel(label, entry.Index),
             Order.Remove => TryRemove(order, entry.Index),
@@ -75,6 +76,7 @@ internal sealed class OrderRunner(
         request.Order switch
         {
             Order.Annotate note => TriageRules.Decide(State, note, request.After),
+            Order.AnnotateOutages notes => OutageNoteRules.Decide(new(State, activeTopology.Topology), notes),
             Order.ChangeIssue change => TriageRules.Decide(State, change),
             Order.Approve approve => ApprovalRules.Decide(State, activeTopology.Topology, approve, presenceOf),
             Order.Revoke revoke => State.Revocations.Decide(revoke),
@@ -84,6 +86,9 @@ internal sealed class OrderRunner(
                 request.Order
             ),
         };
+
+    private bool TryAnnotate(Order order, LogIndex index, NodeId node) =>
+        OutageNoteRules.TryAppend(new(State, activeTopology.Topology), node, order, index, log);
 
     private bool TryRemove(Order order, LogIndex index)
     {

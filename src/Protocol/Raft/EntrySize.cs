@@ -48,6 +48,9 @@ public static class EntrySize
             EntryPayload.NodesDeclared declared => declared.Nodes.Sum(static node => node.BytesAtMost),
             EntryPayload.Ordered ordered => BytesOf(ordered.Order) + (ordered.Quarantined.Count * NumberBytes),
             EntryPayload.OrderRequested request => BytesOf(request.Order),
+            EntryPayload.SchedulerSeen { State: var seen } => (
+                seen.State.Length + seen.Detail.Length + seen.Command.Length
+            ) * CharacterBytes,
             EntryPayload.Unknown unknown => unknown.Bytes.Count,
 
             // These always fit in PlainBytes.
@@ -77,11 +80,13 @@ public static class EntrySize
             or EntryPayload.ConditionChanged
             or EntryPayload.ConditionRequested
             or EntryPayload.CommandFinished
+            or EntryPayload.Noted
             or EntryPayload.OrderDone => 0,
         };
 
     private static int BytesOf(Order order) =>
         (order.Nodes.Count * NumberBytes)
+        + order.Notes.Sum(static note => ItemBytes + (note.Text.Length * CharacterBytes))
         + order switch
         {
             Order.Quarantine quarantine => quarantine.Reason.Length * CharacterBytes,
@@ -93,6 +98,7 @@ public static class EntrySize
                 ),
             Order.Revoke revoke => revoke.Subject.Length * CharacterBytes,
             Order.Annotate note => note.Owner.Length * CharacterBytes,
+            Order.AnnotateOutages notes => notes.Owner.Length * CharacterBytes,
             Order.ChangeIssue { Issue: var issue } change => ItemBytes
                 + (((issue?.Note.Length ?? 0) + (issue?.Link.Length ?? 0)) * CharacterBytes)
                 + (change.Transitions.Count * NumberBytes),

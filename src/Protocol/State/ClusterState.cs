@@ -109,8 +109,15 @@ public sealed partial record ClusterState
     internal IEnumerable<Incident> Dismissed() => IncidentSet.Index.Dismissed.Select(id => Incidents[id]);
 
     /// <summary>A node's panic, reboot, silent and power-off incidents, open or closed, oldest first.</summary>
-    public IEnumerable<Incident> OutagesOf(NodeId victim) =>
-        IncidentSet.Index.OutagesOf(victim).Select(id => Incidents[id]);
+    public IEnumerable<Incident> FatalIncidentsOf(NodeId victim) =>
+        IncidentSet.Index.FatalIncidentsOf(victim).Select(id => Incidents[id]);
+
+    /// <summary>A node's incidents that have records of its state in the scheduler, oldest first.</summary>
+    public IEnumerable<Incident> SchedulerIncidentsOf(NodeId victim) =>
+        IncidentSet.Index.WithSchedulerOf(victim).Select(id => Incidents[id]);
+
+    /// <summary>The incidents whose latest such record has their node out of service.</summary>
+    public IEnumerable<Incident> OutOfScheduler() => IncidentSet.Index.OutOfScheduler.Select(id => Incidents[id]);
 
     /// <summary>The incidents with an id below <paramref name="before"/>. Lazy: a page costs only its own length.</summary>
     public IEnumerable<Incident> NewestFirst(long before = long.MaxValue) =>
@@ -170,6 +177,8 @@ public sealed partial record ClusterState
             or EntryPayload.HoldDecided
             or EntryPayload.Notified
             or EntryPayload.Attached
+            or EntryPayload.Noted
+            or EntryPayload.SchedulerSeen
             or EntryPayload.ConditionChanged => ApplyToIncidents(entry, now),
             EntryPayload.Batch => entry.Parts.Aggregate(this, (state, part) => state.ApplyToIncidents(part, now)),
             EntryPayload.Bootstrapped => BootstrapEntry is null ? this with { BootstrapEntry = entry } : this,

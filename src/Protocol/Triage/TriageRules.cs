@@ -15,7 +15,13 @@ internal static class TriageRules
             return new(order, OrderRefusal.None);
         }
 
-        var since = state.Orders.NotesAfter(incident, after).ToList();
+        // A note on an outage is not among the decisions, but its incident is always in the state.
+        var ofOutage = state.Incidents.GetValueOrDefault(incident)?.Notes ?? [];
+        var since = state
+            .Orders.NotesAfter(incident, after)
+            .Concat(ofOutage.Where(note => note.Order != default && note.Index.Value > after.Value))
+            .OrderBy(static note => note.Index.Value)
+            .ToList();
         var (count, owner) = (order.NoteCount + since.Count, IncidentNote.OwnerAfter(since, order.Owner));
         var wantedOwner = order.Kind == NoteKind.Take ? order.Audit.By : "";
         var overridesOwner = order.IsForced && owner == order.Owner;

@@ -69,6 +69,24 @@ internal sealed record KubernetesNode(string Name, string Version) : SchedulerNo
             .Where(static entry => entry.Field("fieldsV1").Field("f:spec").Field("f:unschedulable").Exists)
             .Select(static entry => entry.Text("manager"));
         var mark = MarkOf(annotations);
+        var hasOurCordon = cordoners.ToList() is [FieldManager];
+        var isCordoned = item.Field("spec").Field("unschedulable").ValueKind == JsonValueKind.True;
+        var unready = conditions.Find(static one => one.Text("type") == "Ready" && one.Text("status") != "True");
+        var (foreignStatus, foreign) =
+            isCordoned && !(hasOurCordon && mark is not null)
+                ? ("cordoned", new ForeignHold("", $"kubectl uncordon {name}"))
+            : taints.Exists(static taint => taint.Text("key") == OutOfService && !IsOurEviction(taint))
+                ? ("tainted", new ForeignHold(OutOfService, $"kubectl taint node {name} {OutOfService}-"))
+            : unready.Exists && !taints.Exists(IsOurs)
+                ? (
+                    "not ready",
+                    new ForeignHold(PlainText.Of(unready.Text("message") ?? ""), "")
+                    {
+                        MayEndByItself = true,
+                        FollowsDowntime = true,
+                    }
+                )
+            : (null, null);
         return new(name, version)
         {
             Alias = labels.Text(AliasLabel),
@@ -88,7 +106,11 @@ internal sealed record KubernetesNode(string Name, string Version) : SchedulerNo
             Taints = taints,
             BootId = bootId,
             IsReady = ready.Exists,
-            HasOurCordon = cordoners.ToList() is [FieldManager],
+            HasOurCordon = hasOurCordon,
+            Status = foreignStatus ?? "tainted",
+            Foreign = foreign,
+            ReleaseCommand =
+                $"kubectl taint node {name} {(taints.Exists(static taint => taint.Text("key") == Failed) ? Failed : Drained)}-",
             HasOurMetadata =
                 MarkLabels.Any(key => labels.Field(key).Exists)
                 || MarkAnnotations.Any(key => annotations.Field(key).Exists),

@@ -58,6 +58,9 @@ public sealed record ClusterNode(string Name, Presence Presence)
     /// <summary>Null: its checks have passed in this boot, or it has none.</summary>
     public AwaitedChecks? AwaitedChecks { get; init; }
 
+    /// <summary>It has checks, or has not said so yet.</summary>
+    public bool MayHaveChecks { get; init; }
+
     public bool InMaintenance { get; init; }
 
     /// <summary>The Slurm job that has just been running in the same crash here as elsewhere, unless it has had its hold. It searches all incidents.</summary>

@@ -35,6 +35,9 @@ internal sealed class NodeRules
     /// <summary>It stays out of service until a person removes its mark in the scheduler.</summary>
     public bool HasLostMark { get; }
 
+    /// <summary>The controller will never release it.</summary>
+    public bool NeedsRemovalByHand => HasLostMark || target.WasMarked || IsAnothersMark;
+
     /// <summary>We keep it out of service for a condition.</summary>
     public bool CountsTowardsCap => target.Mark is { } mark && (!mark.IsFailure || faults.Count > 0);
 
@@ -76,6 +79,21 @@ internal sealed class NodeRules
             return null;
         }
 
+        var needsProof = node.MayHaveChecks || !settings.Check.IsEmpty || faults.Count > 0;
+        if (
+            target.ReturnsFromReboot
+            && needsProof
+            && failure.Kind != FailureKind.Unresponsive
+            && !HasComeUpSince(failure)
+        )
+        {
+            return Step(StepKind.Mark, failure.Incident, failure.Text) with
+            {
+                KeepsLostMark = HasLostMark,
+                EndsReboot = true,
+            };
+        }
+
         // Slurm never powers up a node that is down, so it could not rejoin.
         var isFreshPanic = failure.Kind == FailureKind.Panic && cluster.UnixMs - failure.UnixMs < FreshPanicMs;
         if (target.IsPoweredDown || (target.IsBooting && !isFreshPanic))
@@ -112,7 +130,8 @@ internal sealed class NodeRules
 
     private Step? Settle()
     {
-        if (target.ResumesAfterReboot && faults.Exists(static fault => !fault.ClearsOnReboot))
+        var isRebootMarked = settings.Mark.Contains(FailureKind.Reboot);
+        if (target.ResumesAfterReboot && !isRebootMarked && faults.Exists(static fault => !fault.ClearsOnReboot))
         {
             Obstacle ??= "its reboot will resume it while it is unhealthy, and a job may start; use nextstate=DOWN";
         }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ClusterRas.Protocol;
 
 namespace ClusterRas.Schedulers;
 
@@ -41,10 +42,13 @@ public sealed record Step(StepKind Kind, string Node, string Name, ulong Inciden
     public Mark? From { get; init; }
 
     /// <summary>The history that a new mark carries.</summary>
-    public Protocol.HistoryId History { get; init; }
+    public HistoryId History { get; init; }
 
     /// <summary><see cref="From"/> is from lost history, so the node must stay out of service after this failure too.</summary>
     public bool KeepsLostMark { get; init; }
+
+    /// <summary>This mark replaces the scheduler's own reboot order, which would resume the node before its checks.</summary>
+    public bool EndsReboot { get; init; }
 
     /// <summary>The boot that the plan saw.</summary>
     public string Boot { get; init; } = "";
@@ -58,10 +62,10 @@ public sealed record Step(StepKind Kind, string Node, string Name, ulong Inciden
     public ImmutableArray<PublishedCondition> Conditions { get; init; } = [];
 
     /// <summary>The pods that <see cref="StepKind.Announce"/> gives an Event.</summary>
-    public Protocol.Casualties? Lost { get; init; }
+    public Casualties? Lost { get; init; }
 
     /// <summary>The latest run of the job that <see cref="StepKind.Hold"/> holds.</summary>
-    public Protocol.Workload? Suspect { get; init; }
+    public Workload? Suspect { get; init; }
 
     /// <summary>Its number, or that of its array or heterogeneous job.</summary>
     public string Job => Suspect?.Family()?.Id ?? "";
@@ -76,6 +80,9 @@ public sealed record Step(StepKind Kind, string Node, string Name, ulong Inciden
 
 /// <summary>Why a node is not in the state that its health calls for.</summary>
 public sealed record Obstacle(string Node, string Reason);
+
+/// <summary>A node that the scheduler has out of service, or that the drain cap keeps in.</summary>
+public sealed record ObservedNode(SchedulerState State, SchedulerNode Target);
 
 /// <summary>A mark that only a person can end, because the record of its causes is lost or incomplete.</summary>
 /// <param name="Name">The scheduler's name for the node.</param>
@@ -105,6 +112,9 @@ public sealed record Plan(
     public IReadOnlyList<UnprovenNode> Unproven { get; init; } = [];
 
     public IReadOnlyList<LostMark> LostMarks { get; init; } = [];
+
+    /// <summary>By our name. The other nodes of <see cref="Names"/> are in service.</summary>
+    public IReadOnlyDictionary<string, ObservedNode> Observed { get; init; } = new Dictionary<string, ObservedNode>();
 
     /// <summary>The nodes that count towards the cap, or would once they are marked or drained.</summary>
     public IReadOnlyList<string> DrainedOrUnhealthy { get; init; } = [];

@@ -1,4 +1,5 @@
 using ClusterRas.Options;
+using ClusterRas.Protocol;
 
 namespace ClusterRas.Schedulers;
 
@@ -18,6 +19,7 @@ internal static class Planner
             .DistinctBy(static target => target.Name)
             .ToDictionary(static target => target.Name);
         var (joined, drained) = (0, 0);
+        var observed = new Dictionary<string, ObservedNode>();
         foreach (var node in cluster.Nodes)
         {
             var found = matcher.Find(node.Name);
@@ -32,6 +34,11 @@ internal static class Planner
                 if (rules.CountsTowardsCap || rules.IsUnhealthy)
                 {
                     drainedOrUnhealthy.Add(node.Name);
+                }
+
+                if (SchedulerStates.Of(node, target, rules) is { } state)
+                {
+                    observed[node.Name] = new(state, target);
                 }
 
                 if (rules.HasLostMark)
@@ -80,6 +87,20 @@ internal static class Planner
             .ToList();
         obstacles.AddRange(capped.Select(step => new Obstacle(step.Node, $"the drain cap is reached: {step.Text}")));
         obstacles.AddRange(unbudgeted.Select(step => new Obstacle(step.Node, "reboots_per_hour is used up")));
+        foreach (var step in capped)
+        {
+            observed.TryAdd(step.Node, new(SchedulerStates.Capped, new(step.Name)));
+        }
+
+        foreach (var step in unbudgeted)
+        {
+            var known = observed[step.Node];
+            observed[step.Node] = known with
+            {
+                State = known.State with { WaitsFor = OutageWait.Budget, Detail = "reboots_per_hour is used up" },
+            };
+        }
+
         return new(
             [.. steps.Except([.. capped, .. unbudgeted]).OrderBy(static step => step.Kind)],
             obstacles,
@@ -91,6 +112,7 @@ internal static class Planner
         )
         {
             Unproven = unproven,
+            Observed = observed,
             DrainedOrUnhealthy = drainedOrUnhealthy,
             LostMarks =
             [

@@ -23,6 +23,17 @@ public sealed record Mark(bool IsFailure, ulong Incident, string Text)
 /// <summary>A Kubernetes Node condition of ours.</summary>
 public sealed record PublishedCondition(string Type, bool IsTrue, string Reason, string Message);
 
+/// <summary>Somebody else, or the scheduler itself, keeps a node out of service.</summary>
+/// <param name="Command">What ends that; empty: no command does.</param>
+public sealed record ForeignHold(string Reason, string Command)
+{
+    /// <summary>It may end without a person, as when the node answers again.</summary>
+    public bool MayEndByItself { get; init; }
+
+    /// <summary>The scheduler has reacted to a crash or a reboot.</summary>
+    public bool FollowsDowntime { get; init; }
+}
+
 /// <summary>A node as the scheduler has it, in the terms that the plan needs.</summary>
 public record SchedulerNode(string Name)
 {
@@ -48,6 +59,20 @@ public record SchedulerNode(string Name)
 
     /// <summary>An order that a release would cancel, such as "a reboot is pending".</summary>
     public string? Order { get; init; }
+
+    /// <summary>A reboot has begun, and ends with the node in service whatever has been written on it since.</summary>
+    public bool ReturnsFromReboot { get; init; }
+
+    public bool IsRebootPending { get; init; }
+
+    /// <summary>How it is out of service, in the scheduler's terms, such as "drained".</summary>
+    public string Status { get; init; } = "";
+
+    /// <summary>Unlike <see cref="HeldFor"/>, this only informs the operator.</summary>
+    public ForeignHold? Foreign { get; init; }
+
+    /// <summary>The command with which a person removes our mark.</summary>
+    public string ReleaseCommand { get; init; } = "";
 
     /// <summary>It gets no new work.</summary>
     public bool IsOutOfService { get; init; }

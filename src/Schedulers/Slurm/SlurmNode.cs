@@ -32,12 +32,20 @@ internal sealed partial record SlurmNode(string Name, string Reason, bool IsDown
             .TakeWhile(static line => line.StartsWith(ReasonIndent, StringComparison.Ordinal))
             .Select(static line => line[ReasonIndent.Length..]);
         var hasBooted = long.TryParse(Value("BootTime")?.Split(' ')[0], CultureInfo.InvariantCulture, out var booted);
-        return Of(name, state, string.Join('\n', [reason, .. moreLines])) with
+        var node = Of(name, state, string.Join('\n', [reason, .. moreLines]));
+
+        // scontrol shows it only while a reboot is pending. Any next state removes a drain, even a later one.
+        var resumes = Value("NextState")?.StartsWith("DOWN", StringComparison.Ordinal) is { } staysDown
+            ? !staysDown
+            : (bool?)null;
+        var flags = state.Split('+');
+        return node with
         {
+            ReturnsFromReboot =
+                state.Contains("REBOOT_ISSUED", StringComparison.Ordinal) && (resumes ?? !flags.Contains("DRAIN")),
             UpSinceUnixMs = hasBooted ? booted * 1000 : null,
 
-            // scontrol shows it only while a reboot is pending. Any next state removes a drain, even a later one.
-            ResumesAfterReboot = Value("NextState")?.StartsWith("DOWN", StringComparison.Ordinal) == false,
+            ResumesAfterReboot = resumes == true,
         };
 
         string? Value(string key)
@@ -58,6 +66,13 @@ internal sealed partial record SlurmNode(string Name, string Reason, bool IsDown
             IsOutOfService = flags.Overlaps(["DOWN", "DRAIN", "FAIL", "FUTURE"]),
             IsCloud = flags.Contains("CLOUD"),
             HasJobs = hasJobs,
+            Status =
+                flags.Contains("DOWN") ? "down"
+                : flags.Contains("FUTURE") ? "future"
+                : hasJobs ? "draining"
+                : "drained",
+            ReleaseCommand = $"scontrol update NodeName={name} State=RESUME",
+            IsRebootPending = flags.Overlaps(["REBOOT_REQUESTED", "REBOOT_ISSUED"]),
             DrainEndsJobs = hasJobs && flags.Overlaps(["POWERING_UP", "POWERED_DOWN"]),
             IsPoweredDown = flags.Overlaps(["POWERING_DOWN", "POWERED_DOWN"]),
             IsBooting = flags.Overlaps(["POWERING_UP", "REBOOT_ISSUED"]),
@@ -72,6 +87,11 @@ internal sealed partial record SlurmNode(string Name, string Reason, bool IsDown
             return node with { Mark = null, Reason = "" };
         }
 
+        if (node is { IsOutOfService: true, Mark: null })
+        {
+            node = node with { Foreign = ForeignOf(node) };
+        }
+
         // A plain reboot order has a reason too, but the node takes jobs until it happens to be idle.
         var isOrderOnly = flags.Contains("REBOOT_REQUESTED") && node.HasDefaultReason;
         return node is { IsOutOfService: true, Mark: null } && !isOrderOnly
@@ -81,6 +101,21 @@ internal sealed partial record SlurmNode(string Name, string Reason, bool IsDown
                 WasMarked = reason.Contains("ClusterRas ", StringComparison.Ordinal),
             }
             : node;
+    }
+
+    private static ForeignHold ForeignOf(SlurmNode node)
+    {
+        const string Rebooted = " : reboot complete";
+        var isLeftDown = node.Reason.EndsWith(Rebooted, StringComparison.Ordinal);
+        var isSilent = node.Reason == "Not responding";
+        var reason = PlainText.Of(
+            isLeftDown ? $"left down after its reboot, for {node.Reason[..^Rebooted.Length]}" : node.Reason
+        );
+        return new(reason, node.IsRebootPending ? "" : node.ReleaseCommand)
+        {
+            MayEndByItself = isSilent || node.IsRebootPending,
+            FollowsDowntime = isSilent || isLeftDown || node.Reason == "Node unexpectedly rebooted",
+        };
     }
 
     private static string? OrderOf(HashSet<string> flags)

@@ -48,6 +48,16 @@ internal sealed class SlurmNodeWriter(Client scontrol, SlurmNodeReader reader, T
         }
     }
 
+    /// <summary>Sets a node down that Slurm has told to reboot, so that it stays down afterwards.</summary>
+    /// <remarks>Only RESUME makes Slurm forget that order. It also marks the node as not responding, so no job starts before the second line.</remarks>
+    /// <param name="reason">Of <see cref="PlainText"/>.</param>
+    public Task ReplaceRebootAsync(string name, string reason, CancellationToken stop) =>
+        scontrol(
+            [],
+            $"update NodeName={name} State=RESUME\nupdate NodeName={name} State=DOWN Reason=\"{reason}\"\n",
+            stop
+        );
+
     private static bool HasTakenEffect(string state, Change change, SlurmNode node) =>
         change.Reason is null
             ? !node.IsOutOfService

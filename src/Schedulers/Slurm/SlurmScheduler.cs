@@ -30,6 +30,9 @@ internal sealed class SlurmScheduler : IScheduler
         var node = (SlurmNode)target;
         switch (step.Kind)
         {
+            case StepKind.Mark when step.EndsReboot:
+                await writer.ReplaceRebootAsync(node.Name, step.KeepsLostMark ? node.Reason : Reason(step, node), stop);
+                return $"set {node.Name} down for incident {step.Incident}, so that its reboot does not resume it before its checks";
             case StepKind.Mark when node.IsDown && step.IsMarkedIn(node):
                 return null;
             case StepKind.Mark when node.HeldFor is not null || step.KeepsLostMark:

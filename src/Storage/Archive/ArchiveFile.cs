@@ -253,6 +253,7 @@ public sealed class ArchiveFile : IDisposable
                 "PRAGMA trusted_schema=OFF; PRAGMA synchronous=FULL; PRAGMA temp_store=MEMORY; PRAGMA journal_size_limit=16777216"
             );
             ArchiveSchema.Ensure(database);
+            HoldTable.Ensure(database);
             return (database, ArchiveSchema.ReadSummary(database));
         }
         catch

@@ -22,6 +22,7 @@ public sealed class ArchiveReader : IDisposable
     private readonly SqliteConnection database;
     private readonly IncidentTable incidents;
     private readonly DamageTracker damage;
+    private bool hasHolds;
 
     public ArchiveReader(string folder)
     {
@@ -74,6 +75,13 @@ public sealed class ArchiveReader : IDisposable
 
     /// <summary>Null: the archive does not have it.</summary>
     public ReplayableIncident? Find(long id) => incidents.Find(id);
+
+    /// <inheritdoc cref="HoldTable.Since"/>
+    /// <exception cref="IOException">The table is still being filled, after an upgrade.</exception>
+    public List<Hold> HoldsSince(NodeId node, long unixMs) =>
+        (hasHolds = hasHolds || new HoldTable(database).Exists)
+            ? new HoldTable(database).Since(node, unixMs)
+            : throw new IOException("it is being indexed after an upgrade");
 
     /// <summary>Newest first. Lazy.</summary>
     public IEnumerable<long> Select(IncidentFilter filter) => filter.Select(database);

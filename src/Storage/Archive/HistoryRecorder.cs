@@ -104,7 +104,7 @@ internal sealed class HistoryRecorder(HistoryTables tables, NodeTable nodes)
         incident switch
         {
             _ when incident.IsFailure(inMaintenance) => incident.IsCrash() ? OutageKind.Panic : OutageKind.Unresponsive,
-            _ when incident.IsOutage() => OutageKind.Planned,
+            _ when incident.IsDowntime() => OutageKind.Planned,
             { Kind: EventKind.Silent } => OutageKind.Interruption,
             _ => OutageKind.FalseAlarm,
         };

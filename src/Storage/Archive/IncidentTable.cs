@@ -83,6 +83,7 @@ internal sealed class IncidentTable(SqliteConnection database, DamageTracker dam
             .Bind(1, id)
             .Bind(2, HistoryMessages.Encode(entries))
             .Run();
+        new HoldTable(database).Put(incident);
         if (stored?.Attachments == incident.Attachments && stored.Message == incident.Message)
         {
             return;
@@ -100,6 +101,7 @@ internal sealed class IncidentTable(SqliteConnection database, DamageTracker dam
     {
         database.Statement("DELETE FROM incidents WHERE id = ?1").Bind(1, id).Run();
         database.Statement("DELETE FROM stories WHERE id = ?1").Bind(1, id).Run();
+        new HoldTable(database).Delete(id);
         DeleteJobsAndTexts(id);
         CountChange--;
     }

@@ -11,6 +11,7 @@ namespace ClusterRas.Views.Json;
 /// <param name="Problems">The worst comes first.</param>
 /// <param name="Mutes">The first 64 active mutes and maintenance windows. Long host lists are shortened.</param>
 /// <param name="MuteCount">The number of all.</param>
+/// <param name="OutOfService">The number of nodes that are out of service.</param>
 public sealed record HealthJson(
     string Health,
     string? Node,
@@ -20,7 +21,8 @@ public sealed record HealthJson(
     [property: JsonIgnore(Condition = WhenWritingNull)] CoverageJson? Coverage,
     IEnumerable<ProblemJson> Problems,
     IEnumerable<MuteJson> Mutes,
-    ulong MuteCount
+    ulong MuteCount,
+    ulong OutOfService
 ) : IReply
 {
     public static HealthJson Of(Status status, List<HealthProblem> problems) =>
@@ -33,7 +35,8 @@ public sealed record HealthJson(
             Coverage: CoverageJson.Of(status.Coverage),
             Problems: problems.Select(ProblemJson.Of),
             Mutes: status.Mutes.Select(MuteJson.Of),
-            MuteCount: status.MuteCount
+            MuteCount: status.MuteCount,
+            OutOfService: status.OutOfService
         );
 }
 

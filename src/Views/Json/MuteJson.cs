@@ -18,6 +18,7 @@ public sealed record MuteListJson(string? Node, ulong? AgeMs, IEnumerable<MuteJs
 /// <summary>A mute or a maintenance window.</summary>
 /// <param name="Node">A host list. Null: every node.</param>
 /// <param name="Kinds">Empty: every kind.</param>
+/// <param name="Drain">Only for a maintenance window that also takes its nodes out of service.</param>
 public sealed record MuteJson(
     ulong Id,
     string? Node,
@@ -25,7 +26,8 @@ public sealed record MuteJson(
     ulong UntilUnixMs,
     bool Maintenance,
     string? By,
-    string? Why
+    string? Why,
+    [property: JsonIgnore(Condition = WhenWritingNull)] bool? Drain
 ) : IReply
 {
     public static MuteJson Of(Mute mute) =>
@@ -36,7 +38,8 @@ public sealed record MuteJson(
             UntilUnixMs: mute.UntilUnixMs,
             Maintenance: mute.Maintenance,
             By: mute.By.OrNull(),
-            Why: mute.Why.OrNull()
+            Why: mute.Why.OrNull(),
+            Drain: mute.Drain ? true : null
         );
 }
 

@@ -6,13 +6,15 @@ namespace ClusterRas.Views.Json;
 /// <param name="Node">Null: it was removed.</param>
 /// <param name="ClearedConditions">At most 10.</param>
 /// <param name="Warnings">Why the lists may be incomplete.</param>
+/// <param name="Outages">At most 20, with all their notes.</param>
 public sealed record NodeHistoryJson(
     NodeJson? Node,
     IEnumerable<PastBootJson> Boots,
     IEnumerable<BootChangeJson> Changes,
     IEnumerable<PastIncidentJson> Incidents,
     IEnumerable<ConditionJson> ClearedConditions,
-    IEnumerable<string> Warnings
+    IEnumerable<string> Warnings,
+    IEnumerable<OutageJson> Outages
 ) : IReply
 {
     public static NodeHistoryJson Of(GetNodeHistoryReply reply) =>
@@ -22,7 +24,8 @@ public sealed record NodeHistoryJson(
             Changes: reply.Changes.Select(one => new BootChangeJson(one.UnixMs, one.What, one.From, one.To)),
             Incidents: reply.Incidents.Select(PastIncidentJson.Of),
             ClearedConditions: reply.ClearedConditions.Select(ConditionJson.Of),
-            Warnings: reply.Warnings
+            Warnings: reply.Warnings,
+            Outages: reply.Outages.Select(OutageJson.Of)
         );
 }
 

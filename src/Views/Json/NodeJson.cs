@@ -44,6 +44,7 @@ public sealed record StateCountJson(string? State, ulong Count);
 /// <param name="PanicReporting">A PanicReportingState.</param>
 /// <param name="Conditions">All active conditions, also those that the filter does not name.</param>
 /// <param name="Mutes">Those that cover this node. Long host lists are shortened.</param>
+/// <param name="Outage">Null: it is in service.</param>
 public sealed record NodeJson(
     string Name,
     ulong Id,
@@ -65,7 +66,8 @@ public sealed record NodeJson(
     bool Quarantined,
     IEnumerable<ConditionJson> Conditions,
     BootJson? Life,
-    IEnumerable<MuteJson> Mutes
+    IEnumerable<MuteJson> Mutes,
+    OutageJson? Outage
 )
 {
     public static NodeJson Of(NodeView node) =>
@@ -92,6 +94,7 @@ public sealed record NodeJson(
             Quarantined: node.Quarantined,
             Conditions: node.Conditions.Select(ConditionJson.Of),
             Life: BootJson.Of(node.Life),
-            Mutes: node.Mutes.Select(MuteJson.Of)
+            Mutes: node.Mutes.Select(MuteJson.Of),
+            Outage: node.Outage is { } outage ? OutageJson.Of(outage) : null
         );
 }

@@ -27,6 +27,7 @@ namespace ClusterRas.Views.Json;
 [JsonSerializable(typeof(NodeConfigurationJson))]
 [JsonSerializable(typeof(NodeHistoryJson))]
 [JsonSerializable(typeof(NodeListJson))]
+[JsonSerializable(typeof(OutageListJson))]
 [JsonSerializable(typeof(PowerJson))]
 [JsonSerializable(typeof(ReadinessJson))]
 [JsonSerializable(typeof(RefusedJoinListJson))]

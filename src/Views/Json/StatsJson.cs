@@ -4,6 +4,9 @@ namespace ClusterRas.Views.Json;
 
 /// <summary>What rasctl stats prints. docs/guides/trends.md defines the figures.</summary>
 /// <param name="Warnings">Why the figures may be incomplete.</param>
+/// <param name="Availability">The share of time in which a kernel ran, whether or not its node could run jobs.</param>
+/// <param name="InService">The share of time in which the nodes had no outage.</param>
+/// <param name="OutagesBy">cause, node or the key of a label.</param>
 public sealed record StatsJson(
     string? Server,
     long FromUnixMs,
@@ -30,10 +33,18 @@ public sealed record StatsJson(
     IEnumerable<NodeStatsJson> Nodes,
     IEnumerable<GroupStatsJson> Kernels,
     IEnumerable<GroupStatsJson> Models,
-    IEnumerable<SignatureStatsJson> Signatures
+    IEnumerable<SignatureStatsJson> Signatures,
+    Real? InService,
+    int OutageCount,
+    Real LostNodeHours,
+    long? RepairMedianMs,
+    string? OutagesBy,
+    IEnumerable<OutageStatsJson> Outages
 ) : IReply
 {
-    public static StatsJson Of(StatsReport report) =>
+    public static StatsJson Of(StatsReport report) => Of(report, OutageStatsJson.Of(report.OutageTotal ?? new()));
+
+    private static StatsJson Of(StatsReport report, OutageStatsJson total) =>
         new(
             Server: report.Server.OrNull(),
             FromUnixMs: report.FromUnixMs,
@@ -60,7 +71,13 @@ public sealed record StatsJson(
             Nodes: report.Nodes.Select(NodeStatsJson.Of),
             Kernels: report.Kernels.Select(GroupStatsJson.Of),
             Models: report.Models.Select(GroupStatsJson.Of),
-            Signatures: report.Signatures.Select(SignatureStatsJson.Of)
+            Signatures: report.Signatures.Select(SignatureStatsJson.Of),
+            InService: total.InService,
+            OutageCount: total.Outages,
+            LostNodeHours: total.LostNodeHours,
+            RepairMedianMs: total.RepairMedianMs,
+            OutagesBy: report.OutagesBy.OrNull(),
+            Outages: report.Outages.Select(OutageStatsJson.Of)
         );
 }
 
@@ -172,5 +189,39 @@ public sealed record SignatureStatsJson(
             KnownIssue: row.KnownIssue.OrNull(),
             KnownIssueLink: row.KnownIssueLink.OrNull(),
             KnownIssueState: row.KnownIssueState.OrNull()
+        );
+}
+
+/// <summary>The outages with one cause, node or value of a label. The last five members split the lost hours by what was waited for.</summary>
+/// <param name="Name">Null: the nodes without the label.</param>
+/// <param name="InService">Null for a cause.</param>
+/// <param name="Repaired">The outages that ended in the period.</param>
+public sealed record OutageStatsJson(
+    string? Name,
+    int Outages,
+    Real LostNodeHours,
+    Real? InService,
+    int Repaired,
+    long? RepairMedianMs,
+    Real JobsHours,
+    Real RebootHours,
+    Real TestHours,
+    Real BudgetHours,
+    Real PersonHours
+)
+{
+    public static OutageStatsJson Of(OutageStats row) =>
+        new(
+            Name: row.Name.OrNull(),
+            Outages: row.Outages,
+            LostNodeHours: new(StatsTables.Hours(StatsTables.LostMs(row))),
+            InService: Real.Of(StatsTables.InService(row)),
+            Repaired: row.Repaired,
+            RepairMedianMs: row.Repaired > 0 ? row.RepairMedianMs : null,
+            JobsHours: new(StatsTables.Hours(row.JobsMs)),
+            RebootHours: new(StatsTables.Hours(row.RebootMs)),
+            TestHours: new(StatsTables.Hours(row.TestMs)),
+            BudgetHours: new(StatsTables.Hours(row.BudgetMs)),
+            PersonHours: new(StatsTables.Hours(row.PersonMs))
         );
 }

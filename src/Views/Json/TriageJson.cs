@@ -66,7 +66,7 @@ public sealed record IncidentIssueJson(string Signature, string Pages, string St
 }
 
 /// <summary>An operator's note, or a change of an incident's owner.</summary>
-/// <param name="Kind">note, take or untake.</param>
+/// <param name="Kind">note, take, untake, ticket or due.</param>
 /// <param name="Text">Untrusted text.</param>
 public sealed record NoteJson(ulong LogIndex, string Kind, string By, string? Text, ulong UnixMs)
 {

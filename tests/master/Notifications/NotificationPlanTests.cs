@@ -171,7 +171,7 @@ public sealed class NotificationPlanTests
     public void Mute_OfAnOpenIncident_IsWaitedOut_AndOfAnEndedOneRecorded()
     {
         var id = Open(EventKind.Panic);
-        known.Log(new EntryPayload.Muted(Known.Node(Victim), [], 5000, true, new AuditDetails("anna", "", 0)));
+        known.Log(new EntryPayload.Muted(Known.Node(Victim), [], 5000, false, new AuditDetails("anna", "", 0)));
 
         Next(id, nowUnixMs: 3000).ShouldBe(new NotificationStep.Wait(TimeSpan.FromSeconds(2)));
         Next(id, nowUnixMs: 5000).ShouldBe(new NotificationStep.Send(1));

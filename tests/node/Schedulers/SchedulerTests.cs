@@ -133,13 +133,70 @@ public sealed class SchedulerTests : IDisposable
     [InlineData("ClusterRas condition 5: [6864aa] oops: x", "RESUME", false, true)]
     [InlineData("ClusterRas condition 5: [6864aa] oops: x", "RESUME", true, false)]
     [InlineData("ClusterRas condition 5: [6864aa] oops: x", "DOWN", false, false)]
-    public void ARebootThatWillResumeAnUnhealthyNode_IsShown(string reason, string next, bool clears, bool isShown)
+    public void ARebootThatWillResumeAnUnhealthyNode_IsShown_IfRebootsAreNotMarked(
+        string reason,
+        string next,
+        bool clears,
+        bool isShown
+    )
     {
         var node = Healthy with { Conditions = [Oops with { ClearsOnReboot = clears }] };
         var target = Slurm($"MIXED+DRAIN+REBOOT_REQUESTED Weight=1\n   NextState={next}\n  ", reason);
 
         Actions(node, target).ShouldBe("");
-        Blocked(node, target).Contains("use nextstate=DOWN").ShouldBe(isShown);
+        Blocked(node, target).ShouldNotContain("use nextstate=DOWN");
+        var unmarked = Planner.Make(
+            new(100, 1_000_000, [node]),
+            [target],
+            Settings with
+            {
+                Mark = [FailureKind.Panic],
+            }
+        );
+        unmarked
+            .Obstacles.Any(one => one.Reason.Contains("use nextstate=DOWN", StringComparison.Ordinal))
+            .ShouldBe(isShown);
+    }
+
+    [Theory]
+    [InlineData("DOWN+DRAIN+REBOOT_ISSUED", "RESUME", true, true)]
+    [InlineData("DOWN+REBOOT_ISSUED", "", true, true)]
+    [InlineData("DOWN+DRAIN+REBOOT_ISSUED", "RESUME", false, false)]
+    [InlineData("DOWN+DRAIN+REBOOT_ISSUED", "DOWN", true, false)]
+    [InlineData("DOWN+DRAIN+REBOOT_ISSUED", "", true, false)]
+    public void ARebootThatWouldSkipTheChecks_IsReplacedByAMark(
+        string state,
+        string next,
+        bool hasChecks,
+        bool isReplaced
+    )
+    {
+        var node = Failed(FailureKind.Reboot) with { MayHaveChecks = hasChecks };
+        var target = Slurm(
+            next.Length > 0 ? $"{state} Weight=1\n   NextState={next}\n  " : state,
+            "Reboot ASAP : reboot issued"
+        );
+
+        Planner
+            .Make(new(100, 1_000_000, [node]), [target], Settings)
+            .Steps.Any(step => step.EndsReboot)
+            .ShouldBe(isReplaced);
+    }
+
+    [Theory]
+    [InlineData("IDLE", "", null)]
+    [InlineData("DOWN", "Node unexpectedly rebooted", "Foreign down Person scontrol update NodeName=n1 State=RESUME")]
+    [InlineData("MIXED+DRAIN", "bad DIMM", "Foreign draining Jobs scontrol update NodeName=n1 State=RESUME")]
+    [InlineData("IDLE+DRAIN+REBOOT_REQUESTED", "Reboot ASAP", "Foreign drained Reboot ")]
+    [InlineData("MIXED+DRAIN", "ClusterRas condition 5: [6864aa] oops: x", "Ours draining Jobs ")]
+    public void ASlurmState_IsObserved(string state, string reason, string? observed)
+    {
+        var found = Planner
+            .Make(new(100, 1_000_000, [Healthy]), [Slurm(state, reason)], Settings)
+            .Observed.GetValueOrDefault("n1")
+            ?.State;
+
+        (found is null ? null : $"{found.Hold} {found.State} {found.WaitsFor} {found.Command}").ShouldBe(observed);
     }
 
     [Fact]

@@ -75,7 +75,7 @@ public class AgentIdentityTests
         site.Ask(moved).ShouldBe("");
 
         site.State.Agents.Active[node].Addresses.ShouldBe(moved.Addresses);
-        site.State.OutagesOf(node).ShouldHaveSingleItem().Closed.ShouldBe(CloseReason.Rebooted);
+        site.State.FatalIncidentsOf(node).ShouldHaveSingleItem().Closed.ShouldBe(CloseReason.Rebooted);
         site.State.Conditions.IsQuarantined(node).ShouldBeTrue();
         site.State.Agents.LabelsOf(node).Count.ShouldBe(1);
         Refused.Count.ShouldBe(0);
@@ -110,7 +110,7 @@ public class AgentIdentityTests
         See(old, AgentState.Unreachable);
 
         site.State.Agents.Former.Keys.ShouldBe([old]);
-        site.State.OutagesOf(old).ShouldBeEmpty();
+        site.State.FatalIncidentsOf(old).ShouldBeEmpty();
         site.State.Conditions.IsQuarantined(site.State.Agents.Find("vm4")!.Node).ShouldBe(!isReleased);
         Refused.Count.ShouldBe(0);
     }

@@ -96,7 +96,10 @@ public class AgentRegistryTests
         site.Run(2);
 
         site.State.Open.ShouldBeEmpty();
-        var (incident, entry) = (site.State.OutagesOf(node).Single(), site.State.Audit.Entries.ShouldHaveSingleItem());
+        var (incident, entry) = (
+            site.State.FatalIncidentsOf(node).Single(),
+            site.State.Audit.Entries.ShouldHaveSingleItem()
+        );
         entry.Payload.ShouldBeOfType<EntryPayload.Ordered>().Order.Nodes.ShouldBe([node]);
         (incident.Closed, incident.ClosedBy, incident.ClosedAt).ShouldBe(
             (CloseReason.Operator, Operator.By, site.State.Agents.Former[node].RemovedAt)

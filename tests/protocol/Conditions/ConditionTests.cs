@@ -140,7 +140,7 @@ public sealed class ConditionTests
         Set(InThisBoot("later"));
 
         Conditions
-            .Preceding(site.State.OutagesOf(node).Last())
+            .Preceding(site.State.FatalIncidentsOf(node).Last())
             .Select(one => one.Condition.Subject)
             .ShouldBe(["cleared", "active"]);
     }
@@ -160,7 +160,7 @@ public sealed class ConditionTests
             new(new(2), new(1), UncleanEnd.Request(node, new(new(1), 1), ageMs: 5000)) { UnixMs = 6000 },
         ]);
 
-        state.Conditions.Preceding(state.OutagesOf(node).Single()).Any().ShouldBe(precedes);
+        state.Conditions.Preceding(state.FatalIncidentsOf(node).Single()).Any().ShouldBe(precedes);
     }
 
     [Fact]
@@ -195,7 +195,7 @@ public sealed class ConditionTests
         Fail(origin: ReportOrigin.Drill);
         Silence();
         site.Run(3);
-        site.State.OutagesOf(node).Last().Closed.ShouldBe(CloseReason.HeardAgain);
+        site.State.FatalIncidentsOf(node).Last().Closed.ShouldBe(CloseReason.HeardAgain);
         site.Ask(new EntryPayload.Muted(node, [], StartMs + (27 * HourMs), true, Anna)).ShouldBe("");
         Fail();
         site.Ask(new EntryPayload.Unmuted(site.State.NotificationRules.Mutes.Keys.Single(), Anna)).ShouldBe("");

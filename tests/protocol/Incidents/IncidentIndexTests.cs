@@ -50,7 +50,7 @@ public sealed class IncidentIndexTests
 
             var all = state.Incidents.Values;
             var earlier = history[(int)prng.Below(history.Count)];
-            state.OutagesOf(node).ShouldBe(all.Where(one => one.Victim == node && !one.Kind.IsOnlyNoted()));
+            state.FatalIncidentsOf(node).ShouldBe(all.Where(one => one.Victim == node && !one.Kind.IsOnlyNoted()));
             state.Dismissed().ShouldBe(all.Where(one => one.DismissedAt is not null));
             state.NewestFirst().ShouldBe(all.Reverse());
             state.NewestFirst(id.Index.Value).ShouldBe(all.Where(one => one.Id.CompareTo(id) < 0).Reverse());

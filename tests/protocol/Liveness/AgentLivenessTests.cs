@@ -77,7 +77,7 @@ public class AgentLivenessTests
 
         site.Run(15);
 
-        site.State.OutagesOf(agent).ShouldBeEmpty();
+        site.State.FatalIncidentsOf(agent).ShouldBeEmpty();
     }
 
     [Fact]
@@ -95,7 +95,7 @@ public class AgentLivenessTests
         followers.ForEach(site.Cluster.Unstall);
         site.Run(2);
 
-        site.State.OutagesOf(agent).ShouldHaveSingleItem().Closed.ShouldBe(CloseReason.Rebooted);
+        site.State.FatalIncidentsOf(agent).ShouldHaveSingleItem().Closed.ShouldBe(CloseReason.Rebooted);
     }
 
     [Fact]

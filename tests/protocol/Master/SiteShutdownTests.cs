@@ -10,7 +10,7 @@ public sealed class SiteShutdownTests
 
     public SiteShutdownTests() => agent = site.Join("cn1", "10.9.0.1");
 
-    private Incident Outage => site.State.OutagesOf(agent).ShouldHaveSingleItem();
+    private Incident Outage => site.State.FatalIncidentsOf(agent).ShouldHaveSingleItem();
 
     [Fact]
     public void AgentThatStaysOff_IsOff_AndHasNotFailed()

@@ -31,7 +31,7 @@ internal sealed class FencingScenario
     public int[] Others => [.. Enumerable.Range(0, 5).Where(node => node != Victim)];
 
     public Incident? Incident(int node) =>
-        Cluster.Status(node).State.OutagesOf(new NodeId(Victim)).FirstOrDefault(one => one.Boot == Crashed);
+        Cluster.Status(node).State.FatalIncidentsOf(new NodeId(Victim)).FirstOrDefault(one => one.Boot == Crashed);
 
     public void Report(ReportOrigin origin, int witness = 3, EventKind kind = EventKind.Panic, double ageSeconds = 0)
     {

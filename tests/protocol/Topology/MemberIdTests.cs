@@ -32,7 +32,7 @@ public class MemberIdTests : TopologyChangeFixture
         Apply(cluster, 0, without, With(cluster, Old.Value, "n04")).ShouldBeEmpty();
 
         var state = cluster.Status(0).State;
-        state.OutagesOf(Old).ShouldNotBeEmpty();
+        state.FatalIncidentsOf(Old).ShouldNotBeEmpty();
         state.NotificationRules.IsInMaintenance(Old, 2000).ShouldBeTrue();
         state.Conditions.IsQuarantined(Old).ShouldBeTrue();
     }
@@ -86,7 +86,7 @@ public class MemberIdTests : TopologyChangeFixture
         var state = cluster.Status(0).State;
         return
         [
-            state.OutagesOf(node).Any(),
+            state.FatalIncidentsOf(node).Any(),
             state.Conditions.LastQuarantineOf(node) is not null,
             state.Agents.LabelsOf(node).Count > 0,
             state.NotificationRules.IsInMaintenance(node, 2000),

@@ -105,13 +105,18 @@ internal static class HealthCommand
             var muted = status.Mutes.Any(Views.MuteMessages.CoversEverything) ? "; all notifications are muted" : "";
             page.Line(
                 Printable.Of(
-                    $"OK: master is {new NodeNames(status).Of(status.Master)}, {up} of {count} nodes up{away}{muted}"
+                    $"OK: master is {new NodeNames(status).Of(status.Master)}, {up} of {count} nodes up{away}{(status.OutOfService > 0 ? $"; {status.OutOfService} out of service" : "")}{muted}"
                 ),
                 Tone.Good
             );
         }
 
         Write(page, problems);
+        if (status.OutOfService > 0 && problems.Count > 0)
+        {
+            page.Line($"out of service: {NodesText.Counted(status.OutOfService, "node")}; see rasctl nodes out");
+        }
+
         NodesText.WriteCoverage(page, status, "coverage:");
         MuteText.WriteActive(page, status.Mutes, (int)status.MuteCount, "muted: ");
     }

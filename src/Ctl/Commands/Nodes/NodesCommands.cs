@@ -17,6 +17,7 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
     public static ((string Line, string Says)[] Examples, string Notes) Help { get; } =
         (
             [
+                ("rasctl nodes out", "the nodes that cannot run jobs, and why"),
                 ("rasctl nodes --state panicked --state silent", "the nodes that have failed"),
                 ("rasctl nodes add 'cn[041-080]' --label rack=r2", "expect 40 more agents"),
                 ("rasctl nodes label 'cn[001-040]' rack=r1 spare-", "set one label and remove another"),
@@ -36,6 +37,10 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
         );
         nodes.Add(new NodesListCommand(asking, surroundings).Create("list", "The same as rasctl nodes."));
         nodes.Add(NodesShowCommand.Create(asking, surroundings));
+        var outages = new OutageCommands(asking, surroundings);
+        nodes.Add(outages.Out());
+        nodes.Add(outages.Take());
+        nodes.Add(outages.Note());
         nodes.Add(new NodesAddCommand(asking, surroundings).Create());
         nodes.Add(Label());
         nodes.Add(
@@ -123,10 +128,10 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
             )
             : new Command("quarantine", "Add a hold, which keeps nodes out of service until it is released.");
         command.Add(hosts);
-        var order = OrderOption();
-        if (isRelease)
+        var (order, ticket, due) = (OrderOption(), OutageCommands.TicketOption(), OutageCommands.DueOption());
+        foreach (var option in isRelease ? [order] : (Option[])[ticket, due])
         {
-            command.Add(order);
+            command.Add(option);
         }
 
         signing.AddTo(command);
@@ -137,11 +142,18 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
                 {
                     Hosts = HostArgument.Checked(parsed.GetRequiredValue(hosts)),
                     Order = isRelease ? parsed.GetValue(order) : 0,
+                    Ticket = parsed.GetValue(ticket) ?? "",
+                    Due = parsed.GetValue(due) ?? "",
                     By = signing.By(parsed),
                     Why = signing.Why(parsed),
                 };
                 using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
                 var longer = asked.UnlessTimeoutGiven(CommitWithin);
+                if (request.Ticket.Length + request.Due.Length > 0)
+                {
+                    OutageCommands.RequireFeature(asked, "--ticket or --due");
+                }
+
                 var reply = isRelease
                     ? await asked.CommandAsync(
                         (server, call) => server.Nodes.ReleaseNodesAsync(request, call),
@@ -311,25 +323,7 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
 
     private int Write(ParseResult parsed, string done, ChangedNodes reply)
     {
-        if (asking.IsJson(parsed))
-        {
-            surroundings.Out.WriteLine(ChangedNodesJson.Of(reply).ToJson());
-            return ExitCode.Done;
-        }
-
-        surroundings.Out.WriteLine(
-            reply.Count == 0
-                ? "nothing changed"
-                : $"{done} {NodesText.Counted(reply.Count, "node")}: {Printable.Of(reply.Hosts)}"
-        );
-        foreach (var (state, holds) in new[] { ("ended", reply.EndedHolds), ("still held", reply.RemainingHolds) })
-        {
-            foreach (var hold in holds)
-            {
-                surroundings.Out.WriteLine(Printable.Of($"  {state}: {hold.Hosts}, order {hold.Order}, {hold.Reason}"));
-            }
-        }
-
+        NodesText.WriteChanged(surroundings.Out, asking.IsJson(parsed), done, reply);
         return ExitCode.Done;
     }
 }

@@ -123,7 +123,7 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
     private static Dictionary<string, T> ByWord<T>(Func<T, string> word)
         where T : struct, Enum => Enum.GetValues<T>().Where(value => word(value).Length > 0).ToDictionary(word);
 
-    private static NodeLabel Filter(string text) =>
+    internal static NodeLabel Filter(string text) =>
         text.Split('=', 2) is var parts && DnsLabel.IsValid(parts[0]) && parts.Skip(1).All(SiteLabel.IsValid)
             ? new() { Key = parts[0], Value = parts.ElementAtOrDefault(1) ?? "" }
             : throw RefusedException.Usage($"--label takes KEY or KEY=VALUE, not {Spelling.Shown(text)}.");

@@ -19,7 +19,10 @@ internal static class NodesShowCommand
     public static Command Create(AskingOptions asking, Surroundings surroundings)
     {
         var name = new Argument<string>("NODE") { Description = "A server or agent" };
-        var command = new Command("show", "Show one node's state, mutes, checks, conditions and latest incidents.")
+        var command = new Command(
+            "show",
+            "Show one node's state, outages, mutes, checks, conditions and latest incidents."
+        )
         {
             name,
         };
@@ -56,8 +59,21 @@ internal static class NodesShowCommand
                     IncidentsShown,
                     stop
                 );
+                var history = await asked.ReadAsync(
+                    asked.Nodes.GetNodeHistoryAsync,
+                    new GetNodeHistoryRequest { Name = node.Name },
+                    ReachedNode.CheckCluster,
+                    stop
+                );
                 surroundings.Warn(incidents.Warnings);
-                Write(Page.On(surroundings), new NodeNames(asked.Status), node, configuration, incidents);
+                Write(
+                    Page.On(surroundings),
+                    new NodeNames(asked.Status),
+                    node,
+                    configuration,
+                    history.Outages,
+                    incidents
+                );
                 return ExitCode.Done;
             }
         );
@@ -95,6 +111,7 @@ internal static class NodesShowCommand
         NodeNames names,
         NodeView node,
         NodeConfiguration? configuration,
+        IReadOnlyList<OutageView> outages,
         ListIncidentsReply incidents
     )
     {
@@ -128,6 +145,7 @@ internal static class NodesShowCommand
             Row("needs restart", string.Join(", ", configuration.NeedsRestart), Tone.Uneasy);
         }
 
+        OutageText.WriteHistory(page, outages);
         page.Line();
         ConfigurationText.WriteChecks(page, configuration);
         page.Line();

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using ClusterRas.Ctl.Asking;
+using ClusterRas.Ctl.Commands.Nodes;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Fabric;
 using ClusterRas.Wire.V1;
@@ -22,6 +23,11 @@ internal sealed class MaintenanceCommand(AskingOptions asking, Surroundings surr
     {
         Description = "End your own maintenance now, instead of --for",
     };
+    private readonly Option<bool> drain = new("--drain")
+    {
+        Description = "Also take the nodes out of Slurm or Kubernetes for the window",
+    };
+
     private readonly Signing signing = new();
 
     public Command Create()
@@ -31,6 +37,7 @@ internal sealed class MaintenanceCommand(AskingOptions asking, Surroundings surr
             node,
             all,
             span,
+            drain,
             end,
         };
         signing.AddTo(command);
@@ -51,7 +58,17 @@ internal sealed class MaintenanceCommand(AskingOptions asking, Surroundings surr
             throw RefusedException.Usage("give either --for with a duration, such as 2h, or --end.");
         }
 
+        if (parsed.GetValue(drain) && parsed.GetValue(end))
+        {
+            throw RefusedException.Usage("--drain goes with --for; the end of a window also ends its drain.");
+        }
+
         using var asked = await asking.ConnectToReadAsync(parsed, surroundings, stop);
+        if (parsed.GetValue(drain))
+        {
+            OutageCommands.RequireFeature(asked, "--drain");
+        }
+
         if (parsed.GetValue(end))
         {
             return await EndAsync(asked, hosts, parsed, stop);
@@ -61,6 +78,7 @@ internal sealed class MaintenanceCommand(AskingOptions asking, Surroundings surr
         {
             NodeName = hosts ?? "",
             Maintenance = true,
+            Drain = parsed.GetValue(drain),
             By = signing.By(parsed),
             Why = signing.Why(parsed),
         };

@@ -20,7 +20,7 @@ internal static class ReplayCheck
 
     /// <summary>The log has the event, and shows that its kernel no longer waits.</summary>
     public static bool IsOver(KernelEventId id, ClusterState state) =>
-        state.OutagesOf(id.Node).Any(incident => IsOver(id, incident));
+        state.FatalIncidentsOf(id.Node).Any(incident => IsOver(id, incident));
 
     /// <summary>The event belongs to the boot that its node is in.</summary>
     public static bool IsCurrentBoot(KernelEventId id, NodeStatus status, BootId? lastHeard)
