@@ -26,7 +26,7 @@ internal sealed class Queries(Server server, int agents, int runs, Table table)
             var page = await server.Cluster.ListActsAsync(new() { Count = 1000 }, server.Call);
             return (page.Acts.Count, page.Warnings);
         });
-        foreach (var days in (int[])[30, SiteHistory.Days])
+        foreach (var days in (int[])[30, 365, SiteHistory.Days])
         {
             await TimeAsync($"Crashes: all pages, {days} days", () => CrashesAsync(days));
             await TimeAsync($"Stats: {days} days", async () =>

@@ -22,17 +22,42 @@ internal sealed class SiteMeasurements(SiteCluster cluster, SyntheticAgents agen
 
     public async Task RasctlAsync()
     {
-        foreach (var command in (string[])["status", "nodes"])
+        await TimeAsync("status");
+        await TimeAsync("nodes");
+        var tenth = Fabric.HostList.Compress(
+            agents.All.Take(Math.Max(1, agents.All.Count / 10)).Select(agent => agent.Name)
+        );
+        await Command.OutputOfAsync([
+            .. cluster.Rasctl,
+            "nodes",
+            "quarantine",
+            tenth,
+            "--why",
+            "synthetic",
+            "--ticket",
+            "T-1",
+            "--due",
+            "14d",
+        ]);
+        await TimeAsync("nodes", "out");
+        await Command.OutputOfAsync([.. cluster.Rasctl, "nodes", "release", tenth]);
+
+        async Task TimeAsync(params string[] command)
         {
             var times = new List<TimeSpan>();
             while (times.Count < RasctlRuns)
             {
                 var clock = Stopwatch.StartNew();
-                await Command.OutputOfAsync([.. cluster.Rasctl, command]);
+                await Command.OutputOfAsync([.. cluster.Rasctl, .. command]);
                 times.Add(clock.Elapsed);
             }
 
-            report.Aim($"rasctl {command}, median of {RasctlRuns}", new Quantiles(times).P50Ms, 200, " ms");
+            report.Aim(
+                $"rasctl {string.Join(' ', command)}, median of {RasctlRuns}",
+                new Quantiles(times).P50Ms,
+                200,
+                " ms"
+            );
         }
     }
 

@@ -117,6 +117,7 @@ public static class OutageMessages
     private static string ReasonOf(Outage outage, Hold hold) =>
         outage.Incidents.FirstOrDefault(one => one.Id == hold.Incident) switch
         {
+            { Condition.Condition: var condition } when hold.Cause == Hold.Maintenance => $"drained {condition.Reason}",
             { Condition.Condition: var condition } when hold.Kind == HoldKind.Operator =>
                 $"quarantined {condition.Reason}",
             { Condition.Condition: var condition } =>
@@ -143,12 +144,19 @@ public static class OutageMessages
             .OfType<ConditionRecord>()
             .Where(static one => one.IsActive)
             .ToList();
-        return conditions.Find(static one => one.Condition.Type != Condition.Quarantine) switch
-        {
-            { Condition.Clearing: ConditionClearing.Check } => "",
-            { } fault => $"rasctl nodes clear {name} --type {fault.Condition.Type}",
-            _ when conditions is [var first, ..] => $"rasctl nodes release {name} --order {first.Incident}",
-            _ => outage.Scheduler?.State.Command ?? "",
-        };
+        return conditions.Count == 0
+            ? outage.Scheduler?.State.Command ?? ""
+            : string.Join("; ", conditions.Select(CommandFor).OfType<string>().Distinct());
+
+        string? CommandFor(ConditionRecord record) =>
+            record.Condition switch
+            {
+                _ when active.Exists(hold => hold.Incident == record.Incident && hold.Cause == Hold.Maintenance) =>
+                    $"rasctl maintenance {name} --end",
+                { Type: Condition.Quarantine } =>
+                    $"rasctl nodes release {name} --order {(record.Order == default ? record.Incident.Index : record.Order).Value}",
+                { Clearing: ConditionClearing.Check } => null,
+                var fault => $"rasctl nodes clear {name} --type {fault.Type}",
+            };
     }
 }

@@ -134,7 +134,7 @@ public sealed class ActionTests(Browser browser) : PageFixture(browser)
         await nodes.MasterAsync();
         await using var tab = await OpenAsync($"https://{nodes[1].Node.Dies[0].Grpc}/", width: 390);
         await tab.SignInAsync(await files.TokenAsync("ada", "operator"));
-        await tab.Page.GetByRole(AriaRole.Link, new() { Name = "gpu-failed" }).ClickAsync();
+        await tab.Page.Locator(".outages").GetByRole(AriaRole.Link, new() { Name = "n1", Exact = true }).ClickAsync();
         await tab.Page.GetByRole(AriaRole.Button, new() { Name = "Clear…" }).WaitForAsync();
         (
             await tab

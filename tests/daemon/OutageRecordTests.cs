@@ -53,8 +53,9 @@ public sealed class OutageRecordTests : IDisposable
         );
         await RefusedAsync("ana", "nodes", "take", "n3", "--by", "bob");
         await RefusedAsync("1 to 200 characters", "nodes", "note", "n3", "--ticket", new string('x', 201));
-        await RefusedAsync("within the next 366 days", "nodes", "note", "n3", "lost", "--due", "2020-01-01");
+        await RefusedAsync("in the past", "nodes", "note", "n3", "lost", "--due", "2020-01-01");
         await DoneAsync("nodes", "label", "n3", "rack=r7");
+        await RefusedAsync("is a host list", "nodes", "note", "--label", "rack=r7", "n3", "--ticket", "other");
         await DoneAsync("nodes", "note", "--label", "rack=r7", "part ordered");
 
         cluster[3].NewBoot();

@@ -96,7 +96,10 @@ public sealed class QuarantineTests : IDisposable
         await SaysAsync("incidents", "cn1 +condition +cleared ");
         await SaysAsync("nodes quarantine n1 --why DIMM", "quarantined 1 node: n1");
         await SaysAsync($"events show {quarantine.Id}", $"release n1 --order {quarantine.Id}");
-        await SaysAsync("nodes show n1", $"way back +rasctl nodes release n1 --order {quarantine.Id}");
+        await SaysAsync(
+            "nodes show n1",
+            @"way back +rasctl nodes release n1 --order \d+; rasctl nodes release n1 --order \d+\n"
+        );
         await SaysAsync(
             $"nodes release n1 --order {quarantine.Id}",
             @"ended a hold of 1 node: n1\n  ended: n1, order \d+, by .*: fans\n  still held: n1, order \d+, by .*: DIMM"

@@ -29,7 +29,7 @@ outage_of() { admin nodes out "$1" --json | jq -e '.outages[0].id'; }
 
 return_node() {
     eventually shows '.outages[0].way_back != null' nodes out "$1"
-    admin nodes out "$1" --json | jq -r '.outages[0].way_back' | sed 's/^rasctl/& --credentials cluster\/admin/; s/^kubectl/& --kubeconfig=admin.kubeconfig/' | bash -e >>report.log
+    admin nodes out "$1" --json | jq -r '.outages[0].way_back' | sed 's/rasctl/& --credentials cluster\/admin/g; s/^kubectl/& --kubeconfig=admin.kubeconfig/' | bash -e >>report.log
 }
 
 all_in_service

@@ -46,7 +46,7 @@ const row = (one) =>
     h("td", { class: "wide" }, why(one), one.scheduler_detail && !one.reason.includes(one.scheduler_detail) && h("div", { class: "note" }, one.scheduler_detail)),
     h("td", { class: "short" }, one.scheduler_state ?? "–"),
     h("td", { class: "short" }, waitsFor(one)),
-    h("td", null, h("bdi", null, one.owner ?? "–"), one.ticket && h("div", { class: "note ticket" }, one.ticket), due(one) && h("div", { class: "note" }, due(one))),
+    h("td", { class: "owner" }, h("bdi", null, one.owner ?? "–"), one.ticket && h("div", { class: "note ticket" }, one.ticket), due(one) && h("div", { class: "note" }, due(one))),
   );
 
 /** @param {OutageList} list */

@@ -126,8 +126,8 @@ export function Overview() {
   return [
     h("h1", null, "Overview"),
     !isBlind() && headlineOf(o.headline),
-    h(OutOfService, null),
     h(Site, { first: [openIncidents(), notes.some(Boolean) && h("h2", null, "Warnings and mutes"), notes], last: recentFailures() }),
+    h(OutOfService, null),
     h("h2", null, "Cluster"),
     h(
       "dl",

@@ -137,8 +137,13 @@ const outageTable = ({ outages = [], outages_by: by }) =>
   );
 
 /**
+ * @typedef {{ by: string }} GroupingProps
+ * @typedef {{ keys: string[] }} LabelKeys
+ */
+
+/**
  * The labels to group by are those that the heat map offers.
- * @extends {Polled<{ by: string }, { keys: string[] }>}
+ * @extends {Polled<GroupingProps, LabelKeys>}
  */
 class OutageGrouping extends Polled {
   refreshMs = 60_000;

@@ -131,6 +131,8 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
                 ?? OfBeginning(incident, channel, age),
             NotificationMoment.Annotated => OfNotes(incident, channel),
             NotificationMoment.Closed => OfEnd(incident, channel),
+            NotificationMoment.Escalated when outages.OfAbandoned(incident, channel) is { } page => Muted(incident)
+                ?? page,
             NotificationMoment.Escalated => OfEscalation(incident, channel),
             NotificationMoment.Overdue => OfOverdue(incident, channel),
             _ => OfDiagnosis(incident, channel),

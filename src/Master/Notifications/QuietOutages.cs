@@ -5,6 +5,8 @@ namespace ClusterRas.Master.Notifications;
 /// <summary>What outages and maintenance do to messages, at one moment: one outage makes one page. Not thread-safe.</summary>
 internal sealed class QuietOutages(NodeStatus status, long nowUnixMs)
 {
+    private static readonly NotificationStep UntilOwnerLeaves = new NotificationStep.Wait(TimeSpan.FromMinutes(1));
+
     private readonly OutagePaging paging = new(status);
 
     public Outage? OutageOf(Incident incident) => paging.OutageOf(incident);
@@ -25,6 +27,7 @@ internal sealed class QuietOutages(NodeStatus status, long nowUnixMs)
     /// <summary>The message is at most a warning. The severity identifies an alert, so Alertmanager keeps the first.</summary>
     public bool Lowers(Incident incident, NotificationChannel channel, NotificationMoment moment) =>
         QuietIssues.Lowers(status.State.KnownIssues, incident, channel, moment)
+        || (moment == NotificationMoment.Annotated && OutageOf(incident) is { Owner.Length: > 0 })
         || (
             moment != NotificationMoment.Overdue
             && !(
@@ -47,8 +50,23 @@ internal sealed class QuietOutages(NodeStatus status, long nowUnixMs)
 
         // While the incident lasts, its owner may give it up.
         return reason is null ? null
-            : incident.IsOngoing ? new NotificationStep.Wait(TimeSpan.FromMinutes(1))
+            : incident.IsOngoing ? UntilOwnerLeaves
             : new NotificationStep.Record(NotificationStage.Inhibited, reason);
+    }
+
+    /// <summary>A critical condition that was sent as an update pages once its outage has no owner. Null: it was not sent so.</summary>
+    public NotificationStep? OfAbandoned(Incident incident, NotificationChannel channel)
+    {
+        var issues = status.State.KnownIssues;
+        var isOwed =
+            incident.Condition is { IsActive: true, Condition.Severity: ConditionSeverity.Critical }
+            && !channel.IsAlertmanager
+            && issues.PagingOf(incident) == IssuePaging.Normal
+            && QuietIssues.OwesPage(issues, incident, channel)
+            && OutageOf(incident)?.Id != incident.Id;
+        return !isOwed ? null
+            : paging.IsUpdate(incident) ? UntilOwnerLeaves
+            : new NotificationStep.Send(1);
     }
 
     /// <summary>One reminder for each due date that passes while the outage lasts.</summary>

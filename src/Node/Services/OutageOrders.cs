@@ -83,12 +83,17 @@ internal sealed class OutageOrders(CommandExecutor commands)
             null => throw Invalid(
                 $"due takes a duration such as 14d, a date such as 2027-01-20, a time such as 2027-01-20T12:00:00Z, or {None}, not {Spelling.Shown(text)}"
             ),
-            _ when time <= now || time > now + DueWithin => throw Invalid(
+            _ when time <= now => throw Invalid($"due is in the past; the cluster's time is {now:u}"),
+            _ when time > now + DueWithin => throw Invalid(
                 $"due must be within the next {DueWithin.TotalDays} days; the cluster's time is {now:u}"
             ),
             _ => time.Value,
         };
     }
+
+    private static bool LooksLikeHosts(SiteDirectory site, string text) =>
+        !text.Contains(' ', StringComparison.Ordinal)
+        && (HostList.IsRange(text) || site.IdOf(text.Split(',')[0]) is not null);
 
     private static RpcException Invalid(string why) => new(new(StatusCode.InvalidArgument, why));
 
@@ -108,6 +113,18 @@ internal sealed class OutageOrders(CommandExecutor commands)
         {
             RequireFeature(status, "a note or an owner of an outage");
             var site = status.Nodes;
+            var order = make();
+
+            // With --label, a forgotten text would turn the host list into the note, and change every node of the label.
+            if (
+                labels.Count > 0
+                && order.Notes is [{ Kind: NoteKind.Note, Text: var text }, ..]
+                && LooksLikeHosts(site, text)
+            )
+            {
+                throw Invalid($"give either a host list or labels; the note {Spelling.Shown(text)} is a host list");
+            }
+
             EquatableArray<NodeId> nodes =
                 hosts.Length > 0
                     ? site.All(hosts, NodeOrders.RemovedButHeld(status))
@@ -121,7 +138,7 @@ internal sealed class OutageOrders(CommandExecutor commands)
                     ];
             return nodes.Count == 0
                 ? throw new RpcException(new(StatusCode.NotFound, "no node has all of these labels"))
-                : make() with
+                : order with
                 {
                     Nodes = nodes,
                 };

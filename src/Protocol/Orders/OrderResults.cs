@@ -64,7 +64,7 @@ public static class OrderResults
             (OrderRefusal.TooManyNotes, _) =>
                 $"the outage of {hosts} has reached its limit of notes; continue in a ticket. Nothing was changed",
             (OrderRefusal.Taken, Order.AnnotateOutages notes) =>
-                $"{notes.Owner} has taken the outage of {hosts}; ask them, or use force. Nothing was changed",
+                $"{notes.Owner} owns the outage of {hosts}; ask them, or use --force. Nothing was changed",
             (OrderRefusal.InService, _) =>
                 $"no node of {hosts} is out of service; rasctl nodes out lists those that are. Nothing was changed",
             _ => $"the master refused it: {decision.Refusal}",

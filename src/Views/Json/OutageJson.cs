@@ -38,7 +38,7 @@ public sealed record OutageListJson(
 /// <param name="Holds">What keeps the node out now.</param>
 /// <param name="WaitsFor">jobs, reboot, test, budget or person.</param>
 /// <param name="SchedulerState">Such as drained. Null: no controller has recorded one.</param>
-/// <param name="WayBack">The next command after the repair.</param>
+/// <param name="WayBack">The commands that return it after the repair, separated by semicolons.</param>
 /// <param name="Notes">Oldest first. A list of nodes has only the newest 3.</param>
 /// <param name="Incidents">The first 20.</param>
 public sealed record OutageJson(

@@ -153,7 +153,7 @@ internal sealed class NotificationFixture : TimeProvider, INotificationDelivery
             }
         }
 
-        var text = new NotificationText(status, DateTimeOffset.UnixEpoch);
+        var text = new NotificationText(status, DateTimeOffset.UnixEpoch + now);
         var batches = queue.Take().Batches;
         foreach (var batch in batches)
         {

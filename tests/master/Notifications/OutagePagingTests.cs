@@ -57,6 +57,35 @@ public sealed class OutagePagingTests
     }
 
     [Fact]
+    public void ConditionThatWasAnUpdate_PagesOnce_WhenItsOutageLosesItsOwner()
+    {
+        var chat = new NotificationFixture(Chat);
+        var hold = Quarantine(chat);
+        chat.Set(2, Gpu);
+        chat.Run(5);
+        Clear(chat, hold);
+        chat.Run(5);
+        chat.FailOver();
+        chat.Run(5);
+
+        chat.Sent.Select(one => (one.Message.UpdateWord, one.Message.Severity))
+            .ShouldBe([("fault", "warning"), ("escalated", "critical")]);
+    }
+
+    [Fact]
+    public void TakingAnOutage_IsNoSecondPage()
+    {
+        var chat = new NotificationFixture(Chat);
+        var fault = chat.Set(2, Gpu);
+        chat.Run(5);
+        Note(chat, fault, new(NoteKind.Take, ""));
+        chat.Run(5);
+
+        chat.Sent.Select(one => (one.Message.UpdateWord, one.Message.Severity))
+            .ShouldBe([("", "critical"), ("annotated", "warning")]);
+    }
+
+    [Fact]
     public void MissedDueDate_RemindsOnce_AndAgainForANewDate_ButNotAfterTheReturn()
     {
         var pager = new NotificationFixture(Pager);

@@ -95,7 +95,8 @@ internal sealed class MaintenanceCommand(AskingOptions asking, Surroundings surr
         var caller = CallerOf(listed, parsed);
         foreach (var (other, _, _) in overlapping.Take(OverlapsShownMax))
         {
-            var isSame = (other.By, other.Why, other.NodeName) == (caller, mute.Why, hosts ?? "");
+            var isSame =
+                (other.By, other.Why, other.NodeName, other.Drain) == (caller, mute.Why, hosts ?? "", mute.Drain);
             surroundings.Note(
                 isSame
                     ? $"you had this maintenance already, until {Spans.Second(other.UntilUnixMs)}; it is still one window"
