@@ -21,7 +21,7 @@ public sealed class OutageRecordTests : IDisposable
         var channels = Path.Combine(cluster.Folder, "channels.json");
         await File.WriteAllTextAsync(
             channels,
-            $$"""{ "version": 1, "channels": [{ "name": "pager", "webhook": "{{receiver.Address}}/pager" }] }"""
+            $$"""{ "version": 1, "channels": [{ "name": "pager", "webhook": "{{receiver.Address}}/pager", "min_severity": "critical" }] }"""
         );
         foreach (var node in cluster.Nodes)
         {
@@ -33,7 +33,7 @@ public sealed class OutageRecordTests : IDisposable
             await cluster[1].StatusAsync() is { FeatureLevel.Level: >= 10 }
         );
         (await DoneAsync("nodes", "out")).ShouldContain("no node is out of service");
-        await RefusedAsync("in service", "nodes", "take", "n3");
+        await RefusedAsync("no node of n3 is out", "nodes", "take", "n3");
 
         cluster[3].Kill();
         await cluster.AckedAsync(cluster[1].Kernel.Tell(RealCluster.Panic(3)));
@@ -98,8 +98,11 @@ public sealed class OutageRecordTests : IDisposable
         receiver
             .At("/pager")
             .Select(one => JsonNode.Parse(one.Body.GetRawText())!)
-            .Where(body => $"{body["moment"]}" == "opened" || $"{body["update"]}" == "reminder")
-            .DistinctBy(body => $"{body["key"]}")
+            .Where(body =>
+                $"{body["node"]}" == "n3"
+                && ($"{body["moment"]}", $"{body["update"]}") is ("opened", "" or "fault") or (_, "reminder")
+            )
+            .DistinctBy(body => $"{body["id"]}")
             .Select(body => $"{body["update"]}");
 
     private Task<Rasctl> RunAsync(params string[] words) =>
