@@ -18,11 +18,11 @@ public sealed partial class AccessControlTests : IDisposable
         [AccessRole.Node] =
             "Open Bulk StoreText StoreTexts FindConsole RelayRead RelaySysRq RelayAttach RelayPower RelayVouch PrintMarker RelayAnalysis",
         [AccessRole.Viewer] =
-            "Watch GetStatus GetStats GetConfiguration GetScheduler ListIncidents ListCrashes ListKnownIssues GetIncident ConfirmDeath ListMutes ListRefusedJoins ListNodes GetHeatMap GetNodeHistory ListActs GetText GetTopology GetSettings GetMonitorStatus ReadConsole ReadPower CheckNode CheckCluster Check List ServerReflectionInfo",
+            "Watch GetStatus GetStats GetConfiguration GetScheduler ListIncidents ListCrashes ListKnownIssues GetIncident ConfirmDeath ListMutes ListRefusedJoins ListNodes ListOutages GetHeatMap GetNodeHistory ListActs GetText GetTopology GetSettings GetMonitorStatus ReadConsole ReadPower CheckNode CheckCluster Check List ServerReflectionInfo",
         [AccessRole.Join] = "Join",
         [AccessRole.Reporter] = "Report Subscribe Complete",
         [AccessRole.Operator] =
-            "CloseIncident GetCommand AddNote TakeIncident MarkKnown MarkFixed ForgetIssue ReleaseActions Drill Transfer Drain Mute Unmute LabelNodes QuarantineNodes ReleaseNodes ClearConditions VerifyLedger Test SendSysRq AttachLog AnalyzeDump",
+            "CloseIncident GetCommand AddNote TakeIncident MarkKnown MarkFixed ForgetIssue ReleaseActions Drill Transfer Drain Mute Unmute LabelNodes QuarantineNodes ReleaseNodes TakeOutages NoteOutages ClearConditions VerifyLedger Test SendSysRq AttachLog AnalyzeDump",
     };
 
     /// <summary>RPCs that any node may call on another.</summary>

@@ -54,6 +54,7 @@ public sealed partial class HttpApiTests
             ("/status?links=true", "status --links"),
             ("/nodes?label=rack%3Dr1", "nodes --label rack=r1"),
             ("/conditions", "nodes conditions"),
+            ("/outages", "nodes out"),
             ("/incidents", "events list"),
             ($"/incidents/{id}", $"events show {id}"),
             ("/mutes", "mute list"),
@@ -308,6 +309,9 @@ public sealed partial class HttpApiTests
         );
         await ChangesAsync("/nodes/quarantine", """{"hosts": "n[1-2]"}""", "n[1-2]");
         await ChangesAsync("/nodes/release", """{"hosts": "n1"}""", "n1");
+        await ChangesAsync("/nodes/take", """{"label": ["rack=r1"]}""", "n2");
+        await ChangesAsync("/nodes/note", """{"hosts": "n2", "ticket": "RMA-1", "due": "14d"}""", "n2");
+        Column(await CallAsync(ops, "/outages?label=rack"), "outages", "ticket").ShouldBe("RMA-1");
         await ChangesAsync("/conditions/clear", """{"hosts": "n2"}""", "");
         (await CallAsync(ops, "/incidents/release", """{"all": true}"""))["released"]!.AsArray().ShouldBeEmpty();
 

@@ -122,7 +122,7 @@ internal static class MasterScenarios
         (await File.ReadAllTextAsync(lab.Master.LogPath)).ShouldContain("Handed over before stopping");
         await lab.BootAllAsync();
 
-        (await lab.RasctlAsync(0, "nodes", "out")).ShouldMatch(@"n01 .* ana +RMA-1\s+n02 .* bob");
+        (await lab.RasctlAsync(0, "nodes", "out")).ShouldMatch(@"n01 .* ana +RMA-1 .*\nn02 .* bob");
         await lab.RasctlAsync(0, "nodes", "release", "n01");
         await lab.RasctlAsync(0, "maintenance", "n02", "--end");
         await Lab.EventuallyAsync(async () =>
