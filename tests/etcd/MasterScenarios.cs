@@ -124,7 +124,7 @@ internal static class MasterScenarios
 
         (await lab.RasctlAsync(0, "nodes", "out")).ShouldMatch(@"n01 .* ana +RMA-1 .*\nn02 .* bob");
         await lab.RasctlAsync(0, "nodes", "release", "n01");
-        await lab.RasctlAsync(0, "maintenance", "n02", "--end");
+        await lab.RasctlAsync(0, "maintenance", "n02", "--end", "--by", "bob");
         await Lab.EventuallyAsync(async () =>
             (await lab.RasctlAsync(0, "nodes", "out")).ShouldContain("no node is out")
         );
