@@ -25,7 +25,8 @@ public static class Ledgers
         var essences = new List<(NodeLedger Ledger, HashSet<string> Rows)>();
         foreach (var ledger in ledgers)
         {
-            var byBoot = ledger.Read().ToLookup(NameOf);
+            // An operator orders a quarantine, so no kernel has reported it.
+            var byBoot = ledger.Read().Where(row => !OutagePaging.IsByHand(row)).ToLookup(NameOf);
             foreach (var boot in panics)
             {
                 var rows = byBoot[boot].ToList();
