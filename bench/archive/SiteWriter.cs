@@ -60,6 +60,11 @@ internal static class SiteWriter
         var agents = log.Count(static entry => entry.Payload is EntryPayload.AgentRegistered);
         var kept = ArchivedLedger.SnapshotOf(log, new ProtocolOptions().ClosedIncidentsMax + agents);
         await StoreAsync(DiskWrite.Nothing with { Snapshot = kept });
+
+        // A large snapshot is written in slices, and closing the ledger would give it up.
+        await new Wait(TimeSpan.FromMinutes(2)).UntilAsync("the snapshot is written", () =>
+            Task.FromResult(ArchivedLedger.SnapshotIndexIn(folder) == log[^1].Index.Value)
+        );
         return (wall.Elapsed, cpu);
 
         async Task StoreAsync(DiskWrite write)

@@ -98,6 +98,17 @@ public sealed class ArchivedLedger : IDisposable
         database.CheckpointAll();
     }
 
+    /// <summary>The last index of the snapshot that a ledger has finished writing.</summary>
+    public static long SnapshotIndexIn(string folder)
+    {
+        using var database = SqliteConnection.Open(
+            Path.Combine(folder, "ledger.db"),
+            create: false,
+            TimeSpan.FromSeconds(30)
+        );
+        return database.Number("SELECT last_index FROM snapshot") ?? 0;
+    }
+
     public void Execute(string sql) => Execute(ArchiveFile.PathIn(Folder), sql);
 
     public ArchiveReader Read() => new(Folder);

@@ -67,6 +67,7 @@ public class ScriptTests
             TopologyProblemCode.Unresolved,
             TopologyProblemCode.NeedsFlag,
             TopologyProblemCode.IneffectiveRule,
+            TopologyProblemCode.SchedulerSetting,
         ];
         Enum.GetValues<TopologyProblemCode>()
             .Except(Mutator.All.Select(mutator => mutator.Code))
